@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /// What a leader may send on one stream to a follower outside the ISR, by that follower's grants
 /// (see [Intake]) and by its own throttle. Owned by the partition's loop.
 final class Allowance {
-  private final Replicator replicator;
+  private final ReplicationContext context;
   private final int followerId;
   private final Runnable grown;
   private boolean metered;
@@ -14,8 +14,8 @@ final class Allowance {
   private @Nullable Turn turn;
 
   /// @param grown called when the throttle lets a part through
-  Allowance(Replicator replicator, int followerId, Runnable grown) {
-    this.replicator = replicator;
+  Allowance(ReplicationContext context, int followerId, Runnable grown) {
+    this.context = context;
     this.followerId = followerId;
     this.grown = grown;
   }
@@ -29,14 +29,14 @@ final class Allowance {
   }
 
   /// How large the next part may be; 0 if it has to wait. Asks the throttle if need be.
-  int claim(Replica leader) {
+  int claim(LocalReplica leader) {
     adoptRate(leader);
     int bytes = metered ? grantedBytes : Integer.MAX_VALUE;
     if (bytes == 0 || rate == ThrottleSettings.UNLIMITED) {
       return bytes;
     }
     if (turn == null) {
-      turn = Throttle.ask(replicator, Replicator::leaderThrottle, rate, _ -> grown.run());
+      turn = Throttle.ask(context.loop(), context.leaderThrottle(), rate, _ -> grown.run());
     }
     return turn.hasBegun() ? Math.min(bytes, turn.bytesMax()) : 0;
   }
@@ -47,17 +47,14 @@ final class Allowance {
     endTurn(sentBytes);
   }
 
-  private void adoptRate(Replica leader) {
+  private void adoptRate(LocalReplica leader) {
     long next =
-        leader
-            .settings()
-            .leaderThrottle()
-            .rateFor(followerId, leader, replicator.partitions().image());
+        Throttle.rateFor(leader.settings().leaderThrottle(), followerId, leader, context.image());
     if (next != rate) {
       rate = next;
       endTurn(0);
       if (rate != ThrottleSettings.UNLIMITED) {
-        replicator.news().add("leader.replication.throttled.rate of " + rate + " applies", leader);
+        context.news().add("leader.replication.throttled.rate of " + rate + " applies", leader);
       }
     }
   }

@@ -47,7 +47,7 @@ final class Appender {
   private static final Refusal OLDER_DUPLICATE =
       new Refusal(ErrorCode.DUPLICATE_SEQUENCE_NUMBER, "the batch is stored already");
 
-  private final Surroundings surroundings;
+  private final LeaderContext context;
   private final BatchWork work;
   private final PartitionLog log;
   private final Progress progress;
@@ -64,15 +64,15 @@ final class Appender {
   /// @param refused the partition's memory of whom it refused
   /// @param counts the partition's
   Appender(
-      Surroundings surroundings,
+      LeaderContext context,
       PartitionLog log,
       Progress progress,
       Verifications verifications,
       LeaderSettings settings,
       RefusedProducers refused,
       PartitionCounts counts) {
-    this.surroundings = surroundings;
-    this.work = surroundings.work();
+    this.context = context;
+    this.work = context.work();
     this.log = log;
     this.progress = progress;
     this.verifications = verifications;
@@ -97,7 +97,7 @@ final class Appender {
     }
     boolean cheap = isCheap(request.records());
     long lookedAt = cheap ? INLINE_DECOMPRESSED_BYTES_MAX : BatchRules.DECOMPRESSED_BYTES_MAX;
-    BatchRules rules = settings.rules(surroundings.loop().wallMs(), lookedAt);
+    BatchRules rules = settings.rules(context.loop().wallMs(), lookedAt);
     boolean madeAnew = isMadeAnew(request.records());
     if (cheap && !madeAnew && queue.isEmpty()) {
       Judgement judgement = Judgement.of(request, rules, 0);
@@ -193,7 +193,7 @@ final class Appender {
     switch (judgement) {
       case Judgement.Refused(BatchVerdict.Refused why) -> refuse(request, why);
       case Judgement.Failed(RuntimeException bug) -> {
-        surroundings
+        context
             .bugs()
             .accept("looking into a batch of " + request.records().remaining() + " bytes", bug);
         refuse(
@@ -296,7 +296,7 @@ final class Appender {
   /// A drain lets transactions pass. A leader change can't lose or double their batches, and a held
   /// batch could be overtaken while the next one is verified.
   private boolean isPaused(AppendRequest request, RecordBatch batch) {
-    boolean leaving = surroundings.leaving().getAsBoolean() && progress.leadership().isReplicated();
+    boolean leaving = context.leaving().getAsBoolean() && progress.leadership().isReplicated();
     boolean safe = batch.isTransactional() && request.acks() == AppendRequest.ACKS_ALL;
     return (log.isSwitching() || (!safe && (leaving || progress.isDraining())))
         && !progress.isStopped();
@@ -315,12 +315,12 @@ final class Appender {
 
   /// Also true for the last broker of a cluster that has shrunk.
   private boolean mayHaveHadAnotherLeader() {
-    return surroundings.clustered().getAsBoolean() || progress.leadership().leaderEpoch() > 0;
+    return context.clustered().getAsBoolean() || progress.leadership().leaderEpoch() > 0;
   }
 
   private AppendResult write(RecordBatch batch) {
     if (progress.isStopped()) {
-      return new AppendResult.Refused(Role.Elsewhere.NOT_LEADER);
+      return new AppendResult.Refused(Leadership.NOT_LEADER);
     }
     batch.assign(log.endOffset(), progress.leadership().leaderEpoch());
     AppendResult result = log.append(batch.bytes());

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// A log as consumers see it in one leader epoch: up to the high watermark. Owned by the
 /// partition's loop.
 final class CommittedLog {
-  private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CommittedLog.class);
 
   private final PartitionLog log;
   private final int leaderEpoch;

@@ -25,11 +25,13 @@ final class Drain {
   private static final long BACKOFF_MS_MAX = 32_000;
   private static final long NANOS_PER_MS = 1_000_000;
 
-  private final Replica replica;
+  private final LocalReplica replica;
   private final PartitionLog log;
-  private final Replicator replicator;
+  private final ReplicationContext context;
   private final Loop loop;
   private final List<FollowerState> followers;
+  private final Runnable resumeAppends;
+  private final Runnable overdue;
   private final List<Waiter> waiters = new ArrayList<>(0);
   private State state = State.NONE;
   private long pausedUntilNanos;
@@ -50,12 +52,21 @@ final class Drain {
       long endOffset, Predicate<FollowerState> successors, Consumer<Boolean> done) {}
 
   /// @param followers a live view
-  Drain(Replica replica, PartitionLog log, Replicator replicator, List<FollowerState> followers) {
+  /// @param overdue called when the pause ends before the election
+  Drain(
+      LocalReplica replica,
+      PartitionLog log,
+      ReplicationContext context,
+      List<FollowerState> followers,
+      Runnable resumeAppends,
+      Runnable overdue) {
     this.replica = replica;
     this.log = log;
-    this.replicator = replicator;
-    this.loop = replicator.loop();
+    this.context = context;
+    this.loop = context.loop();
     this.followers = followers;
+    this.resumeAppends = resumeAppends;
+    this.overdue = overdue;
   }
 
   boolean pausesAppends() {
@@ -100,7 +111,7 @@ final class Drain {
     waiters.removeAll(reached);
     reached.forEach(waiter -> waiter.done.accept(true));
     if (!pausesAppends()) {
-      replica.resume();
+      resumeAppends.run();
     }
   }
 
@@ -108,7 +119,7 @@ final class Drain {
   void partitionEpochChanged() {
     if (state != State.NONE) {
       state = State.NONE;
-      replica.resume();
+      resumeAppends.run();
     }
   }
 
@@ -148,20 +159,19 @@ final class Drain {
     if (waiters.remove(waiter)) {
       failedNanos = loop.nanos();
       backoffMs = Math.clamp(2 * backoffMs, BACKOFF_MS_MIN, BACKOFF_MS_MAX);
-      replicator
+      context
           .news()
           .add("leading on, since broker " + handover.successorId() + " lags behind", replica);
       waiter.done.accept(false);
-      replica.resume();
+      resumeAppends.run();
     }
   }
 
   private void endPause() {
-    Followers current = replica.followers();
-    if (state == State.DRAINED && loop.nanos() - pausedUntilNanos >= 0 && current != null) {
+    if (state == State.DRAINED && loop.nanos() - pausedUntilNanos >= 0) {
       state = State.OVERDUE;
-      current.isr().review();
-      replica.resume();
+      overdue.run();
+      resumeAppends.run();
     }
   }
 }

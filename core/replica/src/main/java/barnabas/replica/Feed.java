@@ -27,7 +27,7 @@ final class Feed {
   /// How long a new high watermark waits for records to travel with.
   private static final long LINGER_MS = 100;
 
-  private final Partitions partitions;
+  private final LoopRef<Feeds> owner;
   private final int brokerId;
   private final long brokerEpoch;
   private final Consumer<Delivery> out;
@@ -56,8 +56,8 @@ final class Feed {
   private boolean lingerDue;
 
   /// Callable anywhere.
-  Feed(Partitions partitions, int brokerId, long brokerEpoch, Consumer<Delivery> out) {
-    this.partitions = partitions;
+  Feed(LoopRef<Feeds> owner, int brokerId, long brokerEpoch, Consumer<Delivery> out) {
+    this.owner = owner;
     this.brokerId = brokerId;
     this.brokerEpoch = brokerEpoch;
     this.out = out;
@@ -92,18 +92,17 @@ final class Feed {
 
   /// The link is gone, after so many ticks of silence.
   void close(int silentTicks) {
-    partitions.replicator().feeds().remove(this);
+    feeds().remove(this);
     streams.values().forEach(stream -> stream.lost(silentTicks));
   }
 
   /// Serves the stream that is held for a partition, if that can be done now.
   void offer(PartitionId id) {
     FeedStream stream = held.get(id);
-    Partition partition = partitions.find(id.topicId(), id.index());
-    Followers followers = partition == null ? null : partition.replica().followers();
-    if (stream != null && followers != null && followers.admits(stream)) {
+    StreamAcceptor leader = feeds().leader(id);
+    if (stream != null && leader != null && leader.admits(stream)) {
       held.remove(id);
-      followers.serve(stream);
+      leader.serve(stream);
     }
   }
 
@@ -122,7 +121,7 @@ final class Feed {
     lingering.add(stream);
     if (!lingerDue) {
       lingerDue = true;
-      partitions.loop().after(LINGER_MS, this::endLinger);
+      owner.loop().after(LINGER_MS, this::endLinger);
     }
   }
 
@@ -151,9 +150,13 @@ final class Feed {
     sendSoon();
   }
 
+  private Feeds feeds() {
+    return owner.value().get();
+  }
+
   private void open(Poll.Open open) {
-    partitions.replicator().feeds().add(this);
-    FeedStream stream = new FeedStream(this, open, partitions.replicator());
+    feeds().add(this);
+    FeedStream stream = new FeedStream(this, open, feeds().context());
     streams.put(open.stream(), stream);
     held.put(stream.partition(), stream);
     offer(stream.partition());
@@ -173,7 +176,7 @@ final class Feed {
   private void sendSoon() {
     if (!sendDue) {
       sendDue = true;
-      partitions.loop().atTurnEnd(this::send);
+      owner.loop().atTurnEnd(this::send);
     }
   }
 

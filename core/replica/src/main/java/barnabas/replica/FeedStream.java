@@ -17,16 +17,16 @@ final class FeedStream {
   private final Allowance allowance;
   private Poll.Report reported;
   private long nextOffset;
-  private @Nullable Source source;
+  private @Nullable StreamSource source;
   private boolean reading;
 
   /// Whether the last read failed. The next one waits for a tick.
   private boolean failed;
 
-  FeedStream(Feed feed, Poll.Open position, Replicator replicator) {
+  FeedStream(Feed feed, Poll.Open position, ReplicationContext context) {
     this.feed = feed;
     this.position = position;
-    this.allowance = new Allowance(replicator, feed.brokerId(), this::resume);
+    this.allowance = new Allowance(context, feed.brokerId(), this::resume);
     this.reported =
         Poll.Report.DEFAULT
             .withStartOffset(position.startOffset())
@@ -34,8 +34,13 @@ final class FeedStream {
     this.nextOffset = position.endOffset();
   }
 
-  Feed feed() {
-    return feed;
+  int followerId() {
+    return feed.brokerId();
+  }
+
+  /// The broker epoch of the follower's process.
+  long followerEpoch() {
+    return feed.brokerEpoch();
   }
 
   /// The follower's log when the stream began.
@@ -55,8 +60,8 @@ final class FeedStream {
   }
 
   /// From now on records are sent, and reports count.
-  void serve(Followers followers, FollowerState follower) {
-    source = new Source(followers, follower);
+  void serve(StreamSource leader) {
+    source = leader;
     tell();
     count();
   }
@@ -91,7 +96,7 @@ final class FeedStream {
   /// Sends a part soon, with or without records.
   void tell() {
     if (source != null && !reading && !failed) {
-      feed.ready(this, source.follower.isAwaited());
+      feed.ready(this, source.isAwaited());
     }
   }
 
@@ -113,13 +118,12 @@ final class FeedStream {
   }
 
   void end() {
-    Source served = source;
+    StreamSource served = source;
     source = null;
     feed.forget(this);
     allowance.spend(0);
     if (served != null) {
-      served.follower.streamEnded();
-      served.followers.watch();
+      served.ended();
     }
   }
 
@@ -132,7 +136,7 @@ final class FeedStream {
   /// Ends it because its link is gone.
   void lost(int silentTicks) {
     if (source != null) {
-      source.follower.linkLost(silentTicks);
+      source.linkLost(silentTicks);
     }
     end();
   }
@@ -145,7 +149,7 @@ final class FeedStream {
       done.run();
       return;
     }
-    PartitionLog log = source.followers.log();
+    PartitionLog log = source.log();
     int epoch = log.epochs().epochAt(nextOffset);
     EpochHistory.EpochEnd end =
         epoch == log.epochs().latest() ? null : log.epochs().endOf(epoch, log.endOffset());
@@ -169,22 +173,22 @@ final class FeedStream {
         });
   }
 
-  private int allowedBytes(Source served) {
-    return isExempt(served.follower) || !hasBacklog(served)
+  private int allowedBytes(StreamSource served) {
+    return isExempt(served) || !hasBacklog(served)
         ? Integer.MAX_VALUE
-        : allowance.claim(served.followers.replica());
+        : allowance.claim(served.replica());
   }
 
   /// Nothing slows down a follower for which producers wait.
-  private static boolean isExempt(FollowerState follower) {
-    return follower.isAwaited();
+  private static boolean isExempt(StreamSource served) {
+    return served.isAwaited();
   }
 
-  private boolean hasBacklog(Source served) {
-    return nextOffset < served.followers.log().writtenOffset();
+  private boolean hasBacklog(StreamSource served) {
+    return nextOffset < served.log().writtenOffset();
   }
 
-  private void deliver(Source served, ReadResult result, int epoch, long limit) {
+  private void deliver(StreamSource served, ReadResult result, int epoch, long limit) {
     switch (result) {
       case ReadResult.Batches(Payload records, long next) -> {
         failed = records.size() == 0 && nextOffset < limit;
@@ -192,23 +196,20 @@ final class FeedStream {
         if (records.size() > 0) {
           allowance.spend(records.size());
         }
-        feed.deliver(served.followers.part(served.follower, position.stream(), epoch, records));
+        feed.deliver(served.part(position.stream(), epoch, records));
         resume();
       }
       case ReadResult.OutOfRange _ -> end(Delivery.Correction.DEFAULT);
       case ReadResult.Refused _ -> {
         failed = true;
-        served.followers.unreadable(nextOffset);
+        served.readFailed(nextOffset);
       }
     }
   }
 
   private void count() {
     if (source != null) {
-      source.follower.reported(reported.startOffset(), Math.min(reported.safeOffset(), nextOffset));
-      source.followers.advanced(source.follower);
+      source.reported(reported.startOffset(), Math.min(reported.safeOffset(), nextOffset));
     }
   }
-
-  private record Source(Followers followers, FollowerState follower) {}
 }

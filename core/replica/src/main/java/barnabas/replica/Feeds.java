@@ -5,13 +5,31 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The feeds of one loop. Owned by that loop.
 final class Feeds {
+  private final ReplicationContext context;
+  private final Function<PartitionId, @Nullable StreamAcceptor> leaders;
   private final Set<Feed> feeds = new LinkedHashSet<>();
 
   /// The follower at the other end of each link to this broker, on whatever loop.
   private final List<Integer> linked = new ArrayList<>();
+
+  /// @param leaders finds a partition of this loop that has followers
+  Feeds(ReplicationContext context, Function<PartitionId, @Nullable StreamAcceptor> leaders) {
+    this.context = context;
+    this.leaders = leaders;
+  }
+
+  ReplicationContext context() {
+    return context;
+  }
+
+  @Nullable StreamAcceptor leader(PartitionId id) {
+    return leaders.apply(id);
+  }
 
   void add(Feed feed) {
     feeds.add(feed);

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +32,11 @@ final class Fetcher implements LinkHandler {
   /// How long a link is kept that no partition needs.
   private static final int UNUSED_TICKS_MAX = 10;
 
-  private final Replicator replicator;
+  private final ReplicationContext context;
   private final int leaderId;
+  private final ReceiveMemory receiveMemory;
+  private final IntSupplier windowBytes;
+  private final LongSupplier nextStream;
   private final Silence silence = new Silence();
   private final Set<Follower> followers = new LinkedHashSet<>();
   private final Map<Long, Follower> streams = new HashMap<>();
@@ -51,13 +56,19 @@ final class Fetcher implements LinkHandler {
   private boolean expected;
   private boolean pollDue;
 
-  Fetcher(Replicator replicator, int leaderId) {
-    this.replicator = replicator;
+  /// @param windowBytes the bytes that this leader may have in flight
+  /// @param nextStream returns increasing stream numbers
+  Fetcher(
+      ReplicationContext context,
+      int leaderId,
+      ReceiveMemory receiveMemory,
+      IntSupplier windowBytes,
+      LongSupplier nextStream) {
+    this.context = context;
     this.leaderId = leaderId;
-  }
-
-  Replicator replicator() {
-    return replicator;
+    this.receiveMemory = receiveMemory;
+    this.windowBytes = windowBytes;
+    this.nextStream = nextStream;
   }
 
   /// Keeps a link for another tick, for a replica whose log is not open yet. By it the leader knows
@@ -84,7 +95,7 @@ final class Fetcher implements LinkHandler {
 
   /// Begins a stream, and gives its number.
   long open(Follower follower, Poll.Open position) {
-    long stream = replicator.nextStream();
+    long stream = nextStream.getAsLong();
     streams.put(stream, follower);
     opens.put(stream, position.withStream(stream));
     pollSoon();
@@ -107,21 +118,21 @@ final class Fetcher implements LinkHandler {
   }
 
   void memoryFreed() {
-    if (replicator.windowBytes() > 2 * offeredBytes) {
+    if (windowBytes.getAsInt() > 2 * offeredBytes) {
       pollSoon();
     }
   }
 
   /// Dials the leader's present address now, unless there is a link to it.
   void dial() {
-    Peer peer = replicator.cluster().peer(leaderId);
+    Peer peer = context.cluster().peer(leaderId);
     if (dialer != null && dialer.peer().equals(peer)) {
       dialer.hurry();
       return;
     }
     hangUp();
     if (peer != null) {
-      dialer = new Dialer(replicator.cluster().links(), peer, Service.REPLICATION, this);
+      dialer = new Dialer(context.cluster().links(), peer, Service.REPLICATION, this);
     }
   }
 
@@ -142,7 +153,7 @@ final class Fetcher implements LinkHandler {
       return false;
     }
     if (dialer != null) {
-      silence.tick(dialer.link(), replicator.loop());
+      silence.tick(dialer.link(), context.loop());
     }
     poll(true);
     return true;
@@ -151,13 +162,13 @@ final class Fetcher implements LinkHandler {
   @Override
   public void opened(Link opened) {
     link = opened;
-    replicator.cluster().linkChanged(leaderId, true);
+    context.cluster().linkChanged(leaderId, true);
     followers.forEach(Follower::resume);
   }
 
   @Override
   public ByteBuffer memory(int bytes) {
-    arriving = replicator.memory().take(bytes);
+    arriving = receiveMemory.take(bytes);
     return arriving.bytes();
   }
 
@@ -190,7 +201,7 @@ final class Fetcher implements LinkHandler {
             followers.size(),
             reason);
       }
-      replicator.cluster().linkChanged(leaderId, false);
+      context.cluster().linkChanged(leaderId, false);
       disconnected();
     }
   }
@@ -227,7 +238,7 @@ final class Fetcher implements LinkHandler {
   private void pollSoon() {
     if (!pollDue) {
       pollDue = true;
-      replicator
+      context
           .loop()
           .atTurnEnd(
               () -> {
@@ -243,10 +254,10 @@ final class Fetcher implements LinkHandler {
     }
     List<Poll.Report> reports = new ArrayList<>(reporting.size());
     reporting.forEach(follower -> reports.add(follower.report()));
-    offeredBytes = replicator.windowBytes();
+    offeredBytes = windowBytes.getAsInt();
     Poll poll =
         new Poll(
-            replicator.partitions().brokerEpoch(),
+            context.brokerEpoch(),
             receivedCount,
             offeredBytes,
             ping,

@@ -25,10 +25,12 @@ final class Follower {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
   private static final long NO_STREAM = -1;
 
-  private final Replica replica;
+  private final LocalReplica replica;
   private final PartitionLog log;
   private final Fetcher fetcher;
-  private final Replicator replicator;
+  private final ReplicationContext context;
+  private final ReceiveMemory receiveMemory;
+  private final Pace pace;
   private final Leadership leadership;
   private long stream = NO_STREAM;
 
@@ -47,11 +49,19 @@ final class Follower {
   private boolean movingStart;
   private boolean stopped;
 
-  Follower(Replica replica, PartitionLog log, Fetcher fetcher) {
+  Follower(
+      LocalReplica replica,
+      PartitionLog log,
+      ReplicationContext context,
+      Fetcher fetcher,
+      ReceiveMemory receiveMemory,
+      Pace pace) {
     this.replica = replica;
     this.log = log;
+    this.context = context;
     this.fetcher = fetcher;
-    this.replicator = fetcher.replicator();
+    this.receiveMemory = receiveMemory;
+    this.pace = pace;
     this.leadership = replica.leadership();
   }
 
@@ -102,17 +112,14 @@ final class Follower {
   }
 
   private boolean isReady() {
-    return !stopped
-        && fetcher.isConnected()
-        && log.takesAppends()
-        && !Objects.requireNonNull(replica.health()).isTroubled();
+    return !stopped && fetcher.isConnected() && log.takesAppends() && !replica.isTroubled();
   }
 
   private void open() {
     Runnable changed = () -> fetcher.report(this);
-    intake = new Intake(replica, log, replicator, changed);
+    intake = new Intake(replica, log, context, pace, changed);
     if (replica.settings().followersServe()) {
-      reads = new FollowerReads(replica, log, replicator, changed);
+      reads = new FollowerReads(replica, log, context, changed);
     }
     stream =
         fetcher.open(
@@ -209,7 +216,7 @@ final class Follower {
   }
 
   private boolean isDirectoryHung() {
-    return replicator.memory().isHung(log.directory());
+    return receiveMemory.isHung(log.directory());
   }
 
   /// What the leader may count on.
@@ -232,7 +239,7 @@ final class Follower {
     if (!(log.appendCopied(batches, memory.hold(log.directory()))
         instanceof AppendResult.Refused(Refusal refusal))) {
       damaged = false;
-      replica.partition().counts().copied(batches.remaining());
+      replica.counts().copied(batches.remaining());
     } else if (!log.takesAppends()) {
       suspend();
     } else if (refusal.code() == ErrorCode.OFFSET_OUT_OF_RANGE && isEmptyAtLeadersStart()) {
@@ -302,7 +309,7 @@ final class Follower {
         offset,
         leadership.leaderId(),
         leadership.leaderEpoch());
-    replica.partition().counts().truncated(log.endOffset() - offset);
+    replica.counts().truncated(log.endOffset() - offset);
     log.truncate(offset, afterCut(() -> {}));
   }
 

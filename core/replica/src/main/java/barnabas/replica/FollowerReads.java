@@ -19,9 +19,9 @@ final class FollowerReads {
   /// For so long after a failed read, consumers stay with the leader.
   private static final long FAILED_NANOS = 60_000_000_000L;
 
-  private final Replica replica;
+  private final LocalReplica replica;
   private final PartitionLog log;
-  private final Replicator replicator;
+  private final ReplicationContext context;
   private final Runnable changed;
   private final CommittedLog committed;
   private final Watches watches = new Watches();
@@ -35,15 +35,16 @@ final class FollowerReads {
   private boolean watched;
 
   /// @param changed called when there is something to report to the leader
-  FollowerReads(Replica replica, PartitionLog log, Replicator replicator, Runnable changed) {
+  FollowerReads(
+      LocalReplica replica, PartitionLog log, ReplicationContext context, Runnable changed) {
     this.replica = replica;
     this.log = log;
-    this.replicator = replicator;
+    this.context = context;
     this.changed = changed;
     this.committed =
         new CommittedLog(
             log, replica.leadership().leaderEpoch(), this::highWatermark, () -> !serving);
-    this.expectedUntilNanos = replicator.loop().nanos();
+    this.expectedUntilNanos = context.loop().nanos();
     this.failedUntilNanos = expectedUntilNanos;
   }
 
@@ -58,7 +59,7 @@ final class FollowerReads {
 
   /// Goes on after a change of the log, the metadata or the leader's high watermark.
   void review(long leadersHighWatermark) {
-    long nowNanos = replicator.loop().nanos();
+    long nowNanos = context.loop().nanos();
     boolean moved = highWatermark != leadersHighWatermark;
     highWatermark = leadersHighWatermark;
     boolean serves = isInSync() && nowNanos - failedUntilNanos >= 0;
@@ -79,11 +80,11 @@ final class FollowerReads {
   }
 
   void read(ReadRequest request, Consumer<ReadAnswer> answer) {
-    if (!serving || !request.nearBrokers().contains(replicator.brokerId())) {
+    if (!serving || !request.nearBrokers().contains(context.brokerId())) {
       answer.accept(ASK_LEADER);
       return;
     }
-    expectedUntilNanos = replicator.loop().nanos() + EXPECTED_NANOS;
+    expectedUntilNanos = context.loop().nanos() + EXPECTED_NANOS;
     review(highWatermark);
     ReadAnswer objection = committed.objection(request);
     if (objection != null) {
@@ -107,7 +108,7 @@ final class FollowerReads {
   /// A high watermark beyond this log tells sooner than the metadata that it has left the ISR.
   private boolean isInSync() {
     return highWatermark <= log.safeOffset()
-        && replica.leadership().inSync().contains(replicator.brokerId());
+        && replica.leadership().inSync().contains(context.brokerId());
   }
 
   private static boolean movesPosition(ReadAnswer answer) {
@@ -119,8 +120,8 @@ final class FollowerReads {
       return read;
     }
     if (serving && !movesPosition(read)) {
-      replicator.news().add("sending consumers to the leader after " + read.error(), replica);
-      failedUntilNanos = replicator.loop().nanos() + FAILED_NANOS;
+      context.news().add("sending consumers to the leader after " + read.error(), replica);
+      failedUntilNanos = context.loop().nanos() + FAILED_NANOS;
       review(highWatermark);
     }
     return ASK_LEADER;

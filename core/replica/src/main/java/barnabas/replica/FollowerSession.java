@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,10 +28,11 @@ final class FollowerSession implements LinkHandler {
   private static final int STREAMS_MAX = 100_000;
 
   private final Loop loop;
-  private final ClusterAccess cluster;
+  private final Function<PartitionId, LoopRef<Feeds>> owners;
+  private final List<LoopRef<Feeds>> allLoops;
   private final Consumer<FollowerSession> ended;
   private final Silence silence = new Silence();
-  private final Map<Partitions, Branch> branches = new LinkedHashMap<>();
+  private final Map<Loop, Branch> branches = new LinkedHashMap<>();
   private final Map<Long, Branch> streams = new HashMap<>();
 
   /// Who made each delivery that the follower has not confirmed, the oldest first.
@@ -38,9 +40,14 @@ final class FollowerSession implements LinkHandler {
 
   private @Nullable Link link;
 
-  FollowerSession(Loop loop, ClusterAccess cluster, Consumer<FollowerSession> ended) {
+  FollowerSession(
+      Loop loop,
+      Function<PartitionId, LoopRef<Feeds>> owners,
+      List<LoopRef<Feeds>> allLoops,
+      Consumer<FollowerSession> ended) {
     this.loop = loop;
-    this.cluster = cluster;
+    this.owners = owners;
+    this.allLoops = allLoops;
     this.ended = ended;
   }
 
@@ -71,7 +78,7 @@ final class FollowerSession implements LinkHandler {
     }
     poll.opens().forEach(open -> open(from, poll.brokerEpoch(), open));
     poll.reports().forEach(report -> branchOf(report.stream()).reports.add(report));
-    int windowBytes = Math.clamp(poll.windowBytes(), 0, ReceiveMemory.WINDOW_BYTES_MAX);
+    int windowBytes = Math.clamp(poll.windowBytes(), 0, ReplicationContext.WINDOW_BYTES_MAX);
     for (Branch branch : branches.values()) {
       branch.forward(poll.brokerEpoch(), windowBytes / branches.size());
     }
@@ -100,15 +107,16 @@ final class FollowerSession implements LinkHandler {
   }
 
   private void tellAllLoops(int brokerId, ObjIntConsumer<Feeds> news) {
-    for (Partitions each : cluster.loops()) {
-      runOn(each.loop(), () -> news.accept(each.replicator().feeds(), brokerId));
+    for (LoopRef<Feeds> each : allLoops) {
+      runOn(each.loop(), () -> news.accept(each.value().get(), brokerId));
     }
   }
 
   private void open(Link from, long brokerEpoch, Poll.Open open) {
     require(streams.size() < STREAMS_MAX, "too many streams");
-    Partitions owner = cluster.owner(new PartitionId(open.topicId(), open.partition()));
-    Branch branch = branches.computeIfAbsent(owner, _ -> new Branch(from, brokerEpoch, owner));
+    LoopRef<Feeds> owner = owners.apply(new PartitionId(open.topicId(), open.partition()));
+    Branch branch =
+        branches.computeIfAbsent(owner.loop(), _ -> new Branch(from, brokerEpoch, owner));
     require(streams.put(open.stream(), branch) == null, "a stream is opened twice");
     branch.opens.add(open);
   }
@@ -145,14 +153,11 @@ final class FollowerSession implements LinkHandler {
     private int received;
     private int windowBytes;
 
-    Branch(Link to, long brokerEpoch, Partitions partitions) {
-      owner = partitions.loop();
+    Branch(Link to, long brokerEpoch, LoopRef<Feeds> feeds) {
+      owner = feeds.loop();
       feed =
           new Feed(
-              partitions,
-              to.peerId(),
-              brokerEpoch,
-              delivery -> runOn(loop, () -> send(to, delivery)));
+              feeds, to.peerId(), brokerEpoch, delivery -> runOn(loop, () -> send(to, delivery)));
     }
 
     void forward(long brokerEpoch, int shareBytes) {

@@ -157,7 +157,7 @@ final class FollowerState {
   }
 
   boolean lags(long lagMsMax) {
-    return behindTicks > 0 && behindTicks * Replicator.TICK_MS >= lagMsMax;
+    return behindTicks > 0 && behindTicks * ReplicationContext.TICK_MS >= lagMsMax;
   }
 
   /// @param linked whether its broker has a link here, if only for other partitions

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The other replicas of a partition that this broker leads: whose streams are served, and how far
 /// they have come together. Owned by the partition's loop, for one leader epoch.
-final class Followers {
-  private final Replica replica;
+final class Followers implements FollowerView, StreamAcceptor {
+  private final LocalReplica replica;
   private final PartitionLog log;
   private final Progress progress;
-  private final Replicator replicator;
+  private final ReplicationContext context;
+  private final Feeds feeds;
   private final List<FollowerState> all = new ArrayList<>(2);
   private final IsrPolicy isr;
   private final Drain drain;
@@ -22,34 +23,57 @@ final class Followers {
   private long spreadHighWatermark;
   private long spreadEverywhereOffset;
 
-  Followers(Replica replica, PartitionLog log, Progress progress, Replicator replicator) {
+  /// @param resumeAppends called when a pause of appends may have ended
+  Followers(
+      LocalReplica replica,
+      PartitionLog log,
+      Progress progress,
+      ReplicationContext context,
+      Feeds feeds,
+      IsrRequests requests,
+      Runnable resumeAppends) {
     this.replica = replica;
     this.log = log;
     this.progress = progress;
-    this.replicator = replicator;
-    this.drain = new Drain(replica, log, replicator, all);
-    this.isr = new IsrPolicy(replica, log, progress, replicator, all, drain);
+    this.context = context;
+    this.feeds = feeds;
+    this.drain = new Drain(replica, log, context, all, resumeAppends, this::reviewIsr);
+    this.isr = new IsrPolicy(replica, log, progress, context, requests, all, drain);
     changed();
-  }
-
-  Replica replica() {
-    return replica;
-  }
-
-  PartitionLog log() {
-    return log;
-  }
-
-  IsrPolicy isr() {
-    return isr;
   }
 
   Drain drain() {
     return drain;
   }
 
-  /// The smallest safe end of those that are in the ISR, or on their way into it.
-  long safeOffset() {
+  /// See [IsrPolicy#isCutOff].
+  boolean isCutOff() {
+    return isr.isCutOff();
+  }
+
+  @Override
+  public boolean isIsolated() {
+    return isr.isIsolated();
+  }
+
+  @Override
+  public boolean pausesAppends() {
+    return drain.pausesAppends();
+  }
+
+  @Override
+  public boolean isElectionPending() {
+    return drain.isOverdue();
+  }
+
+  @Override
+  public void highWatermarkChecked() {
+    spreadOffsets();
+    drain.advance();
+  }
+
+  @Override
+  public long safeOffset() {
     long least = Long.MAX_VALUE;
     for (FollowerState follower : all) {
       if (follower.isAwaited()) {
@@ -68,8 +92,8 @@ final class Followers {
     return Math.max(0, least);
   }
 
-  /// The smallest start of the replicas that may be elected.
-  long lowWatermark() {
+  @Override
+  public long lowWatermark() {
     long least = log.startOffset();
     for (FollowerState follower : all) {
       if (isComplete(follower)) {
@@ -82,7 +106,7 @@ final class Followers {
   /// The follower to which a consumer is sent, null if it stays with the leader (KIP-392).
   @Nullable FollowerState nearTo(ReadRequest request) {
     List<Integer> near = request.nearBrokers();
-    if (near.isEmpty() || near.contains(replicator.brokerId())) {
+    if (near.isEmpty() || near.contains(context.brokerId())) {
       return null;
     }
     for (FollowerState follower : all) {
@@ -109,28 +133,28 @@ final class Followers {
 
   void brokersChanged() {
     for (FollowerState follower : all) {
-      follower.registered(replicator.partitions().image().brokers().get(follower.brokerId()));
+      follower.registered(context.image().brokers().get(follower.brokerId()));
       isr.consider(follower);
       watchUnlessAtRest(follower);
     }
     isr.review();
   }
 
-  /// Whether a stream is of this leader epoch, and from the registered process of a replica.
-  boolean admits(FeedStream stream) {
-    FollowerState follower = find(stream.feed().brokerId());
+  @Override
+  public boolean admits(FeedStream stream) {
+    FollowerState follower = find(stream.followerId());
     return follower != null
         && isOfThisEpoch(stream)
         && isOfRegisteredProcess(stream, follower)
         && follower.isNewest(stream.position().stream());
   }
 
-  /// Serves an admitted stream if the logs agree, else tells the follower what to do.
-  void serve(FeedStream stream) {
-    FollowerState follower = Objects.requireNonNull(find(stream.feed().brokerId()));
+  @Override
+  public void serve(FeedStream stream) {
+    FollowerState follower = Objects.requireNonNull(find(stream.followerId()));
     Poll.Open position = stream.position();
     follower.opened(position.stream());
-    watch();
+    replica.watch();
     Delivery.Correction correction =
         new LogComparison(log.epochs(), log.startOffset(), log.writtenOffset(), purgedOffset())
             .correction(position, isComplete(follower));
@@ -142,24 +166,18 @@ final class Followers {
       log.suspect(position.endOffset());
     }
     follower.served(stream, log.writtenOffset());
-    stream.serve(this, follower);
-  }
-
-  /// A follower has reported.
-  void advanced(FollowerState follower) {
-    isr.consider(follower);
-    progress.advance();
+    stream.serve(new Source(follower));
   }
 
   /// The log's start or written end has moved.
   void logMoved() {
-    replicator.noteProduced();
+    context.noteProduced();
     eachStream(FeedStream::wake);
-    watch();
+    replica.watch();
   }
 
   /// Lets the followers know how far all have come, if that is news.
-  void spreadOffsets() {
+  private void spreadOffsets() {
     long everywhere = everywhereOffset();
     if (spreadHighWatermark != progress.highWatermark() || spreadEverywhereOffset != everywhere) {
       spreadHighWatermark = progress.highWatermark();
@@ -168,37 +186,10 @@ final class Followers {
     }
   }
 
-  Delivery.Part part(FollowerState to, long stream, int batchEpoch, Payload records) {
-    return new Delivery.Part(
-        stream,
-        log.startOffset(),
-        progress.highWatermark(),
-        log.endOffset(),
-        everywhereOffset(),
-        purgedOffset(),
-        batchEpoch,
-        records,
-        !to.isAwaited() && replicator.isBusy(),
-        List.of());
-  }
-
-  /// A read for a follower has failed. Committed records are repaired from another replica; others
-  /// would hold the high watermark back for ever.
-  void unreadable(long offset) {
-    if (offset >= progress.highWatermark()) {
-      replica.troubled("records can't be read for followers");
-    }
-  }
-
-  void watch() {
-    replica.watch();
-  }
-
   void tick() {
     for (FollowerState follower : all) {
       follower.tick(
-          log.writtenOffset(),
-          follower.stream() != null || replicator.feeds().reach(follower.brokerId()));
+          log.writtenOffset(), follower.stream() != null || feeds.reach(follower.brokerId()));
       watchUnlessAtRest(follower);
     }
     isr.tick();
@@ -210,9 +201,13 @@ final class Followers {
     eachStream(FeedStream::end);
   }
 
+  private void reviewIsr() {
+    isr.review();
+  }
+
   private void watchUnlessAtRest(FollowerState follower) {
     if (!follower.isAtRest(log.writtenOffset())) {
-      watch();
+      replica.watch();
     }
   }
 
@@ -221,7 +216,7 @@ final class Followers {
   }
 
   private static boolean isOfRegisteredProcess(FeedStream stream, FollowerState follower) {
-    return stream.feed().brokerEpoch() == follower.brokerEpoch();
+    return stream.followerEpoch() == follower.brokerEpoch();
   }
 
   private boolean isComplete(FollowerState follower) {
@@ -235,13 +230,13 @@ final class Followers {
   private void assign(List<Integer> replicas) {
     eachStream(
         stream -> {
-          if (!replicas.contains(stream.feed().brokerId())) {
+          if (!replicas.contains(stream.followerId())) {
             stream.end(Delivery.Correction.DEFAULT);
           }
         });
     all.removeIf(follower -> !replicas.contains(follower.brokerId()));
     for (int brokerId : replicas) {
-      if (brokerId != replicator.brokerId() && find(brokerId) == null) {
+      if (brokerId != context.brokerId() && find(brokerId) == null) {
         all.add(new FollowerState(brokerId));
       }
     }
@@ -262,6 +257,72 @@ final class Followers {
       if (stream != null) {
         task.accept(stream);
       }
+    }
+  }
+
+  /// Connects one follower's stream to this leader.
+  private final class Source implements StreamSource {
+    private final FollowerState follower;
+
+    Source(FollowerState follower) {
+      this.follower = follower;
+    }
+
+    @Override
+    public LocalReplica replica() {
+      return replica;
+    }
+
+    @Override
+    public PartitionLog log() {
+      return log;
+    }
+
+    @Override
+    public boolean isAwaited() {
+      return follower.isAwaited();
+    }
+
+    @Override
+    public Delivery.Part part(long stream, int batchEpoch, Payload records) {
+      return new Delivery.Part(
+          stream,
+          log.startOffset(),
+          progress.highWatermark(),
+          log.endOffset(),
+          everywhereOffset(),
+          purgedOffset(),
+          batchEpoch,
+          records,
+          !follower.isAwaited() && context.isBusy(),
+          List.of());
+    }
+
+    @Override
+    public void reported(long startOffset, long safeOffset) {
+      follower.reported(startOffset, safeOffset);
+      isr.consider(follower);
+      progress.advance();
+    }
+
+    /// Committed records are repaired from another replica. Uncommitted ones would block the high
+    /// watermark forever, so the leader resigns.
+    @Override
+    public void readFailed(long offset) {
+      if (offset >= progress.highWatermark()) {
+        replica.troubled("records can't be read for followers");
+      }
+    }
+
+    @Override
+    public void linkLost(int silentTicks) {
+      follower.linkLost(silentTicks);
+    }
+
+    @Override
+    public void ended() {
+      follower.streamEnded();
+      replica.watch();
     }
   }
 }

@@ -16,9 +16,10 @@ final class Intake {
   /// If so many hurried turns in a row don't achieve that, one part at a time is too slow.
   private static final int HURRIED_TURNS_MAX = 32;
 
-  private final Replica replica;
+  private final LocalReplica replica;
   private final PartitionLog log;
-  private final Replicator replicator;
+  private final ReplicationContext context;
+  private final Pace pace;
   private final Runnable changed;
   private final long firstOffset;
   private Mode mode = Mode.FREE;
@@ -37,10 +38,16 @@ final class Intake {
   private boolean caughtUp;
 
   /// @param changed called when there is something to report to the leader
-  Intake(Replica replica, PartitionLog log, Replicator replicator, Runnable changed) {
+  Intake(
+      LocalReplica replica,
+      PartitionLog log,
+      ReplicationContext context,
+      Pace pace,
+      Runnable changed) {
+    this.pace = pace;
     this.replica = replica;
     this.log = log;
-    this.replicator = replicator;
+    this.context = context;
     this.changed = changed;
     this.firstOffset = log.endOffset();
   }
@@ -65,7 +72,7 @@ final class Intake {
     leaderBusy = part.busy();
     highWatermark = part.highWatermark();
     if (part.records().size() > 0 && isInSync()) {
-      replicator.noteProduced();
+      context.noteProduced();
     }
     if (turn != null && turn.hasBegun() && copiedBytes == 0) {
       copiedBytes = part.records().size();
@@ -76,10 +83,8 @@ final class Intake {
   void review() {
     caughtUp |= log.endOffset() >= highWatermark;
     long nextRate =
-        replica
-            .settings()
-            .followerThrottle()
-            .rateFor(replicator.brokerId(), replica, replicator.partitions().image());
+        Throttle.rateFor(
+            replica.settings().followerThrottle(), context.brokerId(), replica, context.image());
     Mode next = modeAt(nextRate);
     if (next != mode
         || nextRate != rate
@@ -90,7 +95,7 @@ final class Intake {
       changed.run();
     }
     if (next == Mode.THROTTLED && (next != mode || nextRate != rate)) {
-      replicator
+      context
           .news()
           .add("follower.replication.throttled.rate of " + nextRate + " applies", replica);
     }
@@ -117,7 +122,7 @@ final class Intake {
     if (throttledRate != ThrottleSettings.UNLIMITED) {
       return Mode.THROTTLED;
     }
-    if (caughtUp || !(leaderBusy || replicator.isBusy()) || !isSpare()) {
+    if (caughtUp || !(leaderBusy || context.isBusy()) || !isSpare()) {
       return Mode.FREE;
     }
     if (gainsOnLeader()) {
@@ -127,12 +132,12 @@ final class Intake {
   }
 
   private boolean isInSync() {
-    return replica.leadership().inSync().contains(replicator.brokerId());
+    return replica.leadership().inSync().contains(context.brokerId());
   }
 
   /// Whether only new replicas are out of sync. Else durability comes before latency.
   private boolean isSpare() {
-    PartitionState state = replicator.partitions().image().partition(replica.id());
+    PartitionState state = context.image().partition(replica.id());
     return state != null
         && state.replicas().stream()
             .allMatch(each -> state.isr().contains(each) || state.adding().contains(each));
@@ -146,14 +151,14 @@ final class Intake {
     switch (mode) {
       case FREE -> {}
       case THROTTLED ->
-          turn = Throttle.ask(replicator, Replicator::followerThrottle, rate, this::grant);
+          turn = Throttle.ask(context.loop(), context.followerThrottle(), rate, this::grant);
       case PACED -> {
         hurriedTurns = 0;
-        turn = replicator.pace().ask(this::grant);
+        turn = pace.ask(this::grant);
       }
       case HURRIED -> {
         hurriedTurns++;
-        turn = replicator.pace().hurry(this::grant);
+        turn = pace.hurry(this::grant);
       }
     }
   }

@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// Only the metadata settle a change, never an answer. Until the partition epoch moves, the leader
 /// waits for the old members and the proposed ones, and asks again with each tick for what it wants
 /// by then. Even an unchanged ISR moves the epoch, and so voids the requests before it.
-final class IsrPolicy {
+final class IsrPolicy implements IsrRequests.Proposer {
   /// For so many ticks the controller may leave a change unsettled before it counts as unreachable.
   private static final int UNSETTLED_TICKS_MAX = 3;
 
-  private final Replica replica;
+  private final LocalReplica replica;
   private final PartitionLog log;
   private final Progress progress;
-  private final Replicator replicator;
+  private final ReplicationContext context;
+  private final IsrRequests requests;
   private final List<FollowerState> followers;
   private final Drain drain;
   private int unsettledTicks;
@@ -27,18 +28,20 @@ final class IsrPolicy {
 
   /// @param followers whoever they are at the time
   IsrPolicy(
-      Replica replica,
+      LocalReplica replica,
       PartitionLog log,
       Progress progress,
-      Replicator replicator,
+      ReplicationContext context,
+      IsrRequests requests,
       List<FollowerState> followers,
       Drain drain) {
-    this.drain = drain;
     this.replica = replica;
     this.log = log;
     this.progress = progress;
-    this.replicator = replicator;
+    this.context = context;
+    this.requests = requests;
     this.followers = followers;
+    this.drain = drain;
   }
 
   /// The partition epoch has moved.
@@ -62,7 +65,7 @@ final class IsrPolicy {
   /// Asks the controller, if there is anything to settle.
   void review() {
     if (isUnsettled()) {
-      replicator.requests().alter(this);
+      requests.alter(this);
       replica.watch();
     }
   }
@@ -71,26 +74,26 @@ final class IsrPolicy {
     boolean wasIsolated = isIsolated();
     unsettledTicks = isUnsettled() ? unsettledTicks + 1 : 0;
     if (!wasIsolated && isIsolated()) {
-      replicator
+      context
           .news()
           .add("refusing appends, since neither followers nor controller answer", replica);
     }
     review();
   }
 
-  /// What to ask for at this moment, null if nothing.
-  AlterIsr.@Nullable Change change() {
+  @Override
+  public AlterIsr.@Nullable Change change() {
     if (progress.isStopped() || !isUnsettled()) {
       return null;
     }
     List<AlterIsr.Member> members = new ArrayList<>();
-    members.add(new AlterIsr.Member(replicator.brokerId(), replicator.partitions().brokerEpoch()));
+    members.add(new AlterIsr.Member(context.brokerId(), context.brokerEpoch()));
     for (FollowerState follower : followers) {
       if (isWanted(follower)) {
         members.add(new AlterIsr.Member(follower.brokerId(), follower.brokerEpoch()));
       }
       if (!logged && isUnsettled(follower)) {
-        replicator.news().add("broker " + follower.brokerId() + " " + fate(follower), replica);
+        context.news().add("broker " + follower.brokerId() + " " + fate(follower), replica);
       }
     }
     logged = true;

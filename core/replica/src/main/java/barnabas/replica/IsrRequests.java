@@ -23,23 +23,36 @@ final class IsrRequests {
   private static final int PARTITIONS_MAX = 1_000;
   private static final int REASONS_MAX = 3;
 
-  private final Partitions partitions;
-  private final ClusterAccess cluster;
-  private final SequencedSet<IsrPolicy> altering = new LinkedHashSet<>();
-  private final SequencedSet<ReplicaHealth> leaving = new LinkedHashSet<>();
+  private final ReplicationContext context;
+  private final SequencedSet<Proposer> altering = new LinkedHashSet<>();
+  private final SequencedSet<Resigner> leaving = new LinkedHashSet<>();
   private boolean busy;
 
-  IsrRequests(Partitions partitions, ClusterAccess cluster) {
-    this.partitions = partitions;
-    this.cluster = cluster;
+  /// A leader that wants its ISR changed.
+  interface Proposer {
+    /// The change to request now; null if there is none.
+    AlterIsr.@Nullable Change change();
   }
 
-  void alter(IsrPolicy isr) {
+  /// A replica that may have to leave the ISR.
+  interface Resigner {
+    /// Why it should resign now; null if it should not.
+    @Nullable String reasonToStepAside();
+
+    /// Notes that the request is being sent, and returns its entry.
+    ResignFromIsr.Replica stepAside(String reason);
+  }
+
+  IsrRequests(ReplicationContext context) {
+    this.context = context;
+  }
+
+  void alter(Proposer isr) {
     altering.add(isr);
     sendSoon();
   }
 
-  void stepAside(ReplicaHealth replica) {
+  void stepAside(Resigner replica) {
     leaving.add(replica);
     sendSoon();
   }
@@ -48,7 +61,7 @@ final class IsrRequests {
   private void sendSoon() {
     if (!busy && !(altering.isEmpty() && leaving.isEmpty())) {
       busy = true;
-      partitions
+      context
           .loop()
           .atTurnEnd(() -> submit(nextStepAside(), () -> submit(nextAlterIsr(), this::sent)));
     }
@@ -60,35 +73,37 @@ final class IsrRequests {
   }
 
   private void submit(@Nullable Command<?> command, Runnable then) {
-    if (command == null || partitions.isStopped()) {
+    if (command == null || context.isStopped()) {
       then.run();
       return;
     }
-    cluster.submit(
-        command,
-        TIMEOUT_MS,
-        answer -> {
-          LOG.debug("{} is answered with {}", command, answer);
-          then.run();
-        });
+    context
+        .cluster()
+        .submit(
+            command,
+            TIMEOUT_MS,
+            answer -> {
+              LOG.debug("{} is answered with {}", command, answer);
+              then.run();
+            });
   }
 
   private @Nullable ResignFromIsr nextStepAside() {
     List<ResignFromIsr.Replica> replicas = new ArrayList<>();
     Set<String> reasons = new LinkedHashSet<>();
     while (!leaving.isEmpty() && replicas.size() < PARTITIONS_MAX) {
-      ReplicaHealth health = leaving.removeFirst();
-      String reason = health.reasonToStepAside();
+      Resigner replica = leaving.removeFirst();
+      String reason = replica.reasonToStepAside();
       if (reason != null) {
         reasons.add(reason);
-        replicas.add(health.stepAside(reason));
+        replicas.add(replica.stepAside(reason));
       }
     }
     return replicas.isEmpty()
         ? null
         : new ResignFromIsr(
-            cluster.links().nodeId(),
-            partitions.brokerEpoch(),
+            context.brokerId(),
+            context.brokerEpoch(),
             replicas,
             String.join("; ", reasons.stream().limit(REASONS_MAX).toList()));
   }
@@ -103,6 +118,6 @@ final class IsrRequests {
     }
     return changes.isEmpty()
         ? null
-        : new AlterIsr(cluster.links().nodeId(), partitions.brokerEpoch(), changes);
+        : new AlterIsr(context.brokerId(), context.brokerEpoch(), changes);
   }
 }

@@ -1,9 +1,12 @@
 package barnabas.replica;
 
+import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
+import barnabas.record.RecordBatch;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,34 +24,53 @@ final class Leader {
   private static final long LATEST_TIERED = -5;
   private static final long EARLIEST_PENDING_UPLOAD = -6;
 
+  private final LocalReplica replica;
   private final PartitionLog log;
   private final Progress progress;
   private final CommittedLog committed;
   private final Appender appender;
   private final Transactions transactions;
-  private final Runnable startMoved;
   private LeaderSettings settings;
+  private @Nullable Followers followers;
 
+  /// @param refused kept by the replica across leader epochs
+  /// @param listeners a live view
+  /// @param parked called when a request begins to wait, so that its timeout is checked
+  /// @param advanced called when the high watermark has advanced
   Leader(
+      LocalReplica replica,
       PartitionLog log,
-      Progress progress,
-      Appender appender,
-      Transactions transactions,
-      LeaderSettings settings,
-      Runnable startMoved) {
+      LeaderContext context,
+      RefusedProducers refused,
+      List<PartitionListener> listeners,
+      Runnable parked,
+      Runnable advanced) {
+    Leadership leadership = replica.leadership();
+    this.replica = replica;
     this.log = log;
-    this.progress = progress;
+    this.settings = replica.settings().leader();
+    this.progress =
+        new Progress(
+            context.loop(), log, leadership, settings.inSyncReplicasMin(), parked, advanced);
     this.committed =
         new CommittedLog(
-            log, progress.leadership().leaderEpoch(), progress::highWatermark, progress::isStopped);
-    this.appender = appender;
-    this.transactions = transactions;
-    this.settings = settings;
-    this.startMoved = startMoved;
+            log, leadership.leaderEpoch(), progress::highWatermark, progress::isStopped);
+    var verifications = new Verifications(replica, log);
+    this.appender =
+        new Appender(context, log, progress, verifications, settings, refused, replica.counts());
+    this.transactions =
+        new Transactions(context.loop(), log, progress, this::appendOwn, verifications, listeners);
   }
 
-  PartitionLog log() {
-    return log;
+  /// Starts to track followers. Called once, as soon as the partition has other replicas.
+  void replicate(ReplicationContext context, Feeds feeds, IsrRequests requests) {
+    followers = new Followers(replica, log, progress, context, feeds, requests, this::resume);
+    progress.replicate(followers);
+  }
+
+  /// Null before [#replicate].
+  @Nullable Followers followers() {
+    return followers;
   }
 
   long highWatermark() {
@@ -59,33 +81,98 @@ final class Leader {
     return log.lastStableOffset(highWatermark());
   }
 
-  /// Takes markers.
-  Transactions transactions() {
-    return transactions;
+  /// See [Progress#isEstablished].
+  boolean isEstablished() {
+    return progress.isEstablished();
   }
 
-  /// Takes appends.
-  Appender appender() {
-    return appender;
-  }
-
-  /// What is committed, and who waits for more.
-  Progress progress() {
-    return progress;
-  }
-
-  void changed(LeaderSettings changedSettings, Leadership leadership) {
+  /// Takes a change of settings or metadata within the leader epoch.
+  void changed() {
+    Leadership leadership = replica.leadership();
     LOG.debug("{}: {} becomes {}", log.id(), progress.leadership(), leadership);
-    settings = changedSettings;
+    settings = replica.settings().leader();
     appender.settings(settings);
     progress.changed(leadership, settings.inSyncReplicasMin());
+    if (followers != null) {
+      followers.changed();
+    }
+    progress.advance();
   }
 
-  /// Nothing more will be committed here.
+  /// Ends the leader epoch, and fails all waiting requests.
   void stop(Refusal refusal) {
     AppendAnswer answer = AppendAnswer.unsettled(refusal.code(), refusal.reason());
     appender.stop(answer);
     progress.stop(answer);
+    if (followers != null) {
+      followers.stop();
+    }
+  }
+
+  void append(AppendRequest request) {
+    try {
+      appender.append(request);
+    } catch (RuntimeException bug) {
+      replica.failAfterBug(bug);
+      if (request.listener().awaits(request.slot())) {
+        request.answer(AppendAnswer.refused(ErrorCode.UNKNOWN_SERVER_ERROR, null));
+      }
+    }
+  }
+
+  /// Appends a batch that the broker created, at once or not at all.
+  AppendResult appendOwn(RecordBatch batch) {
+    try {
+      replica.watch();
+      return appender.appendOwn(batch);
+    } catch (RuntimeException bug) {
+      replica.failAfterBug(bug);
+      return new AppendResult.Refused(LocalReplica.APPEND_BUG);
+    }
+  }
+
+  Transactions transactions() {
+    return transactions;
+  }
+
+  /// Runs a task once, when the high watermark advances or the leader stops.
+  Watch watch(Runnable moved) {
+    return progress.watch(moved);
+  }
+
+  /// Recalculates the high watermark after the log's safe offset has advanced.
+  void advance() {
+    progress.advance();
+  }
+
+  /// Fails the appends from an offset on, which the log has rolled back.
+  void undone(long from, Refusal refusal) {
+    appender.undone(from, refusal);
+  }
+
+  /// Continues with paused appends, if the pause has ended.
+  void resume() {
+    appender.resume();
+  }
+
+  /// Fails the requests that have timed out, and returns whether others still wait.
+  boolean refuseOverdue(long nowNanos) {
+    return progress.refuseOverdue(nowNanos);
+  }
+
+  /// Removes the waiting appends, for this broker's next leader epoch.
+  CarriedAppends carryOver() {
+    return progress.carryOver();
+  }
+
+  /// See [Progress#takeOver].
+  boolean takeOver(CarriedAppends carried) {
+    return progress.takeOver(carried);
+  }
+
+  /// See [Progress#releaseCarried].
+  void releaseCarried() {
+    progress.releaseCarried();
   }
 
   void read(ReadRequest request, Consumer<ReadAnswer> answer) {
@@ -107,7 +194,6 @@ final class Leader {
         && request.offset() >= committed.readableEnd(request.readCommitted())) {
       return ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
-    Followers followers = progress.followers();
     FollowerState near = followers == null ? null : followers.nearTo(request);
     return near == null ? null : committed.empty(ErrorCode.NONE).preferring(near.brokerId());
   }
@@ -194,7 +280,7 @@ final class Leader {
                 // Kafka Streams asks again and again, mostly for what is gone already.
                 if (start > before) {
                   LOG.info("{}: starts at {}, as a client asked", log.name(), start);
-                  startMoved.run();
+                  replica.startMoved();
                 }
                 progress.awaitDeletion(
                     start,

@@ -2,6 +2,8 @@ package barnabas.replica;
 
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.PartitionState;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
 import java.util.List;
 
 /// Who leads a partition and who follows, as the cluster's metadata say.
@@ -23,6 +25,10 @@ public record Leadership(
     List<Integer> inSync,
     List<Integer> eligible,
     boolean unclean) {
+
+  /// The error for a request that needs the leader.
+  static final Refusal NOT_LEADER =
+      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker does not lead");
 
   static Leadership of(PartitionState state) {
     return new Leadership(

@@ -13,7 +13,7 @@ import org.slf4j.event.Level;
 /// Passes what a log tells on to the role that its replica has at the time. Owned by the
 /// partition's loop.
 final class LogEvents implements LogListener {
-  private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LogEvents.class);
 
   private final Loop loop;
   private final Replica replica;
@@ -57,7 +57,7 @@ final class LogEvents implements LogListener {
   public void safe(long end) {
     undoing = false;
     if (replica.role() instanceof Role.Leading(Leader leader)) {
-      leader.progress().advance();
+      leader.advance();
     } else if (replica.role() instanceof Role.Following(Follower follower)) {
       follower.advance();
     }
@@ -70,7 +70,7 @@ final class LogEvents implements LogListener {
     undoing = true;
     replica.troubled(refusal.reason());
     if (replica.role() instanceof Role.Leading(Leader leader)) {
-      leader.appender().undone(from, refusal);
+      leader.undone(from, refusal);
       replica.listeners().forEach(listener -> listener.undone(refusal));
     } else {
       replica.proceed();
@@ -94,7 +94,7 @@ final class LogEvents implements LogListener {
   @Override
   public void switchEnded() {
     if (replica.role() instanceof Role.Leading(Leader leader)) {
-      leader.appender().resume();
+      leader.resume();
     }
     replica.proceed();
   }

@@ -11,14 +11,20 @@ final class OverdueCheck {
   private static final long INTERVAL_MS = 500;
 
   private final Loop loop;
-  private final Set<Replica> waiting = new LinkedHashSet<>();
+  private final Set<Waiting> waiting = new LinkedHashSet<>();
+
+  /// A replica with waiting requests.
+  interface Waiting {
+    /// Fails the requests that have timed out, and returns whether others still wait.
+    boolean refuseOverdue(long nowNanos);
+  }
 
   OverdueCheck(Loop loop) {
     this.loop = loop;
   }
 
   /// Something waits at this replica.
-  void watch(Replica replica) {
+  void watch(Waiting replica) {
     if (waiting.isEmpty()) {
       loop.after(INTERVAL_MS, this::check);
     }
@@ -27,9 +33,9 @@ final class OverdueCheck {
 
   private void check() {
     long nowNanos = loop.nanos();
-    List<Replica> due = List.copyOf(waiting);
+    List<Waiting> due = List.copyOf(waiting);
     waiting.clear();
-    for (Replica replica : due) {
+    for (Waiting replica : due) {
       if (replica.refuseOverdue(nowNanos)) {
         watch(replica);
       }

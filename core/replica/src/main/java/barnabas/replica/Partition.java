@@ -15,26 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// waits for it or is refused, by the role of its [Replica]. Owned by the loop that it is placed
 /// on.
 public final class Partition {
-  private static final Refusal BUG_IN_APPEND =
-      new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "a bug was met in an append");
-
   private final LogId id;
-  private final String topic;
-  private final Surroundings surroundings;
-  private final RefusedProducers refused = new RefusedProducers();
-  private final PartitionCounts counts = new PartitionCounts();
   private final Replica replica;
 
-  Partition(
-      LogId id,
-      String topic,
-      Surroundings surroundings,
-      PartitionSettings settings,
-      Leadership leadership) {
-    this.id = id;
-    this.topic = topic;
-    this.surroundings = surroundings;
-    this.replica = new Replica(this, surroundings, settings, leadership);
+  Partition(Replica replica) {
+    this.id = new LogId(replica.id().topicId(), replica.id().index());
+    this.replica = replica;
   }
 
   public LogId id() {
@@ -42,7 +28,7 @@ public final class Partition {
   }
 
   public String topic() {
-    return topic;
+    return replica.topic();
   }
 
   public Leadership leadership() {
@@ -51,7 +37,7 @@ public final class Partition {
 
   /// What was appended here.
   public PartitionCounts counts() {
-    return counts;
+    return replica.counts();
   }
 
   /// Whether it serves nothing because of its log or its disk.
@@ -93,45 +79,18 @@ public final class Partition {
   /// Puts a batch at the end. The listener hears once what became of it.
   public void append(AppendRequest request) {
     switch (role()) {
-      case Role.Leading(Leader leader) -> append(leader.appender(), request);
+      case Role.Leading(Leader leader) -> leader.append(request);
       case Role.NotLeading other ->
-          other.defer(() -> append(request), refusal -> refuse(request, refusal));
+          other.defer(() -> append(request), refusal -> replica.refuse(request, refusal));
     }
-  }
-
-  private void append(Appender appender, AppendRequest request) {
-    try {
-      appender.append(request);
-    } catch (RuntimeException bug) {
-      failed(bug);
-      if (request.listener().awaits(request.slot())) {
-        request.answer(AppendAnswer.refused(ErrorCode.UNKNOWN_SERVER_ERROR, null));
-      }
-    }
-  }
-
-  /// A bug in an append may have left anything behind, so it costs the partition.
-  void failed(RuntimeException bug) {
-    surroundings.bugs().accept("appending to " + replica.name(), bug);
-    fail(BUG_IN_APPEND.reason());
   }
 
   /// Puts a batch of the broker's own at the end, at once or not at all.
   public AppendResult appendOwn(RecordBatch batch) {
     return switch (role()) {
-      case Role.Leading(Leader leader) -> appendOwn(leader.appender(), batch);
+      case Role.Leading(Leader leader) -> leader.appendOwn(batch);
       case Role.NotLeading other -> new AppendResult.Refused(other.refusal());
     };
-  }
-
-  private AppendResult appendOwn(Appender appender, RecordBatch batch) {
-    try {
-      replica.watch();
-      return appender.appendOwn(batch);
-    } catch (RuntimeException bug) {
-      failed(bug);
-      return new AppendResult.Refused(BUG_IN_APPEND);
-    }
   }
 
   /// Ends a producer's transaction. The answer is NONE once the marker is synced and committed,
@@ -157,12 +116,6 @@ public final class Partition {
     }
   }
 
-  private void refuse(AppendRequest request, Refusal refusal) {
-    refused.add(request.records());
-    counts.refused();
-    request.answer(AppendAnswer.refused(refusal.code(), refusal.reason()));
-  }
-
   /// Reads what is committed. The answer may come before this returns.
   public void read(ReadRequest request, Consumer<ReadAnswer> answer) {
     switch (role()) {
@@ -180,7 +133,7 @@ public final class Partition {
   public @Nullable Watch watch(long seenHighWatermark, Runnable moved) {
     if (role() instanceof Role.Leading(Leader leader)
         && leader.highWatermark() == seenHighWatermark) {
-      return leader.progress().watch(moved);
+      return leader.watch(moved);
     }
     return role() instanceof Role.Following(Follower follower)
         ? follower.watch(seenHighWatermark, moved)
@@ -261,10 +214,6 @@ public final class Partition {
 
   Replica replica() {
     return replica;
-  }
-
-  RefusedProducers refusedProducers() {
-    return refused;
   }
 
   private Role role() {

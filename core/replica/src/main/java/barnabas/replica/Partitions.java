@@ -1,7 +1,7 @@
 package barnabas.replica;
 
+import barnabas.link.LinkHandler;
 import barnabas.link.Service;
-import barnabas.log.file.LogId;
 import barnabas.metadata.command.Handover;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterDelta;
@@ -22,9 +22,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions that are placed on one loop, of those that this broker holds. Owned by that loop.
@@ -75,12 +77,13 @@ public final class Partitions {
     this.surroundings =
         new Surroundings(
             brokerId,
-            loop,
-            new BatchWork(loop, work, batchBytesMax),
-            new OverdueCheck(loop)::watch,
-            bugs,
-            () -> image.brokers().size() > 1,
-            () -> leaving,
+            new LeaderContext(
+                loop,
+                new BatchWork(loop, work, batchBytesMax),
+                bugs,
+                () -> image.brokers().size() > 1,
+                () -> leaving),
+            new OverdueCheck(loop),
             () -> cluster == null ? null : replicator());
     this.openings = new Openings(loop, logs);
     this.settings = new KeptSettings(brokerId, settings);
@@ -89,8 +92,11 @@ public final class Partitions {
   /// Lets them copy from other brokers, and be copied. To be called before the loop runs.
   public void replicate(ClusterAccess access) {
     cluster = access;
-    access.links().serve(Service.REPLICATION, () -> replicator().accept());
-    access.links().serve(Service.REPAIR, () -> replicator().acceptRepair());
+    access.links().serve(Service.REPLICATION, () -> acceptFollower(access));
+    access
+        .links()
+        .serve(
+            Service.REPAIR, () -> new RepairService(loop, id -> access.owner(id).replicaRef(id)));
   }
 
   /// The partition, or null if this loop has none of that name.
@@ -134,7 +140,9 @@ public final class Partitions {
     }
     reconfigured.forEach(this::refreshTopic);
     if (replicator != null && !delta.changedBrokers().isEmpty()) {
-      replicator.brokersChanged();
+      replicator.redial();
+      allFollowers().forEach(Followers::brokersChanged);
+      replicator.feeds().offerAll();
     }
   }
 
@@ -146,8 +154,7 @@ public final class Partitions {
     List<Handover> done = new ArrayList<>();
     Countdown all = new Countdown(handovers.size(), () -> drained.accept(done));
     for (Handover handover : handovers) {
-      Partition partition = partitions.get(handover.id());
-      Followers followers = partition == null ? null : partition.replica().followers();
+      Followers followers = followersOf(handover.id());
       if (followers == null) {
         all.arrived();
         continue;
@@ -169,11 +176,7 @@ public final class Partitions {
   public void drainForShutdown(Runnable done) {
     loop.requireCurrent();
     leaving = true;
-    List<Followers> led =
-        partitions.values().stream()
-            .map(partition -> partition.replica().followers())
-            .filter(Objects::nonNull)
-            .toList();
+    List<Followers> led = allFollowers();
     Countdown all = new Countdown(led.size(), done);
     led.forEach(followers -> followers.drain().beginForShutdown(all::arrived));
   }
@@ -191,42 +194,61 @@ public final class Partitions {
     }
   }
 
-  /// Callable anywhere.
-  Loop loop() {
-    return loop;
-  }
-
-  ClusterImage image() {
-    return image;
-  }
-
-  /// The epoch of this process's registration, -1 before the first image.
-  long brokerEpoch() {
-    return brokerEpoch;
-  }
-
-  Openings openings() {
-    return openings;
-  }
-
-  ReplicaNews news() {
+  private ReplicaNews news() {
     if (news == null) {
       news = new ReplicaNews(loop);
     }
     return news;
   }
 
-  boolean isStopped() {
-    return stopped;
-  }
-
-  /// Made at its first use, which a broker on its own never comes to.
-  Replicator replicator() {
+  /// Created at first use, so that a single broker does not load the replication code.
+  private Replicator replicator() {
     loop.requireCurrent();
     if (replicator == null) {
-      replicator = new Replicator(this, Objects.requireNonNull(cluster));
+      ClusterAccess access = Objects.requireNonNull(cluster);
+      Partitions first = access.loops().getFirst();
+      var context =
+          new ReplicationContext(
+              loop,
+              access,
+              new State(),
+              news(),
+              first.ref(Replicator::leaderThrottle),
+              first.ref(Replicator::followerThrottle));
+      replicator = new Replicator(context, access, this::followersOf, openings::endedCount);
     }
     return replicator;
+  }
+
+  private LinkHandler acceptFollower(ClusterAccess access) {
+    return replicator()
+        .accept(
+            id -> access.owner(id).ref(Replicator::feeds),
+            access.loops().stream().map(each -> each.ref(Replicator::feeds)).toList());
+  }
+
+  /// Callable on any loop.
+  private <T> LoopRef<T> ref(Function<Replicator, T> part) {
+    return new LoopRef<>(loop, () -> part.apply(replicator()));
+  }
+
+  /// Callable on any loop.
+  private LoopRef<Optional<LocalReplica>> replicaRef(PartitionId id) {
+    return new LoopRef<>(
+        loop, () -> Optional.ofNullable(partitions.get(id)).map(Partition::replica));
+  }
+
+  /// Null unless this loop leads the partition and it has other replicas.
+  private @Nullable Followers followersOf(PartitionId id) {
+    Partition partition = partitions.get(id);
+    return partition == null ? null : partition.replica().followers();
+  }
+
+  private List<Followers> allFollowers() {
+    return partitions.values().stream()
+        .map(partition -> partition.replica().followers())
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   private void refreshTopic(String name) {
@@ -262,8 +284,7 @@ public final class Partitions {
 
   private void create(
       PartitionId id, String topic, PartitionSettings current, Leadership leadership) {
-    LogId logId = new LogId(id.topicId(), id.index());
-    Partition partition = new Partition(logId, topic, surroundings, current, leadership);
+    Partition partition = new Partition(new Replica(id, topic, surroundings, current, leadership));
     partitions.put(id, partition);
     if (!sweeping) {
       sweeping = true;
@@ -302,6 +323,23 @@ public final class Partitions {
               partition.replica());
       partition.replica().deleted();
       openings.delete(partition);
+    }
+  }
+
+  private final class State implements ReplicationContext.BrokerState {
+    @Override
+    public ClusterImage image() {
+      return image;
+    }
+
+    @Override
+    public long brokerEpoch() {
+      return brokerEpoch;
+    }
+
+    @Override
+    public boolean isStopped() {
+      return stopped;
     }
   }
 }

@@ -42,7 +42,7 @@ final class Progress {
   private int inSyncReplicasMin;
   private long highWatermark;
   private long epochStartOffset;
-  private @Nullable Followers followers;
+  private @Nullable FollowerView followers;
   private @Nullable ParkedAppends untilDeleted;
   private @Nullable AppendAnswer stopped;
 
@@ -76,20 +76,16 @@ final class Progress {
 
   /// Whether a [Drain] holds appends back.
   boolean isDraining() {
-    return followers != null && followers.drain().pausesAppends();
+    return followers != null && followers.pausesAppends();
   }
 
   /// Whether an append is answered only when it is committed.
   private boolean awaitsCommit(short acks) {
-    return acks == AppendRequest.ACKS_ALL || (followers != null && followers.drain().isOverdue());
+    return acks == AppendRequest.ACKS_ALL || (followers != null && followers.isElectionPending());
   }
 
-  /// Null if there are no other replicas.
-  @Nullable Followers followers() {
-    return followers;
-  }
-
-  void replicate(Followers others) {
+  /// Makes commits depend on followers from now on.
+  void replicate(FollowerView others) {
     followers = others;
   }
 
@@ -105,7 +101,7 @@ final class Progress {
 
   /// Whether neither followers nor controller answer.
   boolean isIsolated() {
-    return followers != null && followers.isr().isIsolated();
+    return followers != null && followers.isIsolated();
   }
 
   /// Why an append with these acks is not taken at the moment, null if it is.
@@ -124,10 +120,6 @@ final class Progress {
     }
     leadership = changedLeadership;
     inSyncReplicasMin = changedInSyncReplicasMin;
-    if (followers != null) {
-      followers.changed();
-    }
-    advance();
   }
 
   /// Answers an append once the partition has come to `end`: to where the append asks for.
@@ -176,9 +168,8 @@ final class Progress {
       untilDeleted.release(lowWatermark());
     }
     if (followers != null) {
-      followers.spreadOffsets();
       refuseHopeless();
-      followers.drain().advance();
+      followers.highWatermarkChecked();
     }
   }
 
@@ -230,9 +221,6 @@ final class Progress {
   /// Nothing moves any more: gives all who wait their answer.
   void stop(AppendAnswer answer) {
     stopped = answer;
-    if (followers != null) {
-      followers.stop();
-    }
     if (untilDeleted != null) {
       untilDeleted.refuseBehind(-1, answer);
     }

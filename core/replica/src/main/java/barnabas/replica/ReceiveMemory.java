@@ -12,20 +12,31 @@ import java.util.Map;
 /// all back. Its replicas take no more, and the other directories get a reserve.
 final class ReceiveMemory {
   static final int WINDOW_BYTES_MIN = 256 << 10;
-  static final int WINDOW_BYTES_MAX = 8 << 20;
 
   private static final int STALLED_TICKS_MAX = 3;
 
   /// The reserve is this fraction of the memory.
   private static final int RESERVE_DIVISOR = 4;
 
-  private final ClusterAccess pool;
+  private final Pool pool;
   private final Runnable freed;
   private final Map<String, Account> directories = new LinkedHashMap<>();
   private long takenBytes;
 
+  /// The broker's buffer pool for this loop.
+  public interface Pool {
+    /// The memory limit for records that wait for this loop's disks.
+    long memoryBytesMax();
+
+    /// Returns a cleared direct buffer of at least this size.
+    ByteBuffer takeMemory(int bytesMin);
+
+    /// Takes back a buffer that is no longer read.
+    void returnMemory(ByteBuffer memory);
+  }
+
   /// @param freed called when memory has come back
-  ReceiveMemory(ClusterAccess pool, Runnable freed) {
+  ReceiveMemory(Pool pool, Runnable freed) {
     this.pool = pool;
     this.freed = freed;
   }
@@ -33,7 +44,9 @@ final class ReceiveMemory {
   /// How many bytes each of so many leaders may send; none while the disks are too far behind.
   int windowBytes(int leaders) {
     long freeBytes = freeBytes();
-    return freeBytes <= 0 ? 0 : Math.clamp(freeBytes / leaders, WINDOW_BYTES_MIN, WINDOW_BYTES_MAX);
+    return freeBytes <= 0
+        ? 0
+        : Math.clamp(freeBytes / leaders, WINDOW_BYTES_MIN, ReplicationContext.WINDOW_BYTES_MAX);
   }
 
   /// Memory for one message, held once.

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 final class RemoteDonor implements Donor {
   private static final long TIMEOUT_MS = 15_000;
 
-  private final Replica replica;
+  private final LocalReplica replica;
   private final int brokerId;
   private final Loop loop;
   private final @Nullable Caller caller;
 
   /// @param replica the damaged one
   /// @param peer null if the broker is down
-  RemoteDonor(Replica replica, int brokerId, @Nullable Peer peer, Links links) {
+  RemoteDonor(LocalReplica replica, int brokerId, @Nullable Peer peer, Links links) {
     this.replica = replica;
     this.brokerId = brokerId;
     this.loop = links.loop();

@@ -11,18 +11,23 @@ import barnabas.wire.Reader;
 import barnabas.wire.Refusal;
 import barnabas.world.Loop;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Gives committed batches to a replica that repairs its log, in any role and one request at a
 /// time. Owned by the loop of its link.
 final class RepairService implements Callee {
   private static final int BYTES_MAX = 1 << 20;
 
-  private final ClusterAccess cluster;
+  private final Loop loop;
+  private final Function<PartitionId, LoopRef<Optional<LocalReplica>>> replicas;
   private boolean busy;
 
-  RepairService(ClusterAccess cluster) {
-    this.cluster = cluster;
+  RepairService(Loop loop, Function<PartitionId, LoopRef<Optional<LocalReplica>>> replicas) {
+    this.loop = loop;
+    this.replicas = replicas;
   }
 
   @Override
@@ -35,27 +40,30 @@ final class RepairService implements Callee {
       return;
     }
     busy = true;
-    Loop loop = cluster.links().loop();
     int asking = link.peerId();
     Consumer<CopyGiven> send =
         given -> {
           busy = false;
           answer.send(given::write);
         };
-    Partitions owner = cluster.owner(new PartitionId(wanted.topicId(), wanted.partition()));
-    owner
-        .loop()
-        .post(() -> read(owner, asking, wanted, given -> loop.post(() -> send.accept(given))));
+    replicas
+        .apply(new PartitionId(wanted.topicId(), wanted.partition()))
+        .post(
+            replica ->
+                read(
+                    replica.orElse(null),
+                    asking,
+                    wanted,
+                    given -> loop.post(() -> send.accept(given))));
   }
 
-  /// On the partition's loop.
+  /// Runs on the partition's loop.
   private static void read(
-      Partitions owner, int asking, CopyWanted wanted, Consumer<CopyGiven> answer) {
-    Partition partition = owner.find(wanted.topicId(), wanted.partition());
-    PartitionLog log = partition == null ? null : partition.replica().log();
-    if (partition == null || log == null || !log.takesAppends()) {
+      @Nullable LocalReplica replica, int asking, CopyWanted wanted, Consumer<CopyGiven> answer) {
+    PartitionLog log = replica == null ? null : replica.log();
+    if (replica == null || log == null || !log.takesAppends()) {
       answer.accept(nothing("its log is not ready"));
-    } else if (!partition.leadership().replicas().contains(asking)) {
+    } else if (!replica.leadership().replicas().contains(asking)) {
       answer.accept(nothing("broker " + asking + " has no replica"));
     } else {
       log.suspect(wanted.offset());

@@ -24,24 +24,24 @@ final class Repairs {
 
   private static final long LOG_PAUSE_NANOS = 600_000_000_000L;
 
-  private final Partitions partitions;
-  private final ClusterAccess cluster;
+  private final ReplicationContext context;
+  private final ClusterLinks cluster;
   private final Loop loop;
 
   /// Those that are being repaired, wait for their turn, or pause.
-  private final Set<Replica> damaged = new LinkedHashSet<>();
+  private final Set<LocalReplica> damaged = new LinkedHashSet<>();
 
   /// The first one is under way.
   private final ArrayDeque<Job> due = new ArrayDeque<>();
 
-  Repairs(Partitions partitions, ClusterAccess cluster) {
-    this.partitions = partitions;
-    this.cluster = cluster;
-    this.loop = partitions.loop();
+  Repairs(ReplicationContext context) {
+    this.context = context;
+    this.cluster = context.cluster();
+    this.loop = context.loop();
   }
 
   /// Repairs a replica until no damage is known in it. Begins after this call has returned.
-  void add(Replica replica, Damage first) {
+  void add(LocalReplica replica, Damage first) {
     if (damaged.add(replica)) {
       LOG.warn("{}: {}; other replicas are asked for them", replica.name(), first);
       enqueue(new Job(replica));
@@ -84,7 +84,7 @@ final class Repairs {
   }
 
   /// Those in sync first.
-  private List<RemoteDonor> donors(Replica replica) {
+  private List<RemoteDonor> donors(LocalReplica replica) {
     Set<Integer> brokers = new LinkedHashSet<>(replica.leadership().inSync());
     brokers.addAll(replica.leadership().replicas());
     brokers.remove(cluster.links().nodeId());
@@ -94,7 +94,7 @@ final class Repairs {
                 new RemoteDonor(
                     replica,
                     id,
-                    partitions.image().isActive(id) ? cluster.peer(id) : null,
+                    context.image().isActive(id) ? cluster.peer(id) : null,
                     cluster.links()))
         .toList();
   }
@@ -121,11 +121,11 @@ final class Repairs {
 
   /// A replica and its failures in a row.
   private static final class Job {
-    private final Replica replica;
+    private final LocalReplica replica;
     private long pauseMs;
     private @Nullable Long loggedNanos;
 
-    Job(Replica replica) {
+    Job(LocalReplica replica) {
       this.replica = replica;
     }
   }

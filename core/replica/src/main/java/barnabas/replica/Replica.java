@@ -5,7 +5,6 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
-import barnabas.world.Loop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,15 +17,18 @@ import org.slf4j.LoggerFactory;
 ///
 /// A [Leader] or [Follower] lives for one leader epoch. It is stopped before the next one is made,
 /// and changes nothing afterwards.
-final class Replica {
+final class Replica implements LocalReplica, OverdueCheck.Waiting {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
   private static final Refusal DELETED =
       new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the partition is deleted");
   private static final Refusal STOPPED =
       new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the broker stops");
 
-  private final Partition partition;
+  private final PartitionId id;
+  private final String topic;
   private final Surroundings surroundings;
+  private final RefusedProducers refused = new RefusedProducers();
+  private final PartitionCounts counts = new PartitionCounts();
   private final List<PartitionListener> listeners = new ArrayList<>(0);
   private PartitionSettings settings;
   private Leadership leadership;
@@ -42,34 +44,41 @@ final class Replica {
   private boolean announced;
 
   Replica(
-      Partition partition,
+      PartitionId id,
+      String topic,
       Surroundings surroundings,
       PartitionSettings settings,
       Leadership leadership) {
-    this.partition = partition;
+    this.id = id;
+    this.topic = topic;
     this.surroundings = surroundings;
     this.settings = settings;
     this.leadership = leadership;
     this.role = firstRole();
   }
 
-  Partition partition() {
-    return partition;
+  @Override
+  public PartitionId id() {
+    return id;
   }
 
-  PartitionId id() {
-    return new PartitionId(partition.id().topicId(), partition.id().partition());
+  @Override
+  public String topic() {
+    return topic;
   }
 
-  String name() {
-    return partition.topic() + "-" + partition.id().partition();
+  @Override
+  public PartitionCounts counts() {
+    return counts;
   }
 
-  PartitionSettings settings() {
+  @Override
+  public PartitionSettings settings() {
     return settings;
   }
 
-  Leadership leadership() {
+  @Override
+  public Leadership leadership() {
     return leadership;
   }
 
@@ -77,24 +86,25 @@ final class Replica {
     return listeners;
   }
 
-  @Nullable PartitionLog log() {
+  @Override
+  public @Nullable PartitionLog log() {
     return log;
   }
 
   /// Everything that depends on the role comes through here, so that nobody can use the partition
   /// from another loop.
   Role role() {
-    surroundings.loop().requireCurrent();
+    surroundings.leaders().loop().requireCurrent();
     return role;
   }
 
   /// Null unless it leads other replicas.
   @Nullable Followers followers() {
-    return role() instanceof Role.Leading(Leader leader) ? leader.progress().followers() : null;
+    return role() instanceof Role.Leading(Leader leader) ? leader.followers() : null;
   }
 
   /// Null if no other replica could stand in for it.
-  @Nullable ReplicaHealth health() {
+  private @Nullable ReplicaHealth health() {
     Replicator replicator = health == null ? replicator() : null;
     if (replicator != null) {
       health = new ReplicaHealth(this, replicator);
@@ -102,8 +112,8 @@ final class Replica {
     return health;
   }
 
-  /// Something has begun that must not take for ever.
-  void watch() {
+  @Override
+  public void watch() {
     ReplicaHealth watched = health();
     if (watched != null) {
       watched.watch();
@@ -157,18 +167,18 @@ final class Replica {
       if (first instanceof Role.Opening opening) {
         opening.carryOverFrom(role());
       }
-      resign(first, Role.Elsewhere.NOT_LEADER);
+      resign(first, Leadership.NOT_LEADER);
     } else if (role() instanceof Role.Leading(Leader leader)) {
-      partition.counts().isrChanged(before.inSync(), next.inSync());
-      leader.changed(settings.leader(), next);
+      counts.isrChanged(before.inSync(), next.inSync());
+      leader.changed();
       serveFollowers(leader);
     }
     configureLog();
     proceed();
   }
 
-  /// Takes up the work of this leader epoch, as far as the log is ready for it.
-  void proceed() {
+  @Override
+  public void proceed() {
     watch();
     PartitionLog open = log;
     if (open == null) {
@@ -185,8 +195,8 @@ final class Replica {
     }
   }
 
-  /// The log's start has moved, perhaps at the wish of an earlier role.
-  void startMoved() {
+  @Override
+  public void startMoved() {
     Followers followers = followers();
     if (followers != null) {
       followers.logMoved();
@@ -218,12 +228,30 @@ final class Replica {
     }
   }
 
-  /// Its log has failed at something that another replica may be able to do.
-  void troubled(String reason) {
+  @Override
+  public void troubled(String reason) {
     ReplicaHealth troubled = health();
     if (troubled != null) {
       troubled.failed(reason);
     }
+  }
+
+  @Override
+  public boolean isTroubled() {
+    return health != null && health.isTroubled();
+  }
+
+  @Override
+  public void failAfterBug(RuntimeException bug) {
+    surroundings.leaders().bugs().accept("appending to " + name(), bug);
+    goOffline(APPEND_BUG);
+  }
+
+  /// Fails an append that reached this replica while it is not the leader.
+  void refuse(AppendRequest request, Refusal refusal) {
+    refused.add(request.records());
+    counts.refused();
+    request.answer(AppendAnswer.refused(refusal.code(), refusal.reason()));
   }
 
   /// Has what is damaged in its log fetched anew, if there are other replicas.
@@ -240,10 +268,9 @@ final class Replica {
     }
   }
 
-  /// Refuses what has waited too long; whether anything still waits is the result.
-  boolean refuseOverdue(long nowNanos) {
-    return role() instanceof Role.Leading(Leader leader)
-        && leader.progress().refuseOverdue(nowNanos);
+  @Override
+  public boolean refuseOverdue(long nowNanos) {
+    return role() instanceof Role.Leading(Leader leader) && leader.refuseOverdue(nowNanos);
   }
 
   private long everywhereOffset() {
@@ -287,26 +314,12 @@ final class Replica {
   private void lead(PartitionLog open, Role.Opening opening) {
     if (isOrWasReplicated()) {
       // What was refused here may have been taken by another leader since.
-      partition.refusedProducers().clear();
+      refused.clear();
     }
-    Loop loop = surroundings.loop();
-    LeaderSettings rules = settings.leader();
-    var progress =
-        new Progress(
-            loop, open, leadership, rules.inSyncReplicasMin(), this::parked, this::committed);
-    boolean carries = progress.takeOver(opening.carried());
-    var verifications = new Verifications(partition, open);
-    var transactions = new Transactions(loop, open, progress, partition, verifications, listeners);
-    var appender =
-        new Appender(
-            surroundings,
-            open,
-            progress,
-            verifications,
-            rules,
-            partition.refusedProducers(),
-            partition.counts());
-    var leader = new Leader(open, progress, appender, transactions, rules, this::startMoved);
+    var leader =
+        new Leader(
+            this, open, surroundings.leaders(), refused, listeners, this::parked, this::committed);
+    boolean carries = leader.takeOver(opening.carried());
     role = new Role.Leading(leader);
     LOG.debug(
         "{}: leads log {} in epoch {} from offset {} to {}",
@@ -327,7 +340,7 @@ final class Replica {
     committed();
     opening.end();
     if (carries) {
-      progress.releaseCarried();
+      leader.releaseCarried();
     }
   }
 
@@ -336,10 +349,9 @@ final class Replica {
     if (replicator == null) {
       return;
     }
-    Progress progress = leader.progress();
-    if (progress.followers() == null) {
-      progress.replicate(new Followers(this, leader.log(), progress, replicator));
-      replicator.news().add("elected to lead", this);
+    if (leader.followers() == null) {
+      leader.replicate(replicator.context(), replicator.feeds(), replicator.requests());
+      replicator.context().news().add("elected to lead", this);
     }
     replicator.feeds().offer(id());
   }
@@ -347,10 +359,10 @@ final class Replica {
   private void follow(PartitionLog open) {
     Replicator replicator = replicator();
     if (replicator != null && leadership.leaderId() != PartitionState.NO_LEADER) {
-      Follower follower = new Follower(this, open, replicator.fetcher(leadership.leaderId()));
+      Follower follower = replicator.follower(this, open);
       role = new Role.Following(follower);
       followed = true;
-      replicator.news().add("following broker " + leadership.leaderId(), this);
+      replicator.context().news().add("following broker " + leadership.leaderId(), this);
       follower.start();
     }
   }
@@ -372,20 +384,13 @@ final class Replica {
     listeners.forEach(listener -> listener.resigned(refusal));
   }
 
-  /// A pause of appends may have ended.
-  void resume() {
-    if (role() instanceof Role.Leading(Leader leader)) {
-      leader.appender().resume();
-    }
-  }
-
   private void parked() {
-    surroundings.parked().accept(this);
+    surroundings.timeouts().watch(this);
     watch();
   }
 
   private void committed() {
-    if (role() instanceof Role.Leading(Leader leader) && leader.progress().isEstablished()) {
+    if (role() instanceof Role.Leading(Leader leader) && leader.isEstablished()) {
       if (!announced) {
         announced = true;
         listeners.forEach(PartitionListener::leads);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// A troubled follower copies nothing, so its leader does not take it back. A replica that has
 /// given up the lead waits longer each time before it does so again: the others may be no better
 /// off.
-final class ReplicaHealth {
+final class ReplicaHealth implements IsrRequests.Resigner {
   /// After so many ticks without progress the disk counts as hung.
   private static final int STALLED_TICKS_MAX = 5;
 
@@ -23,6 +23,7 @@ final class ReplicaHealth {
 
   private final Replica replica;
   private final Replicator replicator;
+  private final ReplicationContext context;
   private boolean watched;
   private String failure = "";
   private int failureTicks;
@@ -39,13 +40,14 @@ final class ReplicaHealth {
   ReplicaHealth(Replica replica, Replicator replicator) {
     this.replica = replica;
     this.replicator = replicator;
+    this.context = replicator.context();
   }
 
   /// Asks for the next tick.
   void watch() {
     if (!watched) {
       watched = true;
-      replicator.watch(this);
+      replicator.watch(this::tick);
     }
   }
 
@@ -59,7 +61,7 @@ final class ReplicaHealth {
     return trouble() != null;
   }
 
-  void tick() {
+  private void tick() {
     watched = false;
     failureTicks = Math.max(0, failureTicks - 1);
     countStall();
@@ -73,22 +75,21 @@ final class ReplicaHealth {
 
   /// Why it should leave the ISR and the lead now; null if it should not, or nobody could take
   /// over.
-  @Nullable String reasonToStepAside() {
+  @Override
+  public @Nullable String reasonToStepAside() {
     Followers followers = replica.followers();
     String reason =
-        followers != null && followers.isr().isCutOff()
-            ? "its followers don't reach it"
-            : trouble();
+        followers != null && followers.isCutOff() ? "its followers don't reach it" : trouble();
     return reason != null && isInSync() && (!isElected() || (hasSuccessor() && !yieldedLately()))
         ? reason
         : null;
   }
 
-  /// Notes that the controller is being asked, and gives its entry for that.
-  ResignFromIsr.Replica stepAside(String reason) {
+  @Override
+  public ResignFromIsr.Replica stepAside(String reason) {
     Leadership leadership = replica.leadership();
     if (isElected() && yieldedEpoch != leadership.leaderEpoch()) {
-      long nowNanos = replicator.loop().nanos();
+      long nowNanos = context.loop().nanos();
       boolean again = nowNanos - yieldedNanos < 2 * PAUSE_NANOS_MAX;
       pauseNanos = Math.clamp(again ? 2 * pauseNanos : 0, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
       yieldedNanos = nowNanos;
@@ -96,7 +97,7 @@ final class ReplicaHealth {
     }
     if (loggedPartitionEpoch != leadership.partitionEpoch()) {
       loggedPartitionEpoch = leadership.partitionEpoch();
-      replicator.news().add("stepping aside (" + reason + ")", replica);
+      context.news().add("stepping aside (" + reason + ")", replica);
     }
     return new ResignFromIsr.Replica(replica.id(), leadership.leaderEpoch());
   }
@@ -123,7 +124,7 @@ final class ReplicaHealth {
         && leaderId != PartitionState.NO_LEADER
         && !isElected()
         && !isTroubled()) {
-      replicator.fetcher(leaderId).expect();
+      replicator.expect(leaderId);
     }
   }
 
@@ -137,7 +138,7 @@ final class ReplicaHealth {
   /// A log that is not open yet may be behind thousands of others, whose progress counts for it.
   private void countStall() {
     PartitionLog log = replica.log();
-    long reached = log == null ? replicator.partitions().openings().endedCount() : log.safeOffset();
+    long reached = log == null ? replicator.logsOpened() : log.safeOffset();
     stalledTicks = awaitsDisk() && reached == diskProgress ? stalledTicks + 1 : 0;
     diskProgress = awaitsDisk() ? reached : -1;
   }
@@ -150,11 +151,11 @@ final class ReplicaHealth {
   }
 
   private boolean isInSync() {
-    return !replica.isDeleted() && replica.leadership().inSync().contains(replicator.brokerId());
+    return !replica.isDeleted() && replica.leadership().inSync().contains(context.brokerId());
   }
 
   private boolean isElected() {
-    return replica.leadership().leaderId() == replicator.brokerId();
+    return replica.leadership().leaderId() == context.brokerId();
   }
 
   private boolean hasSuccessor() {
@@ -162,14 +163,14 @@ final class ReplicaHealth {
     return leadership.replicas().stream()
         .anyMatch(
             other ->
-                other != replicator.brokerId()
+                other != context.brokerId()
                     && leadership.isComplete(other)
-                    && replicator.partitions().image().isActive(other));
+                    && context.image().isActive(other));
   }
 
   private boolean yieldedLately() {
     return yieldedEpoch >= 0
         && yieldedEpoch != replica.leadership().leaderEpoch()
-        && replicator.loop().nanos() - yieldedNanos < pauseNanos;
+        && context.loop().nanos() - yieldedNanos < pauseNanos;
   }
 }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /// Logs what happens to many replicas at about the same time in one line. Owned by their loop.
 final class ReplicaNews {
-  private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaNews.class);
   private static final long GATHER_MS = 50;
   private static final int NAMES_MAX = 8;
 
@@ -21,7 +21,7 @@ final class ReplicaNews {
     this.loop = loop;
   }
 
-  void add(String what, Replica replica) {
+  void add(String what, LocalReplica replica) {
     if (lines.isEmpty()) {
       loop.after(GATHER_MS, this::write);
     }

@@ -1,76 +1,56 @@
 package barnabas.replica;
 
 import barnabas.link.LinkHandler;
-import barnabas.world.Loop;
+import barnabas.log.PartitionLog;
+import barnabas.metadata.image.PartitionId;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
-/// The replication of one loop's partitions: its links to leaders and from followers, and its
-/// clock. Owned by that loop.
+/// Holds one loop's replication services and drives their timer. Owned by that loop.
 ///
-/// Time is counted in ticks that ran, so a process that was paused blames nobody for it. A tick
-/// looks at the links, and only at those replicas that wait for something.
+/// Time is counted in ticks that ran, so a paused process does not blame its peers for the pause. A
+/// tick visits the links, and only those replicas that requested it.
 final class Replicator {
-  static final long TICK_MS = 1_000;
-
-  /// For so many ticks after its last record, a producer is taken to be there.
-  private static final int BUSY_TICKS = 5;
-
-  private final Partitions partitions;
-  private final ClusterAccess cluster;
-  private final Feeds feeds = new Feeds();
-  private final ReplicaNews news;
+  private final ReplicationContext context;
+  private final Feeds feeds;
+  private final Fetchers fetchers;
   private final IsrRequests requests;
-  private final ReceiveMemory memory;
   private final Repairs repairs;
-  private final Pace pace;
+  private final LongSupplier logsOpened;
   private final Throttle leaderThrottle;
   private final Throttle followerThrottle;
-  private final Map<Integer, Fetcher> fetchers = new TreeMap<>();
   private final Set<FollowerSession> sessions = new LinkedHashSet<>();
-  private final ArrayDeque<ReplicaHealth> watched = new ArrayDeque<>();
-  private long lastStream;
-  private int busyTicks;
+  private final ArrayDeque<Runnable> watched = new ArrayDeque<>();
   private boolean ticking;
 
-  Replicator(Partitions partitions, ClusterAccess cluster) {
-    this.partitions = partitions;
-    this.cluster = cluster;
-    this.news = partitions.news();
-    this.repairs = new Repairs(partitions, cluster);
-    this.pace = new Pace(partitions.loop());
-    this.leaderThrottle = new Throttle(partitions.loop());
-    this.followerThrottle = new Throttle(partitions.loop());
-    this.requests = new IsrRequests(partitions, cluster);
-    this.memory = new ReceiveMemory(cluster, () -> fetchers.values().forEach(Fetcher::memoryFreed));
+  /// @param leaders finds a partition of this loop that has followers
+  /// @param logsOpened counts the finished attempts to open a log
+  Replicator(
+      ReplicationContext context,
+      ReceiveMemory.Pool pool,
+      Function<PartitionId, @Nullable StreamAcceptor> leaders,
+      LongSupplier logsOpened) {
+    this.context = context;
+    this.feeds = new Feeds(context, leaders);
+    this.fetchers = new Fetchers(context, pool);
+    this.requests = new IsrRequests(context);
+    this.repairs = new Repairs(context);
+    this.logsOpened = logsOpened;
+    this.leaderThrottle = new Throttle(context.loop());
+    this.followerThrottle = new Throttle(context.loop());
   }
 
-  Loop loop() {
-    return partitions.loop();
-  }
-
-  int brokerId() {
-    return cluster.links().nodeId();
-  }
-
-  Partitions partitions() {
-    return partitions;
-  }
-
-  ClusterAccess cluster() {
-    return cluster;
+  ReplicationContext context() {
+    return context;
   }
 
   Feeds feeds() {
     return feeds;
-  }
-
-  ReplicaNews news() {
-    return news;
   }
 
   IsrRequests requests() {
@@ -81,102 +61,72 @@ final class Replicator {
     return repairs;
   }
 
-  ReceiveMemory memory() {
-    return memory;
+  long logsOpened() {
+    return logsOpened.getAsLong();
   }
 
-  Pace pace() {
-    return pace;
-  }
-
-  /// Used on the first loop only, see [Throttle#ask].
+  /// Only the first loop's throttles are used.
   Throttle leaderThrottle() {
     return leaderThrottle;
   }
 
-  /// Likewise.
   Throttle followerThrottle() {
     return followerThrottle;
   }
 
-  /// A leader or an in-sync follower of this loop has new records.
-  void noteProduced() {
-    busyTicks = BUSY_TICKS;
-  }
-
-  /// Whether producers have waited for this loop lately.
-  boolean isBusy() {
-    return busyTicks > 0;
-  }
-
-  /// How many bytes each leader may send now.
-  int windowBytes() {
-    return memory.windowBytes(Math.max(1, fetchers.size()));
-  }
-
-  long nextStream() {
-    return ++lastStream;
-  }
-
-  Fetcher fetcher(int leaderId) {
+  Follower follower(LocalReplica replica, PartitionLog log) {
     tickLater();
-    return fetchers.computeIfAbsent(leaderId, _ -> new Fetcher(this, leaderId));
+    return fetchers.follower(replica, log);
   }
 
-  /// The handler for a link that a follower has dialled.
-  LinkHandler accept() {
-    FollowerSession session = new FollowerSession(loop(), cluster, sessions::remove);
+  /// See [Fetchers#expect].
+  void expect(int leaderId) {
+    tickLater();
+    fetchers.expect(leaderId);
+  }
+
+  void redial() {
+    fetchers.redial();
+  }
+
+  /// Creates the handler for a link from a follower.
+  ///
+  /// @param owner finds the senders of a partition's loop
+  /// @param all the senders of every loop
+  LinkHandler accept(Function<PartitionId, LoopRef<Feeds>> owner, List<LoopRef<Feeds>> all) {
+    FollowerSession session = new FollowerSession(context.loop(), owner, all, sessions::remove);
     sessions.add(session);
     tickLater();
     return session;
   }
 
-  /// The handler for a link that a damaged replica has dialled.
-  LinkHandler acceptRepair() {
-    return new RepairService(cluster);
-  }
-
-  /// Gives a replica the next tick.
-  void watch(ReplicaHealth replica) {
-    watched.addLast(replica);
+  /// Runs a task at the next tick.
+  void watch(Runnable task) {
+    watched.addLast(task);
     tickLater();
   }
 
-  /// Brokers have registered, or were fenced or unfenced.
-  void brokersChanged() {
-    fetchers.values().forEach(Fetcher::dial);
-    for (Partition partition : partitions.all()) {
-      Followers followers = partition.replica().followers();
-      if (followers != null) {
-        followers.brokersChanged();
-      }
-    }
-    feeds.offerAll();
-  }
-
   void stop() {
-    fetchers.values().forEach(Fetcher::hangUp);
-    fetchers.clear();
+    fetchers.stop();
   }
 
   private void tickLater() {
     if (!ticking) {
       ticking = true;
-      loop().after(TICK_MS, this::tick);
+      context.loop().after(ReplicationContext.TICK_MS, this::tick);
     }
   }
 
   private void tick() {
-    if (partitions.isStopped()) {
+    if (context.isStopped()) {
       return;
     }
     ticking = false;
-    busyTicks = Math.max(0, busyTicks - 1);
-    memory.tick();
+    context.tick();
     List.copyOf(sessions).forEach(FollowerSession::tick);
-    fetchers.values().removeIf(fetcher -> !fetcher.tick());
+    fetchers.tick();
     for (int left = watched.size(); left > 0; left--) {
-      watched.removeFirst().tick();
+      watched.removeFirst().run();
     }
     if (!sessions.isEmpty() || !fetchers.isEmpty()) {
       tickLater();

@@ -37,7 +37,7 @@ sealed interface Role {
     /// Takes the appends that wait in the role before, if that has any.
     void carryOverFrom(Role before) {
       if (before instanceof Leading(Leader leader)) {
-        carried = leader.progress().carryOver();
+        carried = leader.carryOver();
       } else if (before instanceof Opening opening) {
         carried = opening.carried;
         opening.carried = new CarriedAppends();
@@ -67,7 +67,7 @@ sealed interface Role {
     /// Makes the calls that have waited. The partition has its next role by now.
     void end() {
       carried.refuse(
-          AppendAnswer.unsettled(Elsewhere.NOT_LEADER.code(), Elsewhere.NOT_LEADER.reason()));
+          AppendAnswer.unsettled(Leadership.NOT_LEADER.code(), Leadership.NOT_LEADER.reason()));
       for (Waiting call; (call = waiting.pollFirst()) != null; ) {
         call.go();
       }
@@ -78,18 +78,16 @@ sealed interface Role {
   record Following(Follower follower) implements NotLeading {
     @Override
     public Refusal refusal() {
-      return Elsewhere.NOT_LEADER;
+      return Leadership.NOT_LEADER;
     }
   }
 
   /// Nobody leads, or another broker that it can't follow yet.
   record Elsewhere() implements NotLeading {
-    static final Refusal NOT_LEADER =
-        new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker does not lead");
 
     @Override
     public Refusal refusal() {
-      return NOT_LEADER;
+      return Leadership.NOT_LEADER;
     }
   }
 

@@ -1,9 +1,10 @@
 package barnabas.replica;
 
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.PartitionState;
 import barnabas.world.Loop;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,21 +34,36 @@ final class Throttle {
   /// Asks from any loop.
   ///
   /// @param bytesPerSecond the rate from now on
-  static Turn ask(
-      Replicator asking,
-      Function<Replicator, Throttle> which,
-      long bytesPerSecond,
-      IntConsumer begins) {
-    Partitions owner = asking.cluster().loops().getFirst();
+  static Turn ask(Loop asking, LoopRef<Throttle> owner, long bytesPerSecond, IntConsumer begins) {
     Turn turn =
         new Turn(
-            asking.loop(),
+            asking,
             Math.clamp((long) (bytesPerSecond * TURN_SECONDS), 1, TURN_BYTES_MAX),
             begins,
-            (ended, bytes) ->
-                owner.loop().post(() -> which.apply(owner.replicator()).end(ended, bytes)));
-    owner.loop().post(() -> which.apply(owner.replicator()).add(turn, bytesPerSecond));
+            (ended, bytes) -> owner.post(throttle -> throttle.end(ended, bytes)));
+    owner.post(throttle -> throttle.add(turn, bytesPerSecond));
     return turn;
+  }
+
+  /// The throttled rate for copying a partition to a follower outside the ISR.
+  ///
+  /// @param replica this broker's replica, at either end of the stream
+  static long rateFor(
+      ThrottleSettings settings, int followerId, LocalReplica replica, ClusterImage image) {
+    return settings.partitions().test(replica.id().index())
+            && !isNeededBack(followerId, replica, image)
+        ? settings.bytesPerSecond()
+        : ThrottleSettings.UNLIMITED;
+  }
+
+  /// A former member of the ISR is not throttled during a reassignment, or while the ISR is below
+  /// its minimum.
+  private static boolean isNeededBack(int followerId, LocalReplica replica, ClusterImage image) {
+    PartitionState state = image.partition(replica.id());
+    if (state != null && !state.adding().isEmpty()) {
+      return !state.adding().contains(followerId);
+    }
+    return !replica.leadership().hasMinIsr(replica.settings().leader().inSyncReplicasMin());
   }
 
   private void add(Turn turn, long rate) {

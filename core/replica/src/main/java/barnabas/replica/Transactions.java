@@ -11,6 +11,7 @@ import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What coordinators ask of a partition that this broker leads: to end a transaction with a marker,
@@ -25,7 +26,7 @@ final class Transactions {
   private final Loop loop;
   private final PartitionLog log;
   private final Progress progress;
-  private final Partition partition;
+  private final Function<RecordBatch, AppendResult> appendOwn;
   private final Verifications verifications;
   private final List<PartitionListener> listeners;
 
@@ -34,13 +35,13 @@ final class Transactions {
       Loop loop,
       PartitionLog log,
       Progress progress,
-      Partition partition,
+      Function<RecordBatch, AppendResult> appendOwn,
       Verifications verifications,
       List<PartitionListener> listeners) {
     this.loop = loop;
     this.log = log;
     this.progress = progress;
-    this.partition = partition;
+    this.appendOwn = appendOwn;
     this.verifications = verifications;
     this.listeners = listeners;
   }
@@ -119,7 +120,7 @@ final class Transactions {
         new ControlMarker(marker.committed(), marker.coordinatorEpoch())
             .batch(producerId, marker.producerEpoch(), loop.wallMs());
     verifications.marked(producerId);
-    switch (partition.appendOwn(batch)) {
+    switch (appendOwn.apply(batch)) {
       case AppendResult.Refused(Refusal refusal) -> answer.accept(refusal.code());
       case AppendResult.Appended(long _, long endOffset) -> {
         listeners.forEach(listener -> listener.marked(producerId, marker.committed(), endOffset));

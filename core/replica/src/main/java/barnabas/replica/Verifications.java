@@ -25,15 +25,15 @@ final class Verifications {
   private static final Refusal NO_COORDINATOR =
       new Refusal(ErrorCode.INVALID_TXN_STATE, "a transactional batch without a transactional id");
 
-  private final Partition partition;
+  private final LocalReplica replica;
   private final PartitionLog log;
   private final Map<Long, Line> lines = new LinkedHashMap<>();
 
   /// [Verified#at] of each producer's transaction, until its marker is committed.
   private final Map<Long, Long> verifiedAt = new LinkedHashMap<>();
 
-  Verifications(Partition partition, PartitionLog log) {
-    this.partition = partition;
+  Verifications(LocalReplica replica, PartitionLog log) {
+    this.replica = replica;
     this.log = log;
   }
 
@@ -114,7 +114,11 @@ final class Verifications {
       if (begins && first.verifier != null) {
         line.overtaken = false;
         first.verifier.verify(
-            partition, line.producerId, first.epoch, verified -> answered(line, verified));
+            replica.id(),
+            replica.topic(),
+            line.producerId,
+            first.epoch,
+            verified -> answered(line, verified));
         return;
       }
       line.waiting.removeFirst().then.accept(begins ? NO_COORDINATOR : null);
@@ -133,7 +137,7 @@ final class Verifications {
       }
       advance(line);
     } catch (RuntimeException bug) {
-      partition.failed(bug);
+      replica.failAfterBug(bug);
     }
   }
 

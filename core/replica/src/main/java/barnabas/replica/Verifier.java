@@ -1,5 +1,6 @@
 package barnabas.replica;
 
+import barnabas.metadata.image.PartitionId;
 import java.util.function.Consumer;
 
 /// Asks a producer's coordinator whether a partition belongs to its open transaction (KIP-890).
@@ -8,5 +9,10 @@ public interface Verifier {
   boolean joins();
 
   /// Called and answered on the partition's loop: exactly once, within seconds.
-  void verify(Partition partition, long producerId, short producerEpoch, Consumer<Verified> answer);
+  void verify(
+      PartitionId partition,
+      String topic,
+      long producerId,
+      short producerEpoch,
+      Consumer<Verified> answer);
 }

@@ -112,10 +112,10 @@ class AppenderTest {
 
   private Appender appender(@Nullable CompressionChoice wanted, Progress progress) {
     return new Appender(
-        led.surroundings(work),
+        led.leaderContext(work),
         led.log,
         progress,
-        new Verifications(led.partition(), led.log),
+        new Verifications(led.replica(), led.log),
         new LeaderSettings(1 << 20, 1 << 20, false, 1 << 20, 1 << 20, wanted, 1, false, true),
         new RefusedProducers(),
         new PartitionCounts());

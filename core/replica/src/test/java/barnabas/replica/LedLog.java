@@ -7,6 +7,7 @@ import barnabas.log.directory.LogDirectory;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
@@ -32,38 +33,44 @@ final class LedLog {
     return new Leadership(1, epoch, 0, List.of(1), 1, List.of(1), List.of(), false);
   }
 
+  LocalReplica replica() {
+    return partition().replica();
+  }
+
   /// A partition that has no log yet.
   Partition partition() {
     var leader =
         new LeaderSettings(1 << 20, 1 << 20, false, 1 << 20, 1 << 20, null, 1, false, true);
     return new Partition(
-        log.id(),
-        "flights",
-        surroundings(new BatchWork(loop, node.work(), 1 << 20)),
-        new PartitionSettings(
-            leader,
-            LogSettings.DEFAULT,
-            30_000,
-            1 << 20,
-            ThrottleSettings.NONE,
-            ThrottleSettings.NONE,
-            false),
-        leadership(0));
+        new Replica(
+            new PartitionId(log.id().topicId(), log.id().partition()),
+            "flights",
+            new Surroundings(
+                1,
+                leaderContext(new BatchWork(loop, node.work(), 1 << 20)),
+                new OverdueCheck(loop),
+                () -> null),
+            new PartitionSettings(
+                leader,
+                LogSettings.DEFAULT,
+                30_000,
+                1 << 20,
+                ThrottleSettings.NONE,
+                ThrottleSettings.NONE,
+                false),
+            leadership(0)));
   }
 
   /// Those of broker 1, which is on its own.
-  Surroundings surroundings(BatchWork work) {
-    return new Surroundings(
-        1,
+  LeaderContext leaderContext(BatchWork work) {
+    return new LeaderContext(
         loop,
         work,
-        _ -> {},
         (words, bug) -> {
           throw new AssertionError(words, bug);
         },
         () -> false,
-        () -> false,
-        () -> null);
+        () -> false);
   }
 
   /// Runs a task on the partition's loop, to its end.

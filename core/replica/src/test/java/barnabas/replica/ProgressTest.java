@@ -44,9 +44,11 @@ class ProgressTest {
     assertThat(heard).containsExactly("1 NONE");
 
     led.on(
-        () ->
-            led.progress.changed(
-                new Leadership(1, 0, 2, List.of(1, 2), 2, List.of(1), List.of(), false), 1));
+        () -> {
+          led.progress.changed(
+              new Leadership(1, 0, 2, List.of(1, 2), 2, List.of(1), List.of(), false), 1);
+          led.progress.advance();
+        });
 
     assertThat(heard).containsExactly("1 NONE", "-1 NONE", "moved");
   }

@@ -3,6 +3,7 @@ package barnabas.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.producer.AbortedTransaction;
+import barnabas.metadata.image.PartitionId;
 import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.DiskFaults;
@@ -277,7 +278,11 @@ class TransactionsTest {
 
     @Override
     public void verify(
-        Partition partition, long producerId, short epoch, Consumer<Verified> answer) {
+        PartitionId partition,
+        String topic,
+        long producerId,
+        short epoch,
+        Consumer<Verified> answer) {
       asked.add(answer);
     }
   }

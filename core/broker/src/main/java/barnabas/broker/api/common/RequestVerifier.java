@@ -5,7 +5,7 @@ import barnabas.broker.shard.Shard;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.PartitionName;
 import barnabas.coordinator.transaction.Verification;
-import barnabas.replica.Partition;
+import barnabas.metadata.image.PartitionId;
 import barnabas.replica.Verified;
 import barnabas.replica.Verifier;
 import barnabas.wire.ErrorCode;
@@ -27,9 +27,13 @@ public record RequestVerifier(
     implements Verifier {
   @Override
   public void verify(
-      Partition partition, long producerId, short producerEpoch, Consumer<Verified> answer) {
-    int index = partition.id().partition();
-    Shard owner = parts.shard().owner(partition.id().topicId(), index);
+      PartitionId partition,
+      String topic,
+      long producerId,
+      short producerEpoch,
+      Consumer<Verified> answer) {
+    int index = partition.index();
+    Shard owner = parts.shard().owner(partition.topicId(), index);
     VerificationSender.Subject subject =
         new VerificationSender.Subject(
             transactionalId,
@@ -41,7 +45,7 @@ public record RequestVerifier(
         .verifications()
         .verify(
             subject,
-            new PartitionName(partition.topic(), index),
+            new PartitionName(topic, index),
             verified -> answer.accept(forClient(verified)));
   }
 
