@@ -2,8 +2,8 @@ package barnabas.replica;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a leader may send on one stream to a follower outside the ISR, by that follower's grants
-/// (see [Intake]) and by its own throttle. Owned by the partition's loop.
+/// The bytes that a leader may send on one stream to a follower outside the ISR. Limited by the
+/// follower's grants (see [Intake]) and by the leader's throttle. Owned by the partition's loop.
 final class Allowance {
   private final ReplicationContext context;
   private final int followerId;
@@ -20,7 +20,7 @@ final class Allowance {
     this.grown = grown;
   }
 
-  /// Whether the report allows more than before is the result.
+  /// Applies a follower's report, and returns whether it adds credit.
   boolean take(Poll.Report report) {
     boolean freed = metered && !report.metered();
     metered = report.metered();
@@ -28,7 +28,8 @@ final class Allowance {
     return freed || report.grantBytes() > 0;
   }
 
-  /// How large the next part may be; 0 if it has to wait. Asks the throttle if need be.
+  /// The maximum size of the next part; 0 if it must wait. Requests a permit from the throttle if
+  /// needed.
   int claim(LocalReplica leader) {
     adoptRate(leader);
     int bytes = metered ? grantedBytes : Integer.MAX_VALUE;
@@ -41,7 +42,7 @@ final class Allowance {
     return turn.hasBegun() ? Math.min(bytes, turn.bytesMax()) : 0;
   }
 
-  /// Gives up grant and turn, for which so many bytes were sent.
+  /// Uses up the grant and the permit for a part of this size.
   void spend(int sentBytes) {
     grantedBytes = 0;
     endTurn(sentBytes);

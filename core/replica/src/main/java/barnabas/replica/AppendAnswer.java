@@ -5,16 +5,14 @@ import barnabas.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What became of an append.
+/// The result of an append.
 ///
-/// @param firstOffset the offset of the first record, of the original if it was a duplicate; -1 if
-///   it was refused
-/// @param logAppendTimeMs when it was appended if the topic's timestamps are those of the append,
-///   else -1
-/// @param logStartOffset where the log begins, -1 if that has nothing to do with the answer
-/// @param message why it was refused, in words
-/// @param faults the records at fault, where it is they
-/// @param bytesFree whether nobody reads the request's bytes any more
+/// @param firstOffset the base offset, that of the original for a duplicate; -1 after an error
+/// @param logAppendTimeMs the append time if the topic uses LogAppendTime, else -1
+/// @param logStartOffset -1 if it is irrelevant to the result
+/// @param message the error message
+/// @param faults the invalid records, if they caused the error
+/// @param bytesFree whether the request's buffer may be reused
 public record AppendAnswer(
     ErrorCode error,
     long firstOffset,
@@ -24,12 +22,12 @@ public record AppendAnswer(
     List<BatchVerdict.RecordFault> faults,
     boolean bytesFree) {
 
-  /// A refusal before anything was written.
+  /// An error before anything was written.
   public static AppendAnswer refused(ErrorCode error, @Nullable String message) {
     return new AppendAnswer(error, -1, -1, -1, message, List.of(), true);
   }
 
-  /// An answer while the write is still under way.
+  /// An error while the write is still in progress.
   static AppendAnswer unsettled(ErrorCode error, String message) {
     return new AppendAnswer(error, -1, -1, -1, message, List.of(), false);
   }

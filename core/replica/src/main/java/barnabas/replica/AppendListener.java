@@ -1,13 +1,12 @@
 package barnabas.replica;
 
-/// Who waits for an append. Called once for each append, on the partition's loop, perhaps before
-/// the call that asked for it returns.
+/// Receives the result of an append. Called once per append on the partition's loop, possibly
+/// before the append call returns.
 public interface AppendListener {
 
-  /// @param slot the number that came with the append, to tell several apart
+  /// @param slot the caller's number for the append
   void appended(int slot, AppendAnswer answer);
 
-  /// Whether an append has no answer yet. Asked once a bug was met, which may have been before or
-  /// behind the answer.
+  /// Whether an append has no result yet. Checked after an unexpected exception.
   boolean awaits(int slot);
 }

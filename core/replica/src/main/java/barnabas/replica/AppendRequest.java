@@ -3,16 +3,15 @@ package barnabas.replica;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A batch that somebody wants at the end of a partition.
+/// A request to append one record batch to a partition.
 ///
-/// @param records the batch as it was received; it is written into, and must stay as it is until
-///   the answer says that its bytes are free
-/// @param acks -1 to wait for all in-sync replicas, 1 for the leader, 0 for nobody: then the answer
-///   only says that the bytes are free
+/// @param records the batch as received; modified in place, and in use until
+///   [AppendAnswer#bytesFree]
+/// @param acks -1, 1 or 0; with 0, the result only frees the buffer
 /// @param timeoutMs how long to wait for the high watermark with acks=-1
 /// @param zstd whether the client may compress with zstd
-/// @param slot a number of the caller's, given back with the answer
-/// @param verifier asks the coordinator of a transactional batch; null if there is none
+/// @param slot the caller's number for this append, returned with the result
+/// @param verifier verifies a transactional batch; null without a transactional id
 public record AppendRequest(
     ByteBuffer records,
     short acks,
@@ -28,7 +27,7 @@ public record AppendRequest(
   /// Waits for the leader alone.
   public static final short ACKS_LEADER = 1;
 
-  /// Waits for nobody.
+  /// Does not wait.
   public static final short ACKS_NONE = 0;
 
   /// An append outside of any transaction.

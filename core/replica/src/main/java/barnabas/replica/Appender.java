@@ -17,35 +17,34 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides on each append to a partition that this broker leads: whether enough replicas are in
-/// sync, whether the batch is sound, whether its producer may send it now, and which offsets it
-/// gets. Owned by the partition's loop.
+/// Validates and appends producers' batches on a partition leader: checks the minimum ISR, the
+/// batch's contents and the producer's sequence, then assigns offsets. Owned by the partition's
+/// loop.
 ///
-/// Batches are taken in the order in which they came. What is cheap to check is checked at once.
-/// What has to be decompressed or compressed anew and is not small, or is the first of its codec,
-/// goes to [BatchWork] meanwhile; what comes behind it waits.
+/// Batches are appended in arrival order. Cheap checks run inline. A large or recompressed batch,
+/// or the first of its codec, is checked by [BatchWork] while later batches wait.
 final class Appender {
   private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
 
-  /// From how many bytes on a batch that has to be decompressed is checked off the loop.
+  /// A larger compressed batch is checked off the loop.
   private static final int INLINE_COMPRESSED_BYTES_MAX = 2 << 10;
 
-  /// From how many bytes on a batch is checked off the loop in any case.
+  /// Any larger batch is checked off the loop.
   private static final int INLINE_BYTES_MAX = 64 << 10;
 
-  /// How far a batch is decompressed on the loop. If it holds more, it is checked off the loop.
+  /// A batch that decompresses to more is checked off the loop.
   private static final int INLINE_DECOMPRESSED_BYTES_MAX = 1 << 20;
 
   /// Every client retries after this code, and knows that nothing was appended.
   private static final Refusal SEND_AGAIN =
       new Refusal(
           ErrorCode.NOT_ENOUGH_REPLICAS,
-          "the producer's earlier batches are not known here; send them, or this one again");
+          "the producer's earlier batches are unknown to this leader; retry in order");
 
   /// Clients take this code as success without an offset. OUT_OF_ORDER_SEQUENCE_NUMBER would make
   /// them send the batch again in a new epoch.
   private static final Refusal OLDER_DUPLICATE =
-      new Refusal(ErrorCode.DUPLICATE_SEQUENCE_NUMBER, "the batch is stored already");
+      new Refusal(ErrorCode.DUPLICATE_SEQUENCE_NUMBER, "the batch is a duplicate");
 
   private final LeaderContext context;
   private final BatchWork work;
@@ -56,13 +55,12 @@ final class Appender {
   private final PartitionCounts counts;
   private final ArrayDeque<Candidate> queue = new ArrayDeque<>(0);
 
-  /// Sound batches that wait while the log switches to another directory, or the leader drains.
+  /// Valid batches that wait while the log switches to another directory, or the leader drains.
   private final ArrayDeque<Held> held = new ArrayDeque<>(0);
 
   private LeaderSettings settings;
 
-  /// @param refused the partition's memory of whom it refused
-  /// @param counts the partition's
+  /// @param refused kept by the replica across leader epochs
   Appender(
       LeaderContext context,
       PartitionLog log,
@@ -81,13 +79,13 @@ final class Appender {
     this.counts = counts;
   }
 
-  /// Settings for batches that come from now on.
+  /// Sets the settings for later batches.
   void settings(LeaderSettings changed) {
     settings = changed;
   }
 
-  /// Puts a batch at the end of the log, or refuses it. It is answered once its end is as safe as
-  /// its producer asked for.
+  /// Appends or rejects a batch. The result follows when the batch is as durable as its `acks`
+  /// require.
   void append(AppendRequest request) {
     Refusal refusal = progress.refusal(request.acks());
     if (refusal != null) {
@@ -118,19 +116,19 @@ final class Appender {
     }
   }
 
-  /// Appends a batch of the broker's own, whose bytes nobody else has, at once or not at all.
+  /// Appends a batch that the broker created, at once or not at all.
   AppendResult appendOwn(RecordBatch batch) {
     Refusal refusal = progress.refusal(AppendRequest.ACKS_ALL);
     return refusal == null ? write(batch) : new AppendResult.Refused(refusal);
   }
 
-  /// Refuses appends from offset `from` on, which were undone.
+  /// Fails the appends from offset `from` on, which the log has rolled back.
   void undone(long from, Refusal refusal) {
     verifications.undone();
     progress.refuseBehind(from, request -> refuse(request, refusal));
   }
 
-  /// Goes on with the held batches. Those that are still paused are held again, in their order.
+  /// Continues with the held batches. Batches that are still paused are held again, in order.
   void resume() {
     for (int left = held.size(); left > 0 && !held.isEmpty(); left--) {
       Held next = held.removeFirst();
@@ -138,7 +136,7 @@ final class Appender {
     }
   }
 
-  /// Answers everything that is still to be checked or verified.
+  /// Fails all batches that are still being checked or verified.
   void stop(AppendAnswer answer) {
     ArrayDeque<Candidate> stopped = new ArrayDeque<>(queue);
     queue.clear();
@@ -149,7 +147,7 @@ final class Appender {
     stopped.forEach(candidate -> candidate.appended(candidate.request.slot(), answer));
   }
 
-  /// @param heldBytes what the batch may take of the heap
+  /// @param heldBytes the heap reserved for the batch
   private void check(Candidate candidate, int heldBytes, boolean cheap) {
     candidate.heldBytes = heldBytes;
     if (candidate.answered) {
@@ -195,11 +193,11 @@ final class Appender {
       case Judgement.Failed(RuntimeException bug) -> {
         context
             .bugs()
-            .accept("looking into a batch of " + request.records().remaining() + " bytes", bug);
+            .accept("validating a batch of " + request.records().remaining() + " bytes", bug);
         refuse(
             request,
             BatchVerdict.Refused.ofContents(
-                ErrorCode.UNKNOWN_SERVER_ERROR, "a bug was met, see the broker's log"));
+                ErrorCode.UNKNOWN_SERVER_ERROR, "internal error, see the broker's log"));
       }
       case Judgement.Sound(RecordBatch batch, long maxTimestampMs) -> {
         if (rules.logAppendTime()) {
@@ -212,7 +210,7 @@ final class Appender {
     }
   }
 
-  /// Admits a sound batch, after its coordinator's answer if it begins a transaction.
+  /// Admits a valid batch, after verification by its coordinator if it begins a transaction.
   private void verify(AppendRequest request, RecordBatch batch) {
     long producerId = batch.producerId();
     boolean begins =
@@ -246,7 +244,7 @@ final class Appender {
     return verifier != null && batch.isTransactional() && verifier.joins();
   }
 
-  /// Appends a sound batch if its producer may send it now.
+  /// Appends a valid batch if its producer epoch and sequence allow it.
   private void admit(AppendRequest request, RecordBatch batch) {
     if (isPaused(request, batch)) {
       held.addLast(new Held(request, batch));
@@ -270,14 +268,14 @@ final class Appender {
         }
       }
       case ProducerDecision.Duplicate original -> {
-        tell(batch, "a repetition of the one at", original.baseOffset());
+        tell(batch, "duplicate of offset", original.baseOffset());
         progress.await(
             request,
             original.lastOffset() + 1,
             appended(original.baseOffset(), original.timestampMs()));
       }
       case ProducerDecision.OlderDuplicate(long endOffset) -> {
-        tell(batch, "a repetition of one before", endOffset);
+        tell(batch, "duplicate of a batch before offset", endOffset);
         progress.await(request, endOffset, refused(OLDER_DUPLICATE));
       }
       // After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka bumps its epoch and sends all again, also a
@@ -302,9 +300,9 @@ final class Appender {
         && !progress.isStopped();
   }
 
-  /// Whether a batch of an unknown producer is to be refused once. Either its earlier batches went
-  /// to another broker, and the producer then retries those first; or they were forgotten here, and
-  /// this one comes again.
+  /// Whether to reject a batch of an unknown producer once. If its earlier batches went to another
+  /// broker, the producer retries those first. If the producer's state has expired here, it retries
+  /// this batch.
   private boolean mayHaveOvertaken(RecordBatch batch) {
     return batch.hasProducerId()
         && batch.baseSequence() > 0
@@ -343,8 +341,8 @@ final class Appender {
     }
   }
 
-  /// @param timestampMs the batch's largest timestamp for what was appended at that time, and for
-  ///   repetitions of any kind; else -1
+  /// @param timestampMs the batch's largest timestamp with LogAppendTime and for duplicates; else
+  ///   -1
   private AppendAnswer appended(long baseOffset, long timestampMs) {
     return new AppendAnswer(
         ErrorCode.NONE, baseOffset, timestampMs, log.startOffset(), null, List.of(), true);
@@ -358,7 +356,7 @@ final class Appender {
   private void refuse(AppendRequest request, BatchVerdict.Refused why) {
     if (why.code() == ErrorCode.UNSUPPORTED_COMPRESSION_TYPE
         && work.isFirstRefusal(RecordBatch.compressionId(request.records()))) {
-      LOG.warn("{}: a batch is refused: {}", log.name(), why.words());
+      LOG.warn("{}: batch rejected: {}", log.name(), why.words());
     }
     long logStart = why.ofContents() ? log.startOffset() : -1;
     refuse(
@@ -390,7 +388,7 @@ final class Appender {
         && (wanted == null || work.hasUsed(wanted.type().id()));
   }
 
-  /// Whether the topic wants another codec than the batch has.
+  /// Whether the topic's `compression.type` differs from the batch's codec.
   private boolean isMadeAnew(ByteBuffer records) {
     CompressionChoice wanted = settings.compression();
     return wanted != null && RecordBatch.compressionId(records) != wanted.type().id();
@@ -398,8 +396,8 @@ final class Appender {
 
   private record Held(AppendRequest request, RecordBatch batch) {}
 
-  /// A batch that is not decided on at once. One that is made anew is told of its answer, since its
-  /// bytes are free then.
+  /// A batch whose checks are pending. A recompressed batch listens for its own result, to release
+  /// its heap reservation.
   private final class Candidate implements AppendListener {
     private final AppendRequest request;
     private final BatchRules rules;
@@ -412,7 +410,7 @@ final class Appender {
       this.rules = rules;
     }
 
-    /// Gives back all but so many of the bytes that are held for it.
+    /// Releases the heap reservation except for `bytes`.
     private void keep(int bytes) {
       int free = Math.max(0, heldBytes - bytes);
       heldBytes -= free;

@@ -8,15 +8,16 @@ import java.util.BitSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// What is done off the loop for the batches that its partitions are sent. Owned by that loop.
+/// Runs the validation and recompression of batches on worker threads, and limits their heap. Owned
+/// by the partitions' loop.
 ///
-/// A batch that is compressed anew is in the heap until it is written. Once these are too many
-/// bytes, the next ones wait, in the order in which they came.
+/// A recompressed batch stays on the heap until it is written. At the limit, further batches wait
+/// in arrival order.
 final class BatchWork {
-  /// How many times what all may take a single batch may have.
+  /// A single batch may use this multiple of the limit.
   private static final int SHARES_OF_ONE = 3;
 
-  /// What a batch may have in any case.
+  /// A single batch may always use this much.
   private static final int BYTES_OF_ONE = 16 << 20;
 
   private final Loop loop;
@@ -24,7 +25,7 @@ final class BatchWork {
   private final long heldBytesMax;
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-  /// By their numbers.
+  /// Indexed by compression id.
   private final BitSet usedCodecs = new BitSet();
 
   private final BitSet refusedCodecs = new BitSet();
@@ -33,7 +34,7 @@ final class BatchWork {
 
   private record Waiting(long bytes, Runnable begin) {}
 
-  /// @param heldBytesMax how many bytes of the heap batches may take; one batch may in any case
+  /// @param heldBytesMax the heap limit for all batches; one batch may always run
   BatchWork(Loop loop, Work work, long heldBytesMax) {
     this.loop = loop;
     this.work = work;
@@ -41,7 +42,7 @@ final class BatchWork {
     usedCodecs.set(Compression.NONE.id());
   }
 
-  /// How large a batch may become that is made anew, for a topic that takes so many bytes.
+  /// The maximum size of a recompressed batch, given the topic's limit.
   int bytesMax(int topicBytesMax) {
     return (int) Math.min(topicBytesMax, Math.max(BYTES_OF_ONE, SHARES_OF_ONE * heldBytesMax));
   }
@@ -51,8 +52,8 @@ final class BatchWork {
     work.run(loop, task, done);
   }
 
-  /// Whether a codec was used before. If not, its library may have to be loaded, which takes the
-  /// time of a hundred requests and more.
+  /// Whether a codec was used before. The first use may load a library, which is too slow for a
+  /// loop.
   boolean hasUsed(int compressionId) {
     return usedCodecs.get(compressionId);
   }
@@ -61,26 +62,26 @@ final class BatchWork {
     usedCodecs.set(compressionId);
   }
 
-  /// Notes that a batch was refused for its codec, and says whether it was the first of that codec.
+  /// Notes a rejection because of a codec, and returns whether it is the first for that codec.
   boolean isFirstRefusal(int compressionId) {
     boolean first = !refusedCodecs.get(compressionId);
     refusedCodecs.set(compressionId);
     return first;
   }
 
-  /// Calls `begin` once so many bytes may be taken: at once, or when others were given back.
+  /// Reserves heap and then calls `begin`, possibly before this call returns.
   void hold(long bytes, Runnable begin) {
     waiting.addLast(new Waiting(bytes, begin));
     beginNext();
   }
 
-  /// Gives bytes back.
+  /// Releases a reservation.
   void release(long bytes) {
     heldBytes -= bytes;
     beginNext();
   }
 
-  /// Whoever begins may give bytes back at once: that goes on here, not on top of the call.
+  /// Not reentrant: a task that releases its reservation at once is followed up by this loop.
   private void beginNext() {
     if (beginning) {
       return;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A log as consumers see it in one leader epoch: up to the high watermark. Owned by the
-/// partition's loop.
+/// A consumer's view of a log in one leader epoch: the records below the high watermark. Owned by
+/// the partition's loop.
 final class CommittedLog {
   private static final Logger LOG = LoggerFactory.getLogger(CommittedLog.class);
 
@@ -24,7 +24,7 @@ final class CommittedLog {
   private final LongSupplier highWatermark;
   private final BooleanSupplier stopped;
 
-  /// @param stopped whether the replica has ceased to serve it
+  /// @param stopped whether the replica has stopped serving reads
   CommittedLog(
       PartitionLog log, int leaderEpoch, LongSupplier highWatermark, BooleanSupplier stopped) {
     this.log = log;
@@ -33,12 +33,13 @@ final class CommittedLog {
     this.stopped = stopped;
   }
 
-  /// Up to where a consumer may read.
+  /// The last stable offset or the high watermark.
   long readableEnd(boolean readCommitted) {
     return readCommitted ? log.lastStableOffset(highWatermark()) : highWatermark();
   }
 
-  /// The answer to a reader whose epochs or offset don't fit this log; null if they do.
+  /// The error or redirection for a request whose epochs or offset do not match this log; null if
+  /// they match.
   @Nullable ReadAnswer objection(ReadRequest request) {
     ErrorCode epoch = checkEpoch(request.leaderEpoch());
     if (epoch != ErrorCode.NONE) {
@@ -47,7 +48,7 @@ final class CommittedLog {
     if (request.lastFetchedEpoch() >= 0) {
       EpochEndAnswer end = endOf(request.lastFetchedEpoch());
       if (end.epoch() < 0) {
-        // Whoever has records of an epoch that this log never had can't tell where they part.
+        // The diverging offset is unknown for an epoch that this log never had.
         return outOfRange();
       }
       if (end.epoch() < request.lastFetchedEpoch() || end.offset() < request.offset()) {
@@ -57,7 +58,7 @@ final class CommittedLog {
     if (request.offset() < log.startOffset() || request.offset() > log.endOffset()) {
       if (LOG.isDebugEnabled()) {
         LOG.debug(
-            "{}: a read at {} is out of range, which goes from {} to {}",
+            "{}: fetch offset {} is outside the range {} to {}",
             log.id(),
             request.offset(),
             log.startOffset(),
@@ -110,7 +111,7 @@ final class CommittedLog {
         : new EpochEndAnswer(ErrorCode.NONE, end.epoch(), end.endOffset());
   }
 
-  /// Compares what a client takes for the leader's epoch with what it is (KIP-320).
+  /// Validates a client's current leader epoch (KIP-320).
   ErrorCode checkEpoch(int epoch) {
     if (epoch < 0 || epoch == leaderEpoch) {
       return ErrorCode.NONE;
@@ -120,7 +121,7 @@ final class CommittedLog {
 
   private ReadAnswer answerOf(ReadResult result, List<AbortedTransaction> aborted) {
     if (stopped.getAsBoolean()) {
-      // The log may have been cut since the read began.
+      // The log may have been truncated since the read began.
       if (result instanceof ReadResult.Batches batches) {
         batches.payload().release();
       }

@@ -2,9 +2,9 @@ package barnabas.replica;
 
 import barnabas.wire.ErrorCode;
 
-/// What became of a wish to delete records.
+/// The result of DeleteRecords for one partition.
 ///
-/// @param lowWatermark the first offset that is kept, -1 if refused
+/// @param lowWatermark the new log start offset; -1 after an error
 public record DeletedRecords(ErrorCode error, long lowWatermark) {
   static DeletedRecords refused(ErrorCode error) {
     return new DeletedRecords(error, -1);

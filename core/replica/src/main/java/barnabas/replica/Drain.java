@@ -102,7 +102,7 @@ final class Drain {
     advance();
   }
 
-  /// A follower has reported, or the metadata have changed.
+  /// Completes the drains whose successors have caught up.
   void advance() {
     if (waiters.isEmpty()) {
       return;
@@ -136,7 +136,7 @@ final class Drain {
         : follower.isActive() && replica.leadership().isComplete(follower.brokerId());
   }
 
-  /// Appends that a full disk has undone are no longer awaited.
+  /// Appends that were rolled back on a full disk are no longer awaited.
   private boolean isReplicated(Waiter waiter) {
     long end = Math.min(waiter.endOffset, log.endOffset());
     return followers.stream().filter(waiter.successors).allMatch(each -> each.safeOffset() >= end);
@@ -161,7 +161,7 @@ final class Drain {
       backoffMs = Math.clamp(2 * backoffMs, BACKOFF_MS_MIN, BACKOFF_MS_MAX);
       context
           .news()
-          .add("leading on, since broker " + handover.successorId() + " lags behind", replica);
+          .add("leader change cancelled, since broker " + handover.successorId() + " lags behind", replica);
       waiter.done.accept(false);
       resumeAppends.run();
     }

@@ -11,15 +11,16 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
 
-/// Sends one loop's partitions to a follower, as far as its window goes. Owned by that loop.
+/// Sends the records of one loop's partitions to one follower, within the follower's receive
+/// window. Owned by that loop.
 ///
-/// Streams take turns, a part each. Those that hold a high watermark back get every second turn, so
-/// that producers don't wait for a thousand others that catch up.
+/// Streams are served round-robin, one part each. Streams that the high watermark waits for get
+/// every second part, so that replicas that are catching up do not delay producers.
 final class Feed {
-  /// A delivery is sent once it has so many bytes.
+  /// A delivery is sent once it reaches this size.
   private static final int DELIVERY_BYTES = 768 << 10;
 
-  /// What a delivery and a part take of the window beside their records.
+  /// The window that a delivery and a part use in addition to their records.
   private static final int DELIVERY_OVERHEAD_BYTES = 1 << 10;
 
   private static final int PART_OVERHEAD_BYTES = 64;
@@ -33,7 +34,7 @@ final class Feed {
   private final Consumer<Delivery> out;
   private final Map<Long, FeedStream> streams = new LinkedHashMap<>();
 
-  /// Streams for which this broker's metadata or log are not ready, or the follower's are too old.
+  /// Streams that wait until the metadata of both brokers and this broker's log are ready.
   private final Map<PartitionId, FeedStream> held = new LinkedHashMap<>();
 
   private final SequencedSet<FeedStream> inSync = new LinkedHashSet<>();
@@ -42,12 +43,12 @@ final class Feed {
   private final List<Delivery.Part> parts = new ArrayList<>();
   private final List<Delivery.Correction> corrections = new ArrayList<>();
 
-  /// The bytes of each delivery that is not confirmed.
+  /// The size of each unconfirmed delivery.
   private final ArrayDeque<Long> underWay = new ArrayDeque<>();
 
   private int windowBytes;
 
-  /// Of the window: being read, gathered or under way.
+  /// The window in use: bytes being read, buffered or in flight.
   private long usedBytes;
 
   private long gatheredBytes;
@@ -90,7 +91,7 @@ final class Feed {
     }
   }
 
-  /// The link is gone, after so many ticks of silence.
+  /// Ends all streams because the link is lost.
   void close(int silentTicks) {
     feeds().remove(this);
     streams.values().forEach(stream -> stream.lost(silentTicks));
@@ -110,13 +111,13 @@ final class Feed {
     List.copyOf(held.keySet()).forEach(this::offer);
   }
 
-  /// Gives a stream a turn.
+  /// Schedules a stream's next part.
   void ready(FeedStream stream, boolean awaited) {
     (awaited ? inSync : catchingUp).add(stream);
     sendSoon();
   }
 
-  /// Gives a stream a turn in a while, unless it has one before.
+  /// Schedules a stream's next part after the linger time.
   void linger(FeedStream stream) {
     lingering.add(stream);
     if (!lingerDue) {
@@ -125,7 +126,7 @@ final class Feed {
     }
   }
 
-  /// Takes an ended stream's turns away.
+  /// Removes an ended stream from the schedule.
   void forget(FeedStream stream) {
     inSync.remove(stream);
     catchingUp.remove(stream);

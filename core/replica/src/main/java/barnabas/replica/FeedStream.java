@@ -7,10 +7,10 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.wire.Payload;
 import org.jspecify.annotations.Nullable;
 
-/// The leader's end of a stream: reads one partition for one follower, part after part. Owned by
-/// the partition's loop.
+/// The leader's end of a replication stream: reads one partition for one follower, part by part.
+/// Owned by the partition's loop.
 ///
-/// It is held, then served once the logs are found to agree, then ended.
+/// A stream is held at first, served once the logs are known to agree, and finally ended.
 final class FeedStream {
   private final Feed feed;
   private final Poll.Open position;
@@ -59,7 +59,7 @@ final class FeedStream {
         && offset <= reported.safeOffset();
   }
 
-  /// From now on records are sent, and reports count.
+  /// Starts to send records and to apply the follower's reports.
   void serve(StreamSource leader) {
     source = leader;
     tell();
@@ -77,7 +77,8 @@ final class FeedStream {
     count();
   }
 
-  /// There is something to send. Of records that have to wait, the follower hears in a while.
+  /// Schedules new records. If they are throttled, only the new offsets are sent, after the linger
+  /// time.
   void wake() {
     if (source != null && allowedBytes(source) == 0) {
       feed.linger(this);
@@ -86,7 +87,7 @@ final class FeedStream {
     }
   }
 
-  /// Records that had to wait may be allowed now.
+  /// Schedules throttled records if there is credit now.
   void resume() {
     if (source != null && hasBacklog(source) && allowedBytes(source) > 0) {
       tell();
@@ -100,7 +101,7 @@ final class FeedStream {
     }
   }
 
-  /// There are offsets to send. They can wait, unless consumers wait for them.
+  /// Schedules new offsets: at once if consumers wait at the follower, else after the linger time.
   void offsetsMoved() {
     if (reported.watched()) {
       tell();
@@ -127,13 +128,13 @@ final class FeedStream {
     }
   }
 
-  /// Ends it, and tells the follower what to do.
+  /// Ends the stream with a correction for the follower's log.
   void end(Delivery.Correction correction) {
     end();
     feed.deliver(correction.withStream(position.stream()));
   }
 
-  /// Ends it because its link is gone.
+  /// Ends the stream because its link is lost.
   void lost(int silentTicks) {
     if (source != null) {
       source.linkLost(silentTicks);
@@ -179,7 +180,7 @@ final class FeedStream {
         : allowance.claim(served.replica());
   }
 
-  /// Nothing slows down a follower for which producers wait.
+  /// A follower that producers wait for is never throttled.
   private static boolean isExempt(StreamSource served) {
     return served.isAwaited();
   }

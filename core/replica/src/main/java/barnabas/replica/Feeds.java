@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The feeds of one loop. Owned by that loop.
+/// The replication senders of one loop, one per follower link. Owned by that loop.
 final class Feeds {
   private final ReplicationContext context;
   private final Function<PartitionId, @Nullable StreamAcceptor> leaders;
   private final Set<Feed> feeds = new LinkedHashSet<>();
 
-  /// The follower at the other end of each link to this broker, on whatever loop.
+  /// The follower of each link to this broker, on any loop.
   private final List<Integer> linked = new ArrayList<>();
 
   /// @param leaders finds a partition of this loop that has followers

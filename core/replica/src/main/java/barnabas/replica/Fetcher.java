@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The link from one loop to one leader, for all partitions that follow it there. Owned by that
-/// loop.
+/// The replication link from one loop to one leader, shared by all partitions that follow that
+/// leader. Owned by that loop.
 ///
-/// What the followers have to say in a turn leaves as one [Poll].
+/// The followers' reports of one loop iteration are sent as one [Poll].
 final class Fetcher implements LinkHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
 
@@ -47,7 +47,7 @@ final class Fetcher implements LinkHandler {
   private @Nullable Link link;
   private ReceiveMemory.@Nullable Lease arriving;
 
-  /// What has come since the last poll.
+  /// Received since the last poll.
   private int receivedCount;
 
   private long receivedBytes;
@@ -71,8 +71,7 @@ final class Fetcher implements LinkHandler {
     this.nextStream = nextStream;
   }
 
-  /// Keeps a link for another tick, for a replica whose log is not open yet. By it the leader knows
-  /// that this broker reaches it.
+  /// Keeps the link open for another tick, so that the leader sees this broker as reachable.
   void expect() {
     expected = true;
     if (dialer == null) {
@@ -93,7 +92,7 @@ final class Fetcher implements LinkHandler {
     return link != null;
   }
 
-  /// Begins a stream, and gives its number.
+  /// Opens a stream and returns its number.
   long open(Follower follower, Poll.Open position) {
     long stream = nextStream.getAsLong();
     streams.put(stream, follower);
@@ -102,7 +101,7 @@ final class Fetcher implements LinkHandler {
     return stream;
   }
 
-  /// Ends a stream. What is still under way for it is dropped.
+  /// Closes a stream. Its parts in flight are dropped.
   void close(long stream) {
     reporting.remove(streams.remove(stream));
     if (opens.remove(stream) == null && isConnected()) {
@@ -111,7 +110,7 @@ final class Fetcher implements LinkHandler {
     }
   }
 
-  /// Tells the leader the news of an open stream.
+  /// Schedules a follower's report to the leader.
   void report(Follower follower) {
     reporting.add(follower);
     pollSoon();
@@ -123,7 +122,7 @@ final class Fetcher implements LinkHandler {
     }
   }
 
-  /// Dials the leader's present address now, unless there is a link to it.
+  /// Connects to the leader's current address now, unless a link to it is open.
   void dial() {
     Peer peer = context.cluster().peer(leaderId);
     if (dialer != null && dialer.peer().equals(peer)) {
@@ -144,7 +143,7 @@ final class Fetcher implements LinkHandler {
     }
   }
 
-  /// Whether it is still needed is the result.
+  /// Returns whether this fetcher is still needed.
   boolean tick() {
     unusedTicks = followers.isEmpty() && !expected ? unusedTicks + 1 : 0;
     expected = false;

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The following role of a partition, for one leader epoch: makes its log a copy of the leader's.
-/// Owned by the partition's loop.
+/// The follower role of a partition for one leader epoch: copies the leader's log. Owned by the
+/// partition's loop.
 ///
-/// Whatever goes wrong, the remedy is the same: it ends its stream, and opens another from where
-/// its log ends by then.
+/// Every error has the same remedy: the follower closes its stream and opens another from its log
+/// end offset.
 final class Follower {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
   private static final long NO_STREAM = -1;
@@ -34,7 +34,8 @@ final class Follower {
   private final Leadership leadership;
   private long stream = NO_STREAM;
 
-  /// What the leader said last on this stream; null until it has found that the logs agree.
+  /// The leader's latest offsets on this stream; null until the leader has confirmed that the logs
+  /// agree.
   private @Nullable LeaderOffsets leader;
 
   /// Null without a stream.
@@ -80,7 +81,7 @@ final class Follower {
     return Math.max(0, leaderEndOffset - log.endOffset());
   }
 
-  /// Up to where all replicas are known to have the log.
+  /// The offset up to which all replicas are known to have the log.
   long everywhereOffset() {
     return leader == null ? 0 : leader.everywhere;
   }
@@ -98,7 +99,7 @@ final class Follower {
     return reads == null ? null : reads.watch(seenHighWatermark, moved);
   }
 
-  /// Goes on by the present metadata and settings. Opens a stream, if there is none and link and
+  /// Applies the current metadata and settings. Opens a stream if there is none and the link and
   /// log are ready.
   void resume() {
     if (stream == NO_STREAM && isReady()) {
@@ -167,7 +168,7 @@ final class Follower {
         List.of());
   }
 
-  /// The log's start or safe end has moved.
+  /// Reports a new log start offset or safe offset to the leader.
   void advance() {
     if (stream != NO_STREAM) {
       fetcher.report(this);
@@ -175,10 +176,10 @@ final class Follower {
     }
   }
 
-  /// Takes the next part of the stream, whose records lie in `memory`.
+  /// Appends the next part of the stream, whose records are in `memory`.
   void take(Delivery.Part part, ReceiveMemory.Lease memory) {
     if (part.records().size() > 0 && isDirectoryHung()) {
-      replica.troubled("its log directory makes no progress");
+      replica.troubled("the log directory makes no progress");
       return;
     }
     Objects.requireNonNull(intake).arrived(part);
@@ -196,12 +197,12 @@ final class Follower {
     adoptOffsets();
   }
 
-  /// The leader has ended the stream.
+  /// Truncates or resets the log as the leader demands, and reopens the stream.
   void correct(Delivery.Correction correction) {
     suspend();
     if (correction.restartOffset() >= 0) {
       LOG.info(
-          "{}: begins anew at offset {}, since broker {} can't continue its log of offsets {} to {}",
+          "{}: log reset to offset {}: leader {} can't continue it from offsets {} to {}",
           log.name(),
           correction.restartOffset(),
           leadership.leaderId(),
@@ -219,12 +220,12 @@ final class Follower {
     return receiveMemory.isHung(log.directory());
   }
 
-  /// What the leader may count on.
+  /// The offset that is reported to the leader.
   private long safeOffset() {
     return log.safeOffset();
   }
 
-  /// A file slice shows other bytes if the sender's log is cut before it has left.
+  /// Records sent by `sendfile` change if the leader truncates its log before they have left.
   private static boolean areOfEpoch(ByteBuffer batches, int epoch) {
     for (RecordBatch batch : RecordBatches.in(batches)) {
       if (batch.partitionLeaderEpoch() != epoch) {
@@ -255,12 +256,12 @@ final class Follower {
         && log.endOffset() <= leader.start;
   }
 
-  /// The leader's log starts inside a batch. This one takes all of it, and moves its start later.
+  /// Resets the log to a batch that contains the leader's start offset. The start moves up later.
   private void beginWith(ByteBuffer batches, ReceiveMemory.Lease memory) {
     suspend();
     long baseOffset = RecordBatches.in(batches).iterator().next().baseOffset();
     if (baseOffset < 0) {
-      refuse("a batch begins at " + baseOffset);
+      refuse("a batch has base offset " + baseOffset);
       return;
     }
     Runnable release = memory.hold(log.directory());
@@ -275,15 +276,15 @@ final class Follower {
             }));
   }
 
-  /// Asks again at once; if that is no better, after a pause.
+  /// Retries at once after invalid records, and after a backoff if they are invalid again.
   private void refuse(String reason) {
     suspend();
     if (damaged) {
-      replica.troubled("its leader sends damaged records");
+      replica.troubled("the leader sends corrupt records");
       return;
     }
     LOG.warn(
-        "{}: what broker {} sent from offset {} on is refused: {}",
+        "{}: rejected the records from leader {} at offset {}: {}",
         log.name(),
         leadership.leaderId(),
         log.endOffset(),
@@ -295,7 +296,7 @@ final class Follower {
   private void truncate(long offset) {
     if (offset < log.committedHint()) {
       LOG.error(
-          "{}: committed records are lost, offsets {} to {}: broker {} leads in epoch {} without them",
+          "{}: committed records are lost, offsets {} to {}: leader {} of epoch {} does not have them",
           log.name(),
           offset,
           log.committedHint() - 1,
@@ -313,7 +314,7 @@ final class Follower {
     log.truncate(offset, afterCut(() -> {}));
   }
 
-  /// Goes on in whatever role the replica has by then. A cut fails only with its log, which says so
+  /// Resumes the replica's role after a truncation. If the truncation fails, the log reports that
   /// itself.
   private Outcome<Long> afterCut(Runnable first) {
     replica.watch();

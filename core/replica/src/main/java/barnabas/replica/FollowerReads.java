@@ -5,18 +5,18 @@ import barnabas.wire.ErrorCode;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Serves consumers from a follower's log (KIP-392), while one stream lasts. Owned by the
-/// partition's loop.
+/// Serves consumers from a follower's log (KIP-392) while one replication stream is open. Owned by
+/// the partition's loop.
 ///
-/// It serves only while the leader's high watermark waits for this replica. Whatever it can't
-/// answer is left to the leader: it never makes a consumer give up its position.
+/// It serves only while this replica is in the ISR. Any request that would make a consumer reset
+/// its position is sent to the leader.
 final class FollowerReads {
   static final ReadAnswer ASK_LEADER = ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 
-  /// For so long after a read, its consumer is expected back.
+  /// A consumer is expected to fetch again within this time.
   private static final long EXPECTED_NANOS = 10_000_000_000L;
 
-  /// For so long after a failed read, consumers stay with the leader.
+  /// After a failed read, consumers are sent to the leader for this long.
   private static final long FAILED_NANOS = 60_000_000_000L;
 
   private final LocalReplica replica;
@@ -57,7 +57,7 @@ final class FollowerReads {
     return watched;
   }
 
-  /// Goes on after a change of the log, the metadata or the leader's high watermark.
+  /// Applies a change of the log, the metadata or the leader's high watermark.
   void review(long leadersHighWatermark) {
     long nowNanos = context.loop().nanos();
     boolean moved = highWatermark != leadersHighWatermark;
@@ -105,7 +105,8 @@ final class FollowerReads {
     return Math.min(highWatermark, log.safeOffset());
   }
 
-  /// A high watermark beyond this log tells sooner than the metadata that it has left the ISR.
+  /// A high watermark beyond this log shows that the replica has left the ISR, before the metadata
+  /// does.
   private boolean isInSync() {
     return highWatermark <= log.safeOffset()
         && replica.leadership().inSync().contains(context.brokerId());

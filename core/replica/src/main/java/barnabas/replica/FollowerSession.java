@@ -20,9 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's end of a link from a follower. Owned by the loop that accepted the link.
-///
-/// It divides each [Poll] among the [Feed]s on the partitions' loops, and sends what they deliver.
+/// The leader's end of a link from a follower. Splits each [Poll] among the [Feed]s of the
+/// partitions' loops, and sends their deliveries. Owned by the loop that accepted the link.
 final class FollowerSession implements LinkHandler {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerSession.class);
   private static final int STREAMS_MAX = 100_000;
@@ -35,7 +34,7 @@ final class FollowerSession implements LinkHandler {
   private final Map<Loop, Branch> branches = new LinkedHashMap<>();
   private final Map<Long, Branch> streams = new HashMap<>();
 
-  /// Who made each delivery that the follower has not confirmed, the oldest first.
+  /// The origin of each unconfirmed delivery, oldest first.
   private final ArrayDeque<Branch> underWay = new ArrayDeque<>();
 
   private @Nullable Link link;
@@ -143,7 +142,7 @@ final class FollowerSession implements LinkHandler {
     }
   }
 
-  /// The way to one loop's feed, and its share of the poll that is being read.
+  /// One loop's sender, and its share of the current poll.
   private final class Branch {
     private final Loop owner;
     private final Feed feed;

@@ -3,9 +3,10 @@ package barnabas.replica;
 import barnabas.metadata.image.Broker;
 import org.jspecify.annotations.Nullable;
 
-/// What a leader knows of one follower, in one leader epoch. Owned by the partition's loop.
+/// A leader's record of one follower's progress and ISR status, for one leader epoch. Owned by the
+/// partition's loop.
 final class FollowerState {
-  /// After keeping pace for so many ticks, a follower outside the ISR is waited for.
+  /// After keeping pace for this many ticks, a follower outside the ISR is awaited.
   private static final int PACE_TICKS = 3;
 
   private final int brokerId;
@@ -17,10 +18,10 @@ final class FollowerState {
   private long startOffset = -1;
   private long safeOffset = -1;
 
-  /// The leader's end when the stream began: at or behind the start of its epoch.
+  /// The leader's end offset when the stream began. Not below the start of the leader epoch.
   private long joinOffset;
 
-  /// An end that the leader had, and for how many ticks the follower has not reached it.
+  /// A recent end offset of the leader that the follower must reach to count as keeping up.
   private long targetOffset;
 
   private int behindTicks;
@@ -28,10 +29,10 @@ final class FollowerState {
   private int unreachableTicks;
   private boolean linkLost;
 
-  /// How a follower stands to the ISR. The high watermark waits for all but the first.
+  /// A follower's ISR status. The high watermark waits for all but [#OUTSIDE].
   enum Standing {
     OUTSIDE,
-    /// It keeps pace just behind a high watermark that never rests, and has one tick to reach it.
+    /// Keeps pace just below a moving high watermark, and has one tick to reach it.
     CLOSING_IN,
     /// The controller is asked to add it, and may do so until the partition epoch moves.
     PROPOSED,
@@ -46,7 +47,7 @@ final class FollowerState {
     return brokerId;
   }
 
-  /// That of the process of which all this is known.
+  /// The broker epoch of the process that this state describes.
   long brokerEpoch() {
     return brokerEpoch;
   }
@@ -65,7 +66,7 @@ final class FollowerState {
     return startOffset;
   }
 
-  /// Up to where it safely has the leader's log, -1 if unknown.
+  /// The offset up to which its copy is durable; -1 if unknown.
   long safeOffset() {
     return safeOffset;
   }
@@ -96,7 +97,7 @@ final class FollowerState {
     return standing == Standing.IN_SYNC && stream != null && stream.servesConsumersAt(offset);
   }
 
-  /// Takes its broker's registration. What an earlier process had may be gone (KIP-903).
+  /// Applies its broker's registration. A new process may have lost what the old one had (KIP-903).
   void registered(@Nullable Broker broker) {
     long epoch = broker == null ? -1 : broker.epoch();
     boolean unfenced = broker != null && !broker.fenced();
@@ -116,7 +117,7 @@ final class FollowerState {
     return number > newestStream;
   }
 
-  /// It has opened a stream, which replaces all that was known of its log.
+  /// Notes a new stream, which invalidates the known offsets.
   void opened(long number) {
     forgetLog();
     newestStream = number;
@@ -146,8 +147,8 @@ final class FollowerState {
     }
   }
 
-  /// Whether it copies, and has all that the leader had when it began to. That includes what
-  /// earlier leaders have committed, and shows that its disk works.
+  /// Whether it has reached the leader's end offset at the start of its stream. That covers all
+  /// records of earlier leaders, and shows that its disk works.
   boolean hasCaughtUp() {
     return active && stream != null && safeOffset >= joinOffset;
   }

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The other replicas of a partition that this broker leads: whose streams are served, and how far
-/// they have come together. Owned by the partition's loop, for one leader epoch.
+/// A leader's followers: admits their streams and aggregates their progress. Owned by the
+/// partition's loop, for one leader epoch.
 final class Followers implements FollowerView, StreamAcceptor {
   private final LocalReplica replica;
   private final PartitionLog log;
@@ -83,7 +83,7 @@ final class Followers implements FollowerView, StreamAcceptor {
     return least;
   }
 
-  /// Up to where all replicas have the committed log, absent ones too.
+  /// The offset up to which all replicas have the committed log, including offline ones.
   long everywhereOffset() {
     long least = progress.highWatermark();
     for (FollowerState follower : all) {
@@ -117,8 +117,7 @@ final class Followers implements FollowerView, StreamAcceptor {
     return null;
   }
 
-  /// Takes the partition's metadata and settings. A new partition epoch settles all that was
-  /// proposed.
+  /// Applies new metadata and settings. A new partition epoch ends all ISR proposals.
   void changed() {
     Leadership leadership = progress.leadership();
     if (leadership.partitionEpoch() != partitionEpoch) {
@@ -169,14 +168,14 @@ final class Followers implements FollowerView, StreamAcceptor {
     stream.serve(new Source(follower));
   }
 
-  /// The log's start or written end has moved.
+  /// Notifies the streams of a new log start offset or of new records.
   void logMoved() {
     context.noteProduced();
     eachStream(FeedStream::wake);
     replica.watch();
   }
 
-  /// Lets the followers know how far all have come, if that is news.
+  /// Sends the high watermark to the followers if it has changed.
   private void spreadOffsets() {
     long everywhere = everywhereOffset();
     if (spreadHighWatermark != progress.highWatermark() || spreadEverywhereOffset != everywhere) {

@@ -4,16 +4,16 @@ import barnabas.log.PartitionLog;
 import barnabas.metadata.image.PartitionState;
 import org.jspecify.annotations.Nullable;
 
-/// How fast a follower outside the ISR takes the records of one stream. Owned by the partition's
-/// loop.
+/// Flow control for a follower outside the ISR: decides how fast it copies one stream. Owned by the
+/// partition's loop.
 ///
-/// A *metered* stream gets one part for each *grant*. The follower gives a grant when its [Turn]
-/// begins, and ends the turn when the part is safe.
+/// A *metered* stream gets one part for each *grant*. The follower sends a grant when its [Turn]
+/// begins, and ends the permit when the part is durable.
 final class Intake {
-  /// A paced replica copies at least so many times as fast as its leader's log grows.
+  /// A paced replica copies at least this many times as fast as its leader's log grows.
   private static final int LEAD_FACTOR = 2;
 
-  /// If so many hurried turns in a row don't achieve that, one part at a time is too slow.
+  /// If this many unpaused parts in a row do not achieve that, metering is switched off.
   private static final int HURRIED_TURNS_MAX = 32;
 
   private final LocalReplica replica;
@@ -31,7 +31,7 @@ final class Intake {
   private long leaderEndOffset;
   private long highWatermark = Long.MAX_VALUE;
 
-  /// By how many offsets the leader's log has grown since the first records came.
+  /// The growth of the leader's log since the first records arrived.
   private long grownOffsets;
 
   private boolean leaderBusy = true;
@@ -79,7 +79,7 @@ final class Intake {
     }
   }
 
-  /// Goes on after a change of the log, the metadata or the settings.
+  /// Applies a change of the log, the metadata or the settings.
   void review() {
     caughtUp |= log.endOffset() >= highWatermark;
     long nextRate =
@@ -175,7 +175,7 @@ final class Intake {
     THROTTLED,
     /// In the background, see [Pace].
     PACED,
-    /// One part after the other, without a rest.
+    /// One part after the other, without a pause.
     HURRIED
   }
 }

@@ -7,13 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whom a leader wants in its ISR. Owned by the partition's loop, for one leader epoch.
+/// Decides when a leader asks the controller to shrink or expand the ISR. Owned by the partition's
+/// loop, for one leader epoch.
 ///
-/// Only the metadata settle a change, never an answer. Until the partition epoch moves, the leader
-/// waits for the old members and the proposed ones, and asks again with each tick for what it wants
-/// by then. Even an unchanged ISR moves the epoch, and so voids the requests before it.
+/// A change takes effect through the metadata, never through a response. Until the partition epoch
+/// changes, the high watermark waits for old and proposed members, and each tick repeats the
+/// request. Even an unchanged ISR raises the epoch, which invalidates earlier requests.
 final class IsrPolicy implements IsrRequests.Proposer {
-  /// For so many ticks the controller may leave a change unsettled before it counts as unreachable.
+  /// The controller counts as unreachable after a change has been pending for this many ticks.
   private static final int UNSETTLED_TICKS_MAX = 3;
 
   private final LocalReplica replica;
@@ -26,7 +27,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
   private int unsettledTicks;
   private boolean logged;
 
-  /// @param followers whoever they are at the time
+  /// @param followers a live view
   IsrPolicy(
       LocalReplica replica,
       PartitionLog log,
@@ -44,7 +45,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
     this.drain = drain;
   }
 
-  /// The partition epoch has moved.
+  /// Adopts the ISR of a new partition epoch.
   void settled() {
     unsettledTicks = 0;
     logged = false;
@@ -62,7 +63,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
     }
   }
 
-  /// Asks the controller, if there is anything to settle.
+  /// Sends a request to the controller if a change is pending.
   void review() {
     if (isUnsettled()) {
       requests.alter(this);
@@ -76,7 +77,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
     if (!wasIsolated && isIsolated()) {
       context
           .news()
-          .add("refusing appends, since neither followers nor controller answer", replica);
+          .add("rejecting appends, since neither followers nor controller respond", replica);
     }
     review();
   }
@@ -102,7 +103,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
         replica.id(), leadership.leaderEpoch(), leadership.partitionEpoch(), members);
   }
 
-  /// Whether too few followers reach this leader, while enough of them live to do without it.
+  /// Whether too few followers reach this leader, although enough of them are alive to replace it.
   boolean isCutOff() {
     int needed = progress.leadership().minIsr(replica.settings().leader().inSyncReplicasMin());
     int active = 0;
@@ -155,10 +156,10 @@ final class IsrPolicy implements IsrRequests.Proposer {
 
   private String fate(FollowerState follower) {
     if (follower.standing() == Standing.PROPOSED) {
-      return "has caught up and is to join the ISR";
+      return "has caught up; requesting to add it to the ISR";
     }
     return follower.isUnreachable()
-        ? "has no link here and is to leave the ISR"
-        : "lags by more than replica.lag.time.max.ms and is to leave the ISR";
+        ? "is not connected; requesting to remove it from the ISR"
+        : "lags by more than replica.lag.time.max.ms; requesting to remove it from the ISR";
   }
 }

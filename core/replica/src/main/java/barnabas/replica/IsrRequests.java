@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gathers what one loop's replicas ask of the controller into commands, one under way at a time.
-/// Owned by that loop.
+/// Batches the ISR changes of one loop's replicas into controller commands, with one command in
+/// flight. Owned by that loop.
 ///
-/// A wish is read when its command is made, so none is stale. Nothing is repeated here: a replica
-/// asks again for as long as the metadata don't show what it wants.
+/// A change is read when its command is built, so it is never stale. There are no retries here: a
+/// replica repeats its request until the metadata shows the change.
 final class IsrRequests {
   private static final Logger LOG = LoggerFactory.getLogger(IsrRequests.class);
   private static final int TIMEOUT_MS = 2_000;
@@ -57,7 +57,7 @@ final class IsrRequests {
     sendSoon();
   }
 
-  /// Stepping aside comes first: the successor then inherits an ISR that has not shrunk.
+  /// Resignations go first, so that the next leader inherits an ISR that has not shrunk.
   private void sendSoon() {
     if (!busy && !(altering.isEmpty() && leaving.isEmpty())) {
       busy = true;
@@ -83,7 +83,7 @@ final class IsrRequests {
             command,
             TIMEOUT_MS,
             answer -> {
-              LOG.debug("{} is answered with {}", command, answer);
+              LOG.debug("{} returned {}", command, answer);
               then.run();
             });
   }

@@ -12,28 +12,27 @@ import barnabas.record.UnusableCodecException;
 import barnabas.wire.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/// What the checks say of the contents of a batch.
+/// The result of validating a batch's contents.
 sealed interface Judgement {
 
-  /// A batch to append, compressed anew if the topic asks for that.
+  /// A valid batch, recompressed if the topic requires that.
   record Sound(RecordBatch batch, long maxTimestampMs) implements Judgement {}
 
-  /// Nothing to append.
+  /// An invalid batch.
   record Refused(BatchVerdict.Refused why) implements Judgement {}
 
-  /// A bug was met. Nothing had changed yet, so it costs this batch and no more.
+  /// An unexpected exception. No state had changed, so only this batch fails.
   record Failed(RuntimeException bug) implements Judgement {}
 
-  /// Whether the batch holds more than the rules let it be decompressed.
+  /// Whether the batch exceeded the size limit of the check.
   default boolean isTooMuch() {
     return this instanceof Refused(BatchVerdict.Refused why)
         && why.code() == ErrorCode.MESSAGE_TOO_LARGE;
   }
 
-  /// Checks a batch and makes another of it if the topic asks for that. Touches nothing that a loop
-  /// owns.
+  /// Validates a batch, and recompresses it if the topic requires that. Callable on any thread.
   ///
-  /// @param madeBytesMax what the other batch may have
+  /// @param madeBytesMax the size limit of the recompressed batch
   static Judgement of(AppendRequest request, BatchRules rules, int madeBytesMax) {
     try {
       return check(request, rules, madeBytesMax);
@@ -46,7 +45,7 @@ sealed interface Judgement {
       return new Refused(
           BatchVerdict.Refused.ofBytes(
               ErrorCode.MESSAGE_TOO_LARGE,
-              "in the topic's compression.type: " + large.getMessage() + heap));
+              "after recompression to the topic's compression.type: " + large.getMessage() + heap));
     } catch (RuntimeException bug) {
       return new Failed(bug);
     }

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 
-/// The settings of topics, read once after each change of their configs, so that a fail-over reads
-/// none. Owned by the partitions' loop.
+/// Caches each topic's settings until its configs change, so that a fail-over parses none. Owned by
+/// the partitions' loop.
 final class KeptSettings {
-  /// The key of what all topics share that are not internal and have no configs of their own.
+  /// The shared key of all topics that are not internal and have no configs of their own.
   private static final String PLAIN = "";
 
   private final String brokerName;
@@ -26,7 +26,7 @@ final class KeptSettings {
     this.reader = reader;
   }
 
-  /// @param image that after the last change that was followed
+  /// @param image the image after the last change that was applied
   PartitionSettings of(ClusterImage image, Topic topic) {
     boolean plain =
         !topic.internal() && image.configs(ConfigResource.topic(topic.name())).isEmpty();
@@ -34,7 +34,7 @@ final class KeptSettings {
         plain ? PLAIN : topic.name(), _ -> reader.apply(image, topic.name()));
   }
 
-  /// Forgets what a change outdates, and gives the topics whose settings may be others now.
+  /// Evicts the entries that a change invalidates, and returns the affected topics.
   Collection<String> follow(ClusterDelta delta) {
     for (Topic deleted : delta.deletedTopics()) {
       kept.remove(deleted.name());

@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leading role of a partition: answers what is asked of its log, as far as that is committed,
-/// and holds what appends go through. Owned by the partition's loop.
+/// The leader role of a partition for one leader epoch: serves appends, reads and offset lookups.
+/// Owned by the partition's loop.
+///
+/// [Appender] validates and appends, [Progress] computes the high watermark, and [Followers] tracks
+/// the other replicas.
 final class Leader {
   private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
 
@@ -187,7 +190,7 @@ final class Leader {
     }
   }
 
-  /// The answer that sends a reader to another broker, null if it is served here.
+  /// The response that redirects a consumer to another broker; null if it is served here.
   private @Nullable ReadAnswer elsewhere(ReadRequest request) {
     // An isolated leader serves what it has, but the log may go on at its successor.
     if (progress.isIsolated()
@@ -198,7 +201,7 @@ final class Leader {
     return near == null ? null : committed.empty(ErrorCode.NONE).preferring(near.brokerId());
   }
 
-  /// The offset that belongs to a timestamp, among what the consumer may read.
+  /// Looks up the offset for a timestamp, among the records that the consumer may read.
   void listOffset(
       long timestampMs, int leaderEpoch, boolean readCommitted, Consumer<ListedOffset> answer) {
     ErrorCode epoch = committed.checkEpoch(leaderEpoch);
@@ -256,7 +259,7 @@ final class Leader {
     return offset >= log.endOffset() ? leaderEpoch() : log.epochs().epochAt(offset);
   }
 
-  /// Where an epoch ended.
+  /// The end offset of a leader epoch.
   EpochEndAnswer epochEnd(int currentLeaderEpoch, int epoch) {
     ErrorCode error = committed.checkEpoch(currentLeaderEpoch);
     return error == ErrorCode.NONE ? committed.endOf(epoch) : EpochEndAnswer.refused(error);
@@ -279,7 +282,7 @@ final class Leader {
               start -> {
                 // Kafka Streams asks again and again, mostly for what is gone already.
                 if (start > before) {
-                  LOG.info("{}: starts at {}, as a client asked", log.name(), start);
+                  LOG.info("{}: log start offset raised to {} by DeleteRecords", log.name(), start);
                   replica.startMoved();
                 }
                 progress.awaitDeletion(

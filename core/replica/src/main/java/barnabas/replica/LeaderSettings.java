@@ -4,7 +4,7 @@ import barnabas.record.BatchRules;
 import barnabas.record.CompressionChoice;
 import org.jspecify.annotations.Nullable;
 
-/// What a topic's configuration says of appends to its partitions.
+/// The topic configs that govern appends.
 ///
 /// @param messageBytesMax `max.message.bytes`
 /// @param recordBytesMax `max.decompressed.message.bytes`
@@ -26,9 +26,9 @@ public record LeaderSettings(
     boolean keysNeeded,
     boolean deletable) {
 
-  /// What a batch that arrives now has to keep.
+  /// The validation rules for a batch that arrives now.
   ///
-  /// @param decompressedBytesMax how far it is decompressed to be looked at
+  /// @param decompressedBytesMax the most bytes to decompress for the check
   BatchRules rules(long nowMs, long decompressedBytesMax) {
     return new BatchRules(
         messageBytesMax,

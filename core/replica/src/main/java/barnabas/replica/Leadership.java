@@ -6,16 +6,14 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import java.util.List;
 
-/// Who leads a partition and who follows, as the cluster's metadata say.
+/// A partition's leader, replicas and ISR according to the cluster metadata.
 ///
-/// @param leaderId the leading broker, -1 if none
-/// @param leaderEpoch how often the leader has changed
-/// @param partitionEpoch how often anything of this has changed
-/// @param replicas all brokers that hold it
-/// @param settledReplicas how many they are without the new ones
-/// @param inSync those whose copy is complete
-/// @param eligible those outside the ISR that have all committed records (KIP-966)
-/// @param unclean whether the leader was elected without being known to have them
+/// @param leaderId -1 if there is no leader
+/// @param partitionEpoch rises with every change of these values
+/// @param settledReplicas the number of replicas, without those that are being added
+/// @param inSync the ISR
+/// @param eligible the replicas outside the ISR that have all committed records (ELR, KIP-966)
+/// @param unclean whether the leader was elected in an unclean election
 public record Leadership(
     int leaderId,
     int leaderEpoch,
@@ -28,7 +26,7 @@ public record Leadership(
 
   /// The error for a request that needs the leader.
   static final Refusal NOT_LEADER =
-      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker does not lead");
+      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker is not the leader");
 
   static Leadership of(PartitionState state) {
     return new Leadership(

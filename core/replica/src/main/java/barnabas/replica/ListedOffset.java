@@ -2,7 +2,7 @@ package barnabas.replica;
 
 import barnabas.wire.ErrorCode;
 
-/// The offset that belongs to a timestamp.
+/// The result of ListOffsets for one partition.
 ///
 /// @param timestampMs that of the record found, -1 if none or if the timestamp was a special one
 /// @param offset -1 if there is none

@@ -3,16 +3,16 @@ package barnabas.replica;
 import barnabas.log.file.EpochHistory;
 import org.jspecify.annotations.Nullable;
 
-/// A leader's log, as far as it decides whether a follower's log is a prefix of it (KIP-101,
-/// KIP-279). Two logs that have a record of the same epoch at the same offset agree up to there.
+/// Decides whether a follower's log is a prefix of the leader's, by leader epochs (KIP-101,
+/// KIP-279). Two logs with a record of the same epoch at the same offset agree up to that offset.
 ///
 /// @param purgedOffset before it, compaction may have removed tombstones and markers
 record LogComparison(EpochHistory epochs, long startOffset, long endOffset, long purgedOffset) {
 
-  /// What a follower must do before it can copy from its end on; null if nothing.
+  /// The truncation or reset that a follower needs before it can copy; null if none.
   ///
-  /// @param complete whether it has all committed records. It may be elected at any moment, so its
-  ///   end must not go back before them
+  /// @param complete whether the follower has all committed records. It may be elected at any
+  ///   moment, so it must keep them
   Delivery.@Nullable Correction correction(Poll.Open follower, boolean complete) {
     long end = follower.endOffset();
     boolean empty = follower.startOffset() == end;
@@ -36,8 +36,8 @@ record LogComparison(EpochHistory epochs, long startOffset, long endOffset, long
         : null;
   }
 
-  /// Where a follower cuts its log: where the diverging epoch ends first. If it does not have that
-  /// epoch, the next comparison may cut more.
+  /// The offset to which a follower truncates: the earlier end of the diverging epoch. If the
+  /// follower lacks that epoch, the next comparison may truncate more.
   static long commonEnd(EpochHistory own, long ownEndOffset, Delivery.Correction correction) {
     EpochHistory.EpochEnd end = own.endOf(correction.divergingEpoch(), ownEndOffset);
     return Math.min(correction.divergingEndOffset(), end == null ? ownEndOffset : end.endOffset());
@@ -47,7 +47,7 @@ record LogComparison(EpochHistory epochs, long startOffset, long endOffset, long
     return common.epoch() != follower.lastEpoch() || common.endOffset() < follower.endOffset();
   }
 
-  /// The leader keeps tombstones for a follower only from when it knows where that is.
+  /// The leader retains tombstones for a follower only once it knows that follower's position.
   private boolean missesTombstones(Poll.Open follower) {
     return !follower.resumes()
         && follower.endOffset() > startOffset

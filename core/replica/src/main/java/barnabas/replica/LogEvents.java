@@ -10,16 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Passes what a log tells on to the role that its replica has at the time. Owned by the
-/// partition's loop.
+/// Forwards a log's events to its replica's current role. Owned by the partition's loop.
 final class LogEvents implements LogListener {
   private static final Logger LOG = LoggerFactory.getLogger(LogEvents.class);
 
   private final Loop loop;
   private final Replica replica;
 
-  /// Whether appends were undone since the last one that was kept: a full disk does so again and
-  /// again.
+  /// Whether the last appends were rolled back. A full disk repeats this, and only the first time
+  /// is a warning.
   private boolean undoing;
 
   LogEvents(Loop loop, Replica replica) {
@@ -66,7 +65,7 @@ final class LogEvents implements LogListener {
   @Override
   public void undone(long from, Refusal refusal) {
     LOG.atLevel(undoing ? Level.DEBUG : Level.WARN)
-        .log("{}: appends from {} on undone: {}", replica.name(), from, refusal.reason());
+        .log("{}: appends from offset {} rolled back: {}", replica.name(), from, refusal.reason());
     undoing = true;
     replica.troubled(refusal.reason());
     if (replica.role() instanceof Role.Leading(Leader leader)) {

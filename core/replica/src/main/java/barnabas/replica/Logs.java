@@ -8,13 +8,13 @@ import barnabas.wire.Payload;
 import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
 
-/// Where the logs of this broker's partitions are made, found and taken away. Used on the loop that
-/// owns the partitions.
+/// Opens and deletes the logs of this broker's partitions. Used on the loop that owns the
+/// partitions.
 public interface Logs {
 
-  /// The log of a partition: the one that recovery found, or a new one.
+  /// Opens a partition's recovered log, or creates one.
   ///
-  /// @param listener hears from the log from then on
+  /// @param listener receives the log's events from then on
   /// @param outcome delivered on the calling loop
   void open(LogId id, LogSettings settings, LogListener listener, Outcome<PartitionLog> outcome);
 

@@ -1,6 +1,6 @@
 package barnabas.replica;
 
-/// The end of a transaction, as its coordinator tells it to a partition.
+/// A commit or abort marker that a transaction coordinator sends to a partition.
 ///
 /// @param committed false if it was aborted
 /// @param raisesEpoch whether `producerEpoch` is above that of the transaction's records, as with

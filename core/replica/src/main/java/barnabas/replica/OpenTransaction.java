@@ -2,6 +2,6 @@ package barnabas.replica;
 
 /// A transaction that has records in a partition, and no marker yet.
 ///
-/// @param openMs for how long this process has known it, by the clock that never goes back
+/// @param openMs its age in this process, by the monotonic clock
 public record OpenTransaction(
     long producerId, short producerEpoch, long firstOffset, long openMs) {}

@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Logs on their way to their partitions. Owned by the partitions' loop.
+/// Opens the logs of new partitions. Owned by the partitions' loop.
 ///
-/// A log that finds no room on its disk is tried again until there is some: one of those that wait
-/// at a time, and all of them once that one has found room.
+/// After a failure on a full disk, one waiting log is retried each second. Once one succeeds, all
+/// are retried.
 final class Openings {
   private static final long TRY_AGAIN_MS = 1_000;
 
   private final Loop loop;
   private final Logs logs;
 
-  /// The newest partition that wants each log. One that was taken from this broker and given back
-  /// waits until the log of its predecessor is there, and deleted.
+  /// The newest partition that needs each log. A partition that was removed from this broker and
+  /// assigned again waits until its predecessor's log has been opened and deleted.
   private final Map<LogId, Partition> underWay = new HashMap<>();
 
   private final Set<Partition> withoutRoom = new LinkedHashSet<>();
@@ -58,19 +58,19 @@ final class Openings {
             cause -> failed(partition, cause)));
   }
 
-  /// Deletes a partition's log, or sees to it that it goes once it is there.
+  /// Deletes a partition's log, now or as soon as it is open.
   void delete(Partition partition) {
     if (!underWay.containsKey(partition.id()) && !withoutRoom.remove(partition)) {
       logs.delete(partition.id());
     }
   }
 
-  /// Tries none again.
+  /// Cancels the retries.
   void stop() {
     withoutRoom.clear();
   }
 
-  /// How many attempts have come to an end.
+  /// The number of finished attempts.
   long endedCount() {
     return endedCount;
   }

@@ -5,8 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Has the replicas of one loop refuse what has waited too long. It looks only at those where
-/// something has waited, and has no timer while there are none. Owned by that loop.
+/// Times out the waiting requests of one loop's replicas. Visits only replicas with such requests,
+/// and has no timer while there are none. Owned by that loop.
 final class OverdueCheck {
   private static final long INTERVAL_MS = 500;
 
@@ -23,7 +23,7 @@ final class OverdueCheck {
     this.loop = loop;
   }
 
-  /// Something waits at this replica.
+  /// Includes a replica in the next check.
   void watch(Waiting replica) {
     if (waiting.isEmpty()) {
       loop.after(INTERVAL_MS, this::check);

@@ -6,18 +6,18 @@ import java.util.SequencedSet;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the new replicas of one loop copy in the background: one small part at a time, with a rest
-/// after each. Owned by that loop.
+/// Paces the initial copy of one loop's new replicas: one small part at a time, with a pause after
+/// each. Owned by that loop.
 ///
-/// So a producer's batch finds at most one such part ahead of it, on the link or at a disk. A turn
-/// lasts from the request to the sync, and the rest grows with that: whatever is scarce on the way
-/// slows the copying down, and nobody has to choose a rate.
+/// A producer's batch therefore queues behind at most one such part, on the link or at a disk. The
+/// pause grows with the time from request to sync, so the copy adapts to any bottleneck without a
+/// configured rate.
 final class Pace {
   private static final int PART_BYTES = 1 << 20;
   private static final int RESTS_PER_TURN = 1;
   private static final long REST_MS_MAX = 50;
 
-  /// The next turn waits no longer for one whose leader or disk is stuck.
+  /// The longest wait for a part whose leader or disk is stuck.
   private static final long TURN_MS_MAX = 250;
 
   private final Loop loop;
@@ -25,7 +25,7 @@ final class Pace {
   private @Nullable Turn current;
   private long beganNanos;
 
-  /// Begins the next turn; null while it may begin at once.
+  /// Grants the next permit; null if one can be granted at once.
   private Loop.@Nullable Timer timer;
 
   Pace(Loop loop) {
@@ -41,7 +41,7 @@ final class Pace {
     return turn;
   }
 
-  /// A turn that begins at once, beside the others.
+  /// Grants a permit at once, outside the queue.
   Turn hurry(IntConsumer begins) {
     Turn turn = new Turn(loop, PART_BYTES, begins, this::end);
     turn.begin();

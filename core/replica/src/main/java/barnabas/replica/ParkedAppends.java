@@ -5,11 +5,10 @@ import java.util.Iterator;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/// Appends that wait until the log is safe up to their end, in the order in which they came. Owned
-/// by the partition's loop.
+/// A queue of appends that wait for an offset to become durable or committed. Owned by the
+/// partition's loop.
 ///
-/// Answers are given one at a time after the entry is gone, so that whoever hears one may append
-/// again at once.
+/// An entry is removed before its listener is called, so the listener may append again at once.
 final class ParkedAppends {
   private final ArrayDeque<Parked> parked = new ArrayDeque<>(0);
 
@@ -21,7 +20,7 @@ final class ParkedAppends {
     return parked.isEmpty();
   }
 
-  /// Answers those whose end is not behind `safeEnd`.
+  /// Completes the appends that end at or before `safeEnd`.
   void release(long safeEnd) {
     for (Parked first = parked.peekFirst();
         first != null && first.requiredEnd <= safeEnd;
@@ -31,12 +30,12 @@ final class ParkedAppends {
     }
   }
 
-  /// Refuses those whose end lies behind `keptEnd`.
+  /// Fails the appends that end after `keptEnd`.
   void refuseBehind(long keptEnd, AppendAnswer refusal) {
     refuseBehind(keptEnd, request -> request.answer(refusal));
   }
 
-  /// Gives those whose end lies behind `keptEnd` to `refuse`.
+  /// Passes the appends that end after `keptEnd` to `refuse`.
   void refuseBehind(long keptEnd, Consumer<AppendRequest> refuse) {
     ArrayDeque<Parked> refused = new ArrayDeque<>();
     for (Iterator<Parked> each = parked.iterator(); each.hasNext(); ) {
@@ -60,7 +59,7 @@ final class ParkedAppends {
     }
   }
 
-  /// Refuses those who have waited too long.
+  /// Fails the appends that have timed out.
   void refuseOverdue(long nowNanos, AppendAnswer refusal) {
     ArrayDeque<Parked> overdue = new ArrayDeque<>();
     for (Iterator<Parked> each = parked.iterator(); each.hasNext(); ) {

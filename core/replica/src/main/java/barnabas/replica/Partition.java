@@ -11,9 +11,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One partition on this broker, as clients and coordinators see it: each call goes to the leader,
-/// waits for it or is refused, by the role of its [Replica]. Owned by the loop that it is placed
-/// on.
+/// One partition on this broker, as request handlers and coordinators use it. Depending on the
+/// [Replica]'s role, a call is served, deferred until the log is open, or fails. Owned by the
+/// partition's loop.
 public final class Partition {
   private final LogId id;
   private final Replica replica;
@@ -35,38 +35,37 @@ public final class Partition {
     return replica.leadership();
   }
 
-  /// What was appended here.
   public PartitionCounts counts() {
     return replica.counts();
   }
 
-  /// Whether it serves nothing because of its log or its disk.
+  /// Whether the partition is offline because of its log or disk.
   public boolean isOffline() {
     return role() instanceof Role.Offline;
   }
 
-  /// The end of what is committed, -1 while it does not lead.
+  /// The high watermark; -1 unless this broker is the leader.
   public long highWatermark() {
     return role() instanceof Role.Leading(Leader leader) ? leader.highWatermark() : -1;
   }
 
-  /// The end of what this replica has and knows to be committed, in any role; -1 without a log.
+  /// The high watermark as far as this replica knows it, in any role; -1 without a log.
   public long knownHighWatermark() {
     PartitionLog log = log();
     return log == null ? -1 : log.committedHint();
   }
 
-  /// By how many offsets it is behind the leader's end, as last heard; 0 unless it follows.
+  /// The offsets by which a follower lags behind the leader's last reported end; 0 in other roles.
   public long replicaLag() {
     return role() instanceof Role.Following(Follower follower) ? follower.lag() : 0;
   }
 
-  /// The end of what `read_committed` may read, -1 while it does not lead.
+  /// The last stable offset; -1 unless this broker is the leader.
   public long lastStableOffset() {
     return role() instanceof Role.Leading(Leader leader) ? leader.lastStableOffset() : -1;
   }
 
-  /// The oldest first; none while it does not lead.
+  /// The open transactions, oldest first; empty unless this broker is the leader.
   public List<OpenTransaction> openTransactions() {
     return role() instanceof Role.Leading(Leader leader) ? leader.transactions().open() : List.of();
   }
@@ -76,7 +75,7 @@ public final class Partition {
     return replica.log();
   }
 
-  /// Puts a batch at the end. The listener hears once what became of it.
+  /// Appends a producer's batch. The request's listener receives the result once.
   public void append(AppendRequest request) {
     switch (role()) {
       case Role.Leading(Leader leader) -> leader.append(request);
@@ -85,7 +84,7 @@ public final class Partition {
     }
   }
 
-  /// Puts a batch of the broker's own at the end, at once or not at all.
+  /// Appends a batch that the broker created, at once or not at all.
   public AppendResult appendOwn(RecordBatch batch) {
     return switch (role()) {
       case Role.Leading(Leader leader) -> leader.appendOwn(batch);
@@ -128,8 +127,8 @@ public final class Partition {
     }
   }
 
-  /// Has `moved` called once when there is something behind the high watermark that was seen, or
-  /// when this broker stops serving it; null if that is so already.
+  /// Runs `moved` once, when the high watermark advances or this broker stops serving the
+  /// partition. Returns null if that has already happened.
   public @Nullable Watch watch(long seenHighWatermark, Runnable moved) {
     if (role() instanceof Role.Leading(Leader leader)
         && leader.highWatermark() == seenHighWatermark) {
@@ -140,7 +139,7 @@ public final class Partition {
         : null;
   }
 
-  /// The offset that belongs to a timestamp or to one of Kafka's special timestamps.
+  /// Looks up the offset for a timestamp, or for one of Kafka's special timestamps.
   public void listOffset(long timestampMs, int leaderEpoch, Consumer<ListedOffset> answer) {
     listOffset(timestampMs, leaderEpoch, false, answer);
   }
@@ -158,7 +157,7 @@ public final class Partition {
     }
   }
 
-  /// Where an epoch ended (KIP-320).
+  /// Looks up the end offset of a leader epoch (KIP-320).
   public void epochEnd(int currentLeaderEpoch, int epoch, Consumer<EpochEndAnswer> answer) {
     switch (role()) {
       case Role.Leading(Leader leader) -> answer.accept(leader.epochEnd(currentLeaderEpoch, epoch));
@@ -196,7 +195,7 @@ public final class Partition {
     }
   }
 
-  /// Has somebody hear of what becomes of this partition from now on.
+  /// Registers a listener for leadership changes and commits.
   public void listen(PartitionListener listener) {
     replica.listeners().add(listener);
   }
@@ -206,8 +205,8 @@ public final class Partition {
     return role() instanceof Role.Leading;
   }
 
-  /// Gives it up because what it knows can't be trusted any more. What is stored stays; the next
-  /// start begins with that.
+  /// Takes the partition offline because its state in memory can't be trusted. The next start
+  /// recovers it from disk.
   public void fail(String reason) {
     replica.goOffline(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, reason));
   }

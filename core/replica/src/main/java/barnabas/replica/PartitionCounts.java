@@ -2,7 +2,8 @@ package barnabas.replica;
 
 import java.util.List;
 
-/// What happened to a partition since this broker came to hold it. Owned by the partition's loop.
+/// A partition's counters since it was assigned to this broker process. Owned by the partition's
+/// loop.
 public final class PartitionCounts {
   private long records;
   private long bytes;
@@ -34,19 +35,17 @@ public final class PartitionCounts {
     copiedBytes += moreBytes;
   }
 
-  /// As they are now.
   public Reading read() {
     return new Reading(
         records, bytes, refused, isrShrinks, isrExpands, truncatedRecords, copiedBytes);
   }
 
-  /// The counts at a moment.
+  /// A snapshot of the counters.
   ///
-  /// @param refused appends that were answered with an error before anything was written
-  /// @param isrShrinks how often the ISR lost members while this broker led
-  /// @param isrExpands how often it gained some
-  /// @param truncatedRecords offsets that were cut away because the leader did not have them
-  /// @param copiedBytes what came from leaders
+  /// @param refused appends that failed before anything was written
+  /// @param isrShrinks counted while this broker is the leader
+  /// @param truncatedRecords offsets that were truncated because the leader did not have them
+  /// @param copiedBytes bytes replicated from leaders
   public record Reading(
       long records,
       long bytes,

@@ -2,22 +2,22 @@ package barnabas.replica;
 
 import barnabas.wire.Refusal;
 
-/// Who hears what becomes of a partition, such as the coordinator whose state it holds. Called on
-/// the partition's loop.
+/// Receives a partition's leadership changes and commits. Coordinators use it for their internal
+/// topics. Called on the partition's loop.
 public interface PartitionListener {
 
-  /// This broker leads it now, and all that earlier leaders left in its log is committed.
+  /// This broker is the leader, and all records of earlier leaders in its log are committed.
   void leads();
 
-  /// All before `end` is committed.
+  /// The high watermark has advanced to `end`.
   void committed(long end);
 
-  /// A producer's marker was appended just now, and ends at `endOffset`. It may still be undone.
+  /// A transaction marker was appended and ends at `endOffset`. It may still be rolled back.
   default void marked(long producerId, boolean committed, long endOffset) {}
 
-  /// Some of what was appended is undone.
+  /// Uncommitted appends were rolled back.
   void undone(Refusal refusal);
 
-  /// The leader epoch is over, or the log is gone. Also heard without [#leads] before it.
+  /// The leader epoch has ended, or the log is gone. Also called without a preceding [#leads].
   void resigned(Refusal refusal);
 }

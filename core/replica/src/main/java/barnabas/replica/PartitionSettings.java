@@ -2,7 +2,7 @@ package barnabas.replica;
 
 import barnabas.log.LogSettings;
 
-/// What the configuration says of a topic's partitions.
+/// The topic and broker configs that apply to a partition.
 ///
 /// @param lagMsMax `replica.lag.time.max.ms`
 /// @param fetchBytesMax `replica.fetch.max.bytes`

@@ -29,11 +29,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions that are placed on one loop, of those that this broker holds. Owned by that loop.
+/// The table of one loop's partitions. Creates, updates and deletes them as the cluster metadata
+/// changes. Owned by that loop.
 public final class Partitions {
   private static final long SWEEP_MS = 5_000;
 
-  /// So many logs are swept in one turn, so that requests get in between.
+  /// The most logs per loop iteration, so that requests are served in between.
   private static final int SWEEP_LOGS_MAX = 500;
 
   private final int brokerId;
@@ -54,12 +55,11 @@ public final class Partitions {
   private boolean leaving;
   private boolean stopped;
 
-  /// @param loopNumber which loop of the placement this is
-  /// @param batchBytesMax how much of the heap batches may take that are compressed anew
-  /// @param settings a topic's settings in an image; only for an internal topic may they depend on
+  /// @param loopNumber this loop's number in the placement
+  /// @param batchBytesMax the heap limit for recompressed batches
+  /// @param settings returns a topic's settings in an image; only an internal topic's may depend on
   ///   more than configs
-  /// @param bugs hears of bugs that cost no more than a batch or a partition, and where they were
-  ///   met
+  /// @param bugs receives unexpected exceptions that affect only one batch or partition
   public Partitions(
       int brokerId,
       int loopNumber,
@@ -89,7 +89,7 @@ public final class Partitions {
     this.settings = new KeptSettings(brokerId, settings);
   }
 
-  /// Lets them copy from other brokers, and be copied. To be called before the loop runs.
+  /// Enables replication with other brokers. Call before the loop runs.
   public void replicate(ClusterAccess access) {
     cluster = access;
     access.links().serve(Service.REPLICATION, () -> acceptFollower(access));
@@ -105,18 +105,18 @@ public final class Partitions {
     return partitions.get(new PartitionId(topicId, index));
   }
 
-  /// All of them, in the order in which they came.
+  /// All partitions, in order of creation.
   public Collection<Partition> all() {
     loop.requireCurrent();
     return Collections.unmodifiableCollection(partitions.values());
   }
 
-  /// Has `task` called for each partition that comes to this loop from now on.
+  /// Registers a task to run for each partition that is created from now on.
   public void onArrival(Consumer<Partition> task) {
     arrivals.add(task);
   }
 
-  /// Follows the cluster's metadata: makes, changes and deletes what the change asks for.
+  /// Applies a metadata change: creates, updates and deletes partitions.
   public void apply(ClusterDelta delta) {
     loop.requireCurrent();
     if (stopped) {
@@ -181,7 +181,7 @@ public final class Partitions {
     led.forEach(followers -> followers.drain().beginForShutdown(all::arrived));
   }
 
-  /// Gives up the lead of everything, so that nothing is appended any more.
+  /// Stops all partitions, so that nothing more is appended.
   public void stop() {
     loop.requireCurrent();
     stopped = true;
@@ -296,7 +296,7 @@ public final class Partitions {
     openings.open(partition);
   }
 
-  /// Has each log do what it does from time to time: retention, forgetting of producers.
+  /// Runs each log's periodic work: retention and producer expiration.
   private void sweep() {
     sweepSome(List.copyOf(partitions.values()).iterator());
   }
@@ -318,8 +318,8 @@ public final class Partitions {
       news()
           .add(
               image.topic(id.topicId()) == null
-                  ? "deleted with their topic"
-                  : "deleted, since this broker is no longer their replica",
+                  ? "replicas deleted with their topic"
+                  : "replicas deleted after their reassignment to other brokers",
               partition.replica());
       partition.replica().deleted();
       openings.delete(partition);

@@ -2,7 +2,7 @@ package barnabas.replica;
 
 import barnabas.wire.Uuid;
 
-/// Which loop owns which partition. A pure function, so that every loop knows it without asking.
+/// Assigns partitions to loops. A pure function, so every loop can compute any partition's owner.
 ///
 /// @param loops the number of loops, 1 or more
 public record Placement(int loops) {

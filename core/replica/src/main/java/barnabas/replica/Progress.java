@@ -8,13 +8,13 @@ import barnabas.world.Loop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// How far a partition that this broker leads has come, and who waits for it to come further. Owned
-/// by the partition's loop.
+/// Computes a leader's high watermark, and completes the appends and fetches that wait for it.
+/// Owned by the partition's loop.
 ///
-/// The high watermark is the smallest safe end over the in-sync replicas: what consumers see, and
-/// what appends with acks=all and fetches wait for. Appends with acks=1 wait for the safe end of
-/// the leader's log. It stands still while the ISR is below `min.insync.replicas`, so that the
-/// replicas that left last keep all that is committed (KIP-966).
+/// The high watermark is the smallest safe offset in the ISR. Consumers and appends with `acks=all`
+/// wait for it; appends with `acks=1` wait for the leader's safe offset. It does not advance while
+/// the ISR is below `min.insync.replicas`, so the replicas that left last have all committed
+/// records (KIP-966).
 final class Progress {
   private static final AppendAnswer TIMED_OUT =
       AppendAnswer.unsettled(ErrorCode.REQUEST_TIMED_OUT, "not committed in time");
@@ -24,9 +24,9 @@ final class Progress {
   private static final Refusal ISOLATED =
       new Refusal(
           ErrorCode.NOT_LEADER_OR_FOLLOWER,
-          "this broker reaches neither its followers nor the controller");
+          "this broker can reach neither its followers nor the controller");
 
-  /// How long markers wait before their senders hear that they should try again.
+  /// The timeout for a marker's commit, after which its sender retries.
   private static final int WAIT_MS_MAX = 30_000;
 
   private static final long NANOS_PER_MS = 1_000_000;
@@ -46,8 +46,8 @@ final class Progress {
   private @Nullable ParkedAppends untilDeleted;
   private @Nullable AppendAnswer stopped;
 
-  /// @param waited called when an append begins to wait, so that somebody watches the time
-  /// @param committed called when the high watermark has moved
+  /// @param waited called when an append begins to wait, so that its timeout is checked
+  /// @param committed called when the high watermark has advanced
   Progress(
       Loop loop,
       PartitionLog log,
@@ -74,7 +74,7 @@ final class Progress {
     return leadership;
   }
 
-  /// Whether a [Drain] holds appends back.
+  /// Whether a planned leader change pauses appends.
   boolean isDraining() {
     return followers != null && followers.pausesAppends();
   }
@@ -89,8 +89,8 @@ final class Progress {
     followers = others;
   }
 
-  /// Whether all that earlier leaders left is committed. Until then, one of them may have told of a
-  /// higher high watermark (KIP-207).
+  /// Whether all records of earlier leaders are committed. Until then, an earlier leader may have
+  /// reported a higher high watermark (KIP-207).
   boolean isEstablished() {
     return highWatermark >= epochStartOffset;
   }
@@ -104,7 +104,7 @@ final class Progress {
     return followers != null && followers.isIsolated();
   }
 
-  /// Why an append with these acks is not taken at the moment, null if it is.
+  /// The error for an append with these acks now; null if it is accepted.
   @Nullable Refusal refusal(short acks) {
     if (isIsolated()) {
       return ISOLATED;
@@ -112,7 +112,7 @@ final class Progress {
     return awaitsCommit(acks) && !hasMinIsr() ? TOO_FEW_REPLICAS : null;
   }
 
-  /// Takes a change within the leader epoch.
+  /// Applies a change within the leader epoch. The caller then calls [#advance].
   void changed(Leadership changedLeadership, int changedInSyncReplicasMin) {
     if (changedLeadership.leaderEpoch() != leadership.leaderEpoch()) {
       throw new IllegalStateException(
@@ -122,7 +122,7 @@ final class Progress {
     inSyncReplicasMin = changedInSyncReplicasMin;
   }
 
-  /// Answers an append once the partition has come to `end`: to where the append asks for.
+  /// Completes an append once the offset that its `acks` require has reached `end`.
   void await(AppendRequest request, long end, AppendAnswer answer) {
     boolean all = awaitsCommit(request.acks());
     if (end <= (all ? highWatermark : log.safeOffset())) {
@@ -132,7 +132,7 @@ final class Progress {
     park(all ? untilCommitted : untilSafe, request, end, answer);
   }
 
-  /// Answers NONE once the high watermark has come to `end`, or says why it has not.
+  /// Calls `answer` with NONE once the high watermark has reached `end`, or with an error.
   void awaitCommit(long end, Consumer<ErrorCode> answer) {
     await(Waiter.request(WAIT_MS_MAX, answer), end, Waiter.DONE);
   }
@@ -146,13 +146,12 @@ final class Progress {
     advance();
   }
 
-  /// Has `moved` called once when the high watermark moves.
+  /// Runs `moved` once, when the high watermark advances.
   Watch watch(Runnable moved) {
     return watches.add(moved);
   }
 
-  /// The log's safe end or what the high watermark depends on has changed: whoever waited for that
-  /// hears of it.
+  /// Recalculates the high watermark, and completes the requests that no longer have to wait.
   void advance() {
     if (isStopped()) {
       return;
@@ -173,14 +172,14 @@ final class Progress {
     }
   }
 
-  /// Gives the appends that wait for an end behind `keptEnd` to `refuse`.
+  /// Passes the appends that end after `keptEnd` to `refuse`.
   void refuseBehind(long keptEnd, Consumer<AppendRequest> refuse) {
     epochStartOffset = Math.min(epochStartOffset, log.endOffset());
     untilCommitted.refuseBehind(keptEnd, refuse);
     untilSafe.refuseBehind(keptEnd, refuse);
   }
 
-  /// Refuses appends that have waited too long; whether others still wait is the result.
+  /// Fails the appends that have timed out, and returns whether others still wait.
   boolean refuseOverdue(long nowNanos) {
     untilCommitted.refuseOverdue(nowNanos, TIMED_OUT);
     untilSafe.refuseOverdue(nowNanos, TIMED_OUT);
@@ -192,7 +191,7 @@ final class Progress {
         || (untilDeleted != null && !untilDeleted.isEmpty());
   }
 
-  /// Takes out the producers' appends that wait, before this leader epoch ends.
+  /// Removes the producers' waiting appends, before this leader epoch ends.
   CarriedAppends carryOver() {
     var carried = new CarriedAppends();
     untilCommitted.moveTo(
@@ -201,10 +200,8 @@ final class Progress {
     return carried;
   }
 
-  /// Takes those out of `carried` that the log had when this epoch began; the caller refuses the
-  /// rest.
-  ///
-  /// @return whether there are any
+  /// Adopts the carried appends that the log had when this epoch began, and returns whether there
+  /// are any. The caller fails the rest.
   boolean takeOver(CarriedAppends carried) {
     carried.untilCommitted().moveTo(untilCommitted, (_, end) -> end <= epochStartOffset);
     carried.untilSafe().moveTo(untilSafe, (_, end) -> end <= epochStartOffset);
@@ -218,7 +215,7 @@ final class Progress {
     advance();
   }
 
-  /// Nothing moves any more: gives all who wait their answer.
+  /// Stops the high watermark, and fails all waiting requests.
   void stop(AppendAnswer answer) {
     stopped = answer;
     if (untilDeleted != null) {
@@ -238,7 +235,8 @@ final class Progress {
     refuseHopeless();
   }
 
-  /// Nobody is kept waiting for a high watermark that can't move. The records stay in the log.
+  /// Fails the waiting appends at once if the high watermark can't advance. Their records stay in
+  /// the log.
   private void refuseHopeless() {
     Refusal refusal = refusal(AppendRequest.ACKS_ALL);
     if (refusal != null && !untilCommitted.isEmpty()) {

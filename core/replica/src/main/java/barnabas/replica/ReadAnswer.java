@@ -7,16 +7,16 @@ import barnabas.wire.Payload;
 import barnabas.wire.Reader;
 import java.util.List;
 
-/// What was read, as far as it is committed.
+/// The result of a consumer's fetch from one partition.
 ///
-/// @param highWatermark the end of what is committed, -1 if unknown
-/// @param lastStableOffset the end of what no open transaction holds back, -1 if unknown
-/// @param logStartOffset the first offset that is kept, -1 if unknown
+/// @param highWatermark -1 if unknown
+/// @param lastStableOffset -1 if unknown
+/// @param logStartOffset -1 if unknown
 /// @param records whole batches; the receiver releases them
-/// @param recordsEnd the offset behind the records, -1 if there are none
-/// @param aborted the aborted transactions that reach into the records, for `read_committed`
-/// @param divergingEpoch the epoch at which the reader's log and this one part, or -1
-/// @param divergingEndOffset where they part, or -1
+/// @param recordsEnd the offset after the last record; -1 if there are none
+/// @param aborted the aborted transactions that overlap the records, for `read_committed`
+/// @param divergingEpoch the epoch at which the consumer's records and this log diverge, or -1
+/// @param divergingEndOffset the end offset of that epoch, or -1
 /// @param preferredReplica the broker to read from instead, or -1
 public record ReadAnswer(
     ErrorCode error,
@@ -87,7 +87,7 @@ public record ReadAnswer(
         brokerId);
   }
 
-  /// Whether the reader has to go on at another offset or broker.
+  /// Whether the consumer must continue at another offset or broker.
   public boolean redirects() {
     return divergingEpoch >= 0 || preferredReplica >= 0;
   }

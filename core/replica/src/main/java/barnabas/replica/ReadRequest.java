@@ -2,14 +2,13 @@ package barnabas.replica;
 
 import java.util.List;
 
-/// Where somebody wants to read from.
+/// A consumer's fetch from one partition.
 ///
-/// @param offset the first offset wanted
-/// @param leaderEpoch what the reader takes for the leader's epoch, or -1
-/// @param lastFetchedEpoch the epoch of the last batch that the reader has, or -1
-/// @param bytesMax how much at most; a first batch that is larger comes whole
-/// @param readCommitted whether to stop at the last stable offset and name aborted transactions
-/// @param nearBrokers those in the reader's rack, where followers may serve it too (KIP-392)
+/// @param leaderEpoch the consumer's current leader epoch, or -1
+/// @param lastFetchedEpoch the epoch of the consumer's last batch, or -1
+/// @param bytesMax the size limit; a larger first batch is returned whole
+/// @param readCommitted whether to stop at the last stable offset and list aborted transactions
+/// @param nearBrokers the brokers in the consumer's rack, whose followers may serve it (KIP-392)
 public record ReadRequest(
     long offset,
     int leaderEpoch,

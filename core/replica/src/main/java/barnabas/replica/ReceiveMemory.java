@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The memory in which records arrive from leaders, and stay until their logs have written them.
-/// Owned by the followers' loop.
+/// Accounts for the buffers in which records arrive from leaders and wait to be written. Owned by
+/// the followers' loop.
 ///
-/// A log directory that sits on this memory while none is left counts as *hung*, until it has given
-/// all back. Its replicas take no more, and the other directories get a reserve.
+/// A log directory that holds buffers for several ticks while none are free counts as *hung*, until
+/// it has released them all. Its replicas stop copying, and the other directories get a reserve.
 final class ReceiveMemory {
   static final int WINDOW_BYTES_MIN = 256 << 10;
 
@@ -41,7 +41,7 @@ final class ReceiveMemory {
     this.freed = freed;
   }
 
-  /// How many bytes each of so many leaders may send; none while the disks are too far behind.
+  /// The bytes that each leader may have in flight; 0 while the disks are too far behind.
   int windowBytes(int leaders) {
     long freeBytes = freeBytes();
     return freeBytes <= 0
@@ -111,7 +111,7 @@ final class ReceiveMemory {
     }
   }
 
-  /// A message's memory, and how many still read it.
+  /// A message's buffer, with a reference count.
   final class Lease {
     private final ByteBuffer bytes;
     private int holders = 1;
@@ -124,7 +124,7 @@ final class ReceiveMemory {
       return bytes;
     }
 
-    /// Adds a holder in a log directory, who runs the result when it is done.
+    /// Adds a reference for a write to a log directory, and returns the task that releases it.
     Runnable hold(String directory) {
       Account account = accountOf(directory);
       account.hold(this);

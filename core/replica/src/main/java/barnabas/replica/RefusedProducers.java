@@ -8,10 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The producers of which a batch was refused lately: what they sent behind it must not be taken
-/// for their first. Owned by the partition.
+/// Remembers each producer's first rejected batch, so that the batches in flight after it are not
+/// accepted as the producer's first. Owned by the partition's loop.
 ///
-/// Bounded, since anybody may be refused; the oldest are forgotten first.
+/// The size is bounded, and the oldest entries are evicted first.
 final class RefusedProducers {
   private static final int COUNT_MAX = 1_000;
 
@@ -20,7 +20,7 @@ final class RefusedProducers {
 
   private final Map<Long, First> firsts = new LinkedHashMap<>(0);
 
-  /// Notes that a batch was refused, unless one before it was. Looks at bytes of any kind.
+  /// Notes a rejected batch, unless an earlier one is noted. Accepts malformed bytes.
   void add(ByteBuffer records) {
     add(records, 0);
   }
@@ -44,7 +44,7 @@ final class RefusedProducers {
     }
   }
 
-  /// Whether a batch comes behind one that was refused and has not come again.
+  /// Whether a batch follows a rejected one that has not been retried.
   boolean isBehind(RecordBatch batch) {
     if (firsts.isEmpty()) {
       return false;
@@ -55,8 +55,8 @@ final class RefusedProducers {
         && isAfter(batch.baseSequence(), refused.sequence);
   }
 
-  /// Whether a batch may have been in flight behind one that will come again. Only so many are, so
-  /// a producer that has given that one up still learns of its gap.
+  /// Whether a batch may have been in flight after one that will be retried. The count is limited,
+  /// so a producer that has abandoned that batch still gets OUT_OF_ORDER_SEQUENCE_NUMBER.
   boolean takeSuccessor(RecordBatch batch) {
     First refused = firsts.get(batch.producerId());
     if (refused == null || refused.successors == 0 || !isBehind(batch)) {
@@ -67,8 +67,8 @@ final class RefusedProducers {
     return true;
   }
 
-  /// Whether a batch comes again that is the first of its producer's refused ones. One of an older
-  /// epoch counts too: its refusal can't be remembered.
+  /// Whether a batch is the retry of its producer's first rejected one. A batch of an older epoch
+  /// counts too, since its rejection is not stored.
   boolean isFirst(RecordBatch batch) {
     First refused = firsts.get(batch.producerId());
     return refused != null
@@ -77,7 +77,7 @@ final class RefusedProducers {
                 && refused.sequence == batch.baseSequence()));
   }
 
-  /// Forgets a producer, since a batch of it was taken.
+  /// Removes a producer, after one of its batches was accepted.
   void forget(long producerId) {
     if (!firsts.isEmpty()) {
       firsts.remove(producerId);
@@ -96,7 +96,7 @@ final class RefusedProducers {
     }
   }
 
-  /// Whether one sequence comes after another; behind the largest comes 0.
+  /// Whether one sequence follows another, with wrap-around.
   private static boolean isAfter(int late, int early) {
     int ahead = (late - early) & Integer.MAX_VALUE;
     return ahead > 0 && ahead <= Integer.MAX_VALUE / 2;

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Another broker's replica, for one attempt at a repair. Asks that broker's [RepairService]. Owned
-/// by the partition's loop.
+/// A source of intact batches on another broker, for one repair attempt. Calls that broker's
+/// [RepairService]. Owned by the partition's loop.
 final class RemoteDonor implements Donor {
   private static final long TIMEOUT_MS = 15_000;
 
@@ -75,7 +75,7 @@ final class RemoteDonor implements Donor {
 
   private static Answer decode(Reader in) {
     if (!(RepairMessage.read(in) instanceof CopyGiven given)) {
-      throw new MalformedMessageException("no answer to a repair");
+      throw new MalformedMessageException("not a repair response");
     }
     return given.records() instanceof Payload.Memory records && records.size() > 0
         ? new Copy(records.bytes(), given.purgedOffset())

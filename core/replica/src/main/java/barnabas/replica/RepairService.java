@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Gives committed batches to a replica that repairs its log, in any role and one request at a
-/// time. Owned by the loop of its link.
+/// Serves committed batches to a replica that is repairing its log, in any role and one request at
+/// a time. Owned by the link's loop.
 final class RepairService implements Callee {
   private static final int BYTES_MAX = 1 << 20;
 
@@ -33,10 +33,10 @@ final class RepairService implements Callee {
   @Override
   public void called(Link link, Reader request, Answer answer) {
     if (!(RepairMessage.read(request) instanceof CopyWanted wanted) || wanted.partition() < 0) {
-      throw new MalformedMessageException("no request of a repair");
+      throw new MalformedMessageException("not a repair request");
     }
     if (busy) {
-      answer.send(nothing("it still reads for an earlier request")::write);
+      answer.send(nothing("it is busy with an earlier request")::write);
       return;
     }
     busy = true;

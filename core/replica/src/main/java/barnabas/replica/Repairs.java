@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has the damaged logs of one loop repaired from other replicas, one at a time and in any role.
-/// Owned by that loop.
+/// Repairs one loop's corrupt logs from other replicas, one at a time and in any role. Owned by
+/// that loop.
 final class Repairs {
   private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
   private static final long PAUSE_MS_MIN = 250;
   private static final long PAUSE_MS_MAX = 30_000;
 
-  /// Failures are logged from this pause on. The first ones are usual after a start.
+  /// Failures are logged from this backoff on. The first ones are normal after a start.
   private static final long LOGGED_FROM_MS = 8_000;
 
   private static final long LOG_PAUSE_NANOS = 600_000_000_000L;
@@ -28,7 +28,7 @@ final class Repairs {
   private final ClusterLinks cluster;
   private final Loop loop;
 
-  /// Those that are being repaired, wait for their turn, or pause.
+  /// The replicas that are being repaired, queued or backing off.
   private final Set<LocalReplica> damaged = new LinkedHashSet<>();
 
   /// The first one is under way.
@@ -43,7 +43,7 @@ final class Repairs {
   /// Repairs a replica until no damage is known in it. Begins after this call has returned.
   void add(LocalReplica replica, Damage first) {
     if (damaged.add(replica)) {
-      LOG.warn("{}: {}; other replicas are asked for them", replica.name(), first);
+      LOG.warn("{}: {}; repairing from other replicas", replica.name(), first);
       enqueue(new Job(replica));
     }
   }
@@ -114,7 +114,7 @@ final class Repairs {
     if (job.pauseMs >= LOGGED_FROM_MS
         && (job.loggedNanos == null || loop.nanos() - job.loggedNanos >= LOG_PAUSE_NANOS)) {
       job.loggedNanos = loop.nanos();
-      LOG.error("{}: {}; they can't be repaired: {}", job.replica.name(), damage, reason);
+      LOG.error("{}: {}; repair failed: {}", job.replica.name(), damage, reason);
     }
     loop.after(job.pauseMs, () -> enqueue(job));
   }

@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This broker's copy of a partition: its log, and the [Role] that the metadata give it. Owned by
-/// the partition's loop.
+/// This broker's replica of a partition: holds the log, and switches between the [Role]s that the
+/// metadata assigns. Owned by the partition's loop.
 ///
-/// A [Leader] or [Follower] lives for one leader epoch. It is stopped before the next one is made,
-/// and changes nothing afterwards.
+/// A [Leader] or [Follower] lives for one leader epoch. It is stopped before the next one is
+/// created, and changes nothing afterwards.
 final class Replica implements LocalReplica, OverdueCheck.Waiting {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
   private static final Refusal DELETED =
       new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the partition is deleted");
   private static final Refusal STOPPED =
-      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the broker stops");
+      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the broker is shutting down");
 
   private final PartitionId id;
   private final String topic;
@@ -37,10 +37,11 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   private @Nullable ReplicaHealth health;
   private boolean deleted;
 
-  /// Whether it has followed another leader. A move may have left it the only replica since.
+  /// Whether it has followed another leader. A reassignment may have made it the only replica
+  /// since.
   private boolean followed;
 
-  /// Whether the listeners know of the present leader.
+  /// Whether the listeners were notified of the current leadership.
   private boolean announced;
 
   Replica(
@@ -91,8 +92,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
     return log;
   }
 
-  /// Everything that depends on the role comes through here, so that nobody can use the partition
-  /// from another loop.
+  /// The current role. Also asserts that the caller is on the partition's loop.
   Role role() {
     surroundings.leaders().loop().requireCurrent();
     return role;
@@ -103,7 +103,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
     return role() instanceof Role.Leading(Leader leader) ? leader.followers() : null;
   }
 
-  /// Null if no other replica could stand in for it.
+  /// Null if the partition has no other replica.
   private @Nullable ReplicaHealth health() {
     Replicator replicator = health == null ? replicator() : null;
     if (replicator != null) {
@@ -137,7 +137,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
       return;
     }
     if (role instanceof Role.Offline) {
-      LOG.info("{}: its log could be opened at last", name());
+      LOG.info("{}: log opened after a retry", name());
       role = firstRole();
     }
     log = opened;
@@ -254,7 +254,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
     request.answer(AppendAnswer.refused(refusal.code(), refusal.reason()));
   }
 
-  /// Has what is damaged in its log fetched anew, if there are other replicas.
+  /// Starts a repair of the log's corrupt records, if there are other replicas.
   void repair() {
     Replicator replicator = replicator();
     if (replicator != null && log != null && !log.damages().isEmpty()) {
@@ -305,15 +305,15 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
     }
   }
 
-  /// Whether the log's end can't go back any more, by a truncation or for lack of space. Followers
-  /// compare their logs with it.
+  /// Whether the log end offset can no longer decrease through a truncation or a rollback.
+  /// Followers compare their logs with it.
   private static boolean isAtRest(PartitionLog log) {
     return log.takesAppends() && log.writtenOffset() == log.endOffset();
   }
 
   private void lead(PartitionLog open, Role.Opening opening) {
     if (isOrWasReplicated()) {
-      // What was refused here may have been taken by another leader since.
+      // Another leader may have accepted the batches that were rejected here.
       refused.clear();
     }
     var leader =
@@ -322,7 +322,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
     boolean carries = leader.takeOver(opening.carried());
     role = new Role.Leading(leader);
     LOG.debug(
-        "{}: leads log {} in epoch {} from offset {} to {}",
+        "{}: leader of log {} in epoch {}, offsets {} to {}",
         name(),
         open.id(),
         leadership.leaderEpoch(),
@@ -330,7 +330,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
         open.endOffset());
     if (leadership.unclean()) {
       LOG.warn(
-          "{}: leads in epoch {} without having been in sync: committed records from offset {} on may be lost; its log ends at {}",
+          "{}: unclean leader election in epoch {}: committed records from offset {} on may be lost; the log ends at {}",
           name(),
           leadership.leaderEpoch(),
           open.committedHint(),
@@ -351,7 +351,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
     }
     if (leader.followers() == null) {
       leader.replicate(replicator.context(), replicator.feeds(), replicator.requests());
-      replicator.context().news().add("elected to lead", this);
+      replicator.context().news().add("elected as leader", this);
     }
     replicator.feeds().offer(id());
   }
@@ -367,14 +367,14 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
     }
   }
 
-  /// The next role is in place first, since those who are refused may ask again at once.
+  /// Sets the next role first, since a failed request may be retried from its callback.
   private void resign(Role next, Refusal refusal) {
     Role before = role();
     role = next;
     announced = false;
     switch (before) {
       case Role.Leading(Leader leader) -> {
-        LOG.debug("{}: leads no more: {}", name(), refusal.reason());
+        LOG.debug("{}: no longer the leader: {}", name(), refusal.reason());
         leader.stop(refusal);
       }
       case Role.Opening opening -> opening.end();

@@ -5,17 +5,16 @@ import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.image.PartitionState;
 import org.jspecify.annotations.Nullable;
 
-/// Watches whether a replica can do its work, and has it step aside while it can't. Owned by the
-/// partition's loop.
+/// Detects a replica that can't work, such as one on a hung disk, and makes it resign from the ISR
+/// and the leadership. Owned by the partition's loop.
 ///
-/// A troubled follower copies nothing, so its leader does not take it back. A replica that has
-/// given up the lead waits longer each time before it does so again: the others may be no better
-/// off.
+/// A degraded follower copies nothing, so it does not rejoin the ISR. A leader that has resigned
+/// backs off before it resigns again, since the other replicas may have the same problem.
 final class ReplicaHealth implements IsrRequests.Resigner {
-  /// After so many ticks without progress the disk counts as hung.
+  /// After this many ticks without progress, the disk counts as hung.
   private static final int STALLED_TICKS_MAX = 5;
 
-  /// For how many ticks a failure counts, before the replica tries again.
+  /// The ticks for which a failure counts, before the replica retries.
   private static final int FAILURE_TICKS = 3;
 
   private static final long PAUSE_NANOS_MIN = 15_000_000_000L;
@@ -31,7 +30,7 @@ final class ReplicaHealth implements IsrRequests.Resigner {
   private int stalledTicks;
   private int loggedPartitionEpoch = -1;
 
-  /// The last leader epoch that it offered to give up, and when.
+  /// The last leader epoch in which it asked to resign, and when.
   private int yieldedEpoch = -1;
 
   private long yieldedNanos;
@@ -73,13 +72,12 @@ final class ReplicaHealth implements IsrRequests.Resigner {
     act();
   }
 
-  /// Why it should leave the ISR and the lead now; null if it should not, or nobody could take
-  /// over.
+  /// Null if the replica is healthy, or if no other replica could take over.
   @Override
   public @Nullable String reasonToStepAside() {
     Followers followers = replica.followers();
     String reason =
-        followers != null && followers.isCutOff() ? "its followers don't reach it" : trouble();
+        followers != null && followers.isCutOff() ? "followers can't reach this leader" : trouble();
     return reason != null && isInSync() && (!isElected() || (hasSuccessor() && !yieldedLately()))
         ? reason
         : null;
@@ -97,7 +95,7 @@ final class ReplicaHealth implements IsrRequests.Resigner {
     }
     if (loggedPartitionEpoch != leadership.partitionEpoch()) {
       loggedPartitionEpoch = leadership.partitionEpoch();
-      context.news().add("stepping aside (" + reason + ")", replica);
+      context.news().add("resigning from the ISR (" + reason + ")", replica);
     }
     return new ResignFromIsr.Replica(replica.id(), leadership.leaderEpoch());
   }
@@ -135,7 +133,8 @@ final class ReplicaHealth implements IsrRequests.Resigner {
     return stalledTicks >= STALLED_TICKS_MAX ? "the disk makes no progress" : null;
   }
 
-  /// A log that is not open yet may be behind thousands of others, whose progress counts for it.
+  /// A log that is not open yet may be queued after thousands of others, whose progress counts for
+  /// it.
   private void countStall() {
     PartitionLog log = replica.log();
     long reached = log == null ? replicator.logsOpened() : log.safeOffset();

@@ -8,7 +8,8 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs what happens to many replicas at about the same time in one line. Owned by their loop.
+/// Logs an event that affects many replicas at about the same time in one line. Owned by their
+/// loop.
 final class ReplicaNews {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaNews.class);
   private static final long GATHER_MS = 50;
@@ -42,7 +43,7 @@ final class ReplicaNews {
     lines.clear();
   }
 
-  /// The replicas to which the same has happened.
+  /// The replicas with the same event.
   private static final class Line {
     private final List<String> names = new ArrayList<>();
     private int count;

@@ -5,36 +5,36 @@ import barnabas.wire.Refusal;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/// What this broker is to a partition at the moment.
+/// A replica's current role: leader, follower, or a state in between.
 sealed interface Role {
 
-  /// It leads.
+  /// The leader.
   record Leading(Leader leader) implements Role {}
 
-  /// It does not lead, so that it can't do what a leader is asked for.
+  /// Any role that can't serve requests for the leader.
   sealed interface NotLeading extends Role {
 
-    /// Why not.
+    /// The error for such requests.
     Refusal refusal();
 
-    /// Keeps a call for the time when it leads, if that comes soon; else refuses it.
+    /// Defers a call if this broker is about to lead, and fails it otherwise.
     default void defer(Waiting call, Consumer<? super Refusal> refused) {
       refused.accept(refusal());
     }
   }
 
-  /// It is elected, but its log is being made, opened or truncated. What is asked of it meanwhile
-  /// waits, in order, so that a producer meets no refusal in the middle of its batches.
+  /// Elected as leader while the log is being created, opened or truncated. Requests wait in order,
+  /// so that a producer gets no error in the middle of its batches.
   final class Opening implements NotLeading {
     private static final int WAITING_MAX = 10_000;
     private static final Refusal CROWDED =
-        new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "too much waits for the log to open");
+        new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "too many requests are waiting for the log to open");
 
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private boolean overflowed;
     private CarriedAppends carried = new CarriedAppends();
 
-    /// Takes the appends that wait in the role before, if that has any.
+    /// Adopts the waiting appends of the previous role.
     void carryOverFrom(Role before) {
       if (before instanceof Leading(Leader leader)) {
         carried = leader.carryOver();
@@ -53,7 +53,7 @@ sealed interface Role {
       return CROWDED;
     }
 
-    /// Once one was refused all that follow are, or batches would overtake each other.
+    /// After one overflow all later calls fail too, or batches would be reordered.
     @Override
     public void defer(Waiting call, Consumer<? super Refusal> refused) {
       overflowed |= waiting.size() >= WAITING_MAX;
@@ -64,7 +64,7 @@ sealed interface Role {
       }
     }
 
-    /// Makes the calls that have waited. The partition has its next role by now.
+    /// Runs the deferred calls. The replica has its next role by now.
     void end() {
       carried.refuse(
           AppendAnswer.unsettled(Leadership.NOT_LEADER.code(), Leadership.NOT_LEADER.reason()));
@@ -74,7 +74,7 @@ sealed interface Role {
     }
   }
 
-  /// It copies the log of another broker.
+  /// A follower.
   record Following(Follower follower) implements NotLeading {
     @Override
     public Refusal refusal() {
@@ -82,7 +82,7 @@ sealed interface Role {
     }
   }
 
-  /// Nobody leads, or another broker that it can't follow yet.
+  /// There is no leader, or the replica can't follow the leader yet.
   record Elsewhere() implements NotLeading {
 
     @Override
@@ -91,9 +91,9 @@ sealed interface Role {
     }
   }
 
-  /// Its directory has failed, it is deleted, or its log can't be made for now.
+  /// The log directory has failed, the partition is deleted, or its log can't be created for now.
   ///
-  /// @param awaited whether its log may still come
+  /// @param awaited whether opening the log is retried
   record Offline(Refusal refusal, boolean awaited) implements NotLeading {}
 
   /// A call that waits for the log.

@@ -3,9 +3,9 @@ package barnabas.replica;
 import barnabas.link.Link;
 import barnabas.world.Loop;
 
-/// Notices a link on which nothing comes any more. Owned by the link's loop.
+/// Closes a link on which nothing arrives for several ticks. Owned by the link's loop.
 final class Silence {
-  /// After so many ticks without a sign of life, the other broker counts as unreachable.
+  /// After this many ticks without data, the peer counts as unreachable.
   static final int TICKS_MAX = 3;
 
   private int ticks;

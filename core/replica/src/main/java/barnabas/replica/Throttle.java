@@ -8,13 +8,13 @@ import java.util.SequencedSet;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps what a broker's throttled replicas send, or receive, at a rate (KIP-73). Owned by the
-/// broker's first loop, which all others ask.
+/// Limits the rate at which a broker's throttled replicas send, or receive (KIP-73). Owned by the
+/// broker's first loop, and shared by all loops.
 ///
-/// Turns begin in order, whenever time has paid for the earlier ones. Each is charged in full when
-/// it begins, and corrected when it ends. So a stream that never uses its turn holds nobody up.
+/// Permits are granted in order. Each is charged in full when it is granted, and corrected when it
+/// ends, so a stream that never uses its permit blocks no other.
 final class Throttle {
-  /// A turn is worth so much time, and no more can be saved up.
+  /// A permit covers this much time at the rate, which is also the largest burst.
   private static final double TURN_SECONDS = 0.05;
 
   private static final int TURN_BYTES_MAX = 1 << 20;
@@ -31,7 +31,7 @@ final class Throttle {
     this.loop = loop;
   }
 
-  /// Asks from any loop.
+  /// Requests a permit from any loop.
   ///
   /// @param bytesPerSecond the rate from now on
   static Turn ask(Loop asking, LoopRef<Throttle> owner, long bytesPerSecond, IntConsumer begins) {

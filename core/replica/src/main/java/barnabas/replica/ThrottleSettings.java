@@ -2,10 +2,10 @@ package barnabas.replica;
 
 import java.util.function.IntPredicate;
 
-/// How this broker's replicas of a topic are throttled, as leaders or as followers (KIP-73).
+/// The replication throttle of a topic on this broker, for leaders or for followers (KIP-73).
 ///
 /// @param bytesPerSecond for all throttled replicas of the broker together
-/// @param partitions whether a partition's replica is one of those
+/// @param partitions whether a partition is throttled
 public record ThrottleSettings(long bytesPerSecond, IntPredicate partitions) {
   /// The rate of what is not throttled.
   public static final long UNLIMITED = Long.MAX_VALUE;

@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What coordinators ask of a partition that this broker leads: to end a transaction with a marker,
-/// or to append inside one. Owned by the partition's loop.
+/// Writes transaction markers on a partition leader, and admits the coordinators' own transactional
+/// appends. Owned by the partition's loop.
 ///
-/// Markers may come late and more than once. A repeated one is written again and ends nothing; one
-/// that would end a later transaction than its own is refused.
+/// Markers may arrive late or twice. A duplicate is written again and ends nothing. A marker that
+/// would end a later transaction than its own is rejected.
 final class Transactions {
 
   private static final long NANOS_PER_MS = 1_000_000;
@@ -30,7 +30,7 @@ final class Transactions {
   private final Verifications verifications;
   private final List<PartitionListener> listeners;
 
-  /// @param listeners the partition's, whoever they are at the time
+  /// @param listeners a live view
   Transactions(
       Loop loop,
       PartitionLog log,
@@ -137,7 +137,8 @@ final class Transactions {
     }
   }
 
-  /// Answers once the high watermark has come to `end`, or says why it has not.
+  /// Calls `answer` with `error` once the high watermark has reached `end`, or with the reason why
+  /// it has not.
   private void answerAt(long end, ErrorCode error, Consumer<ErrorCode> answer) {
     progress.awaitCommit(end, waited -> answer.accept(waited == ErrorCode.NONE ? error : waited));
   }

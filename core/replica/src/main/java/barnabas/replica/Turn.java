@@ -4,7 +4,7 @@ import barnabas.world.Loop;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
 
-/// A stream's turn to copy one part, from the time when it asks for it. Owned by the stream's loop.
+/// A permit to copy one part of a stream, from its request to its end. Owned by the stream's loop.
 final class Turn {
   private final Loop loop;
   private final int bytesMax;
@@ -13,8 +13,8 @@ final class Turn {
   private boolean begun;
   private boolean ended;
 
-  /// @param begins hears how large the part may be, unless the turn has ended before
-  /// @param ends hears how large it was
+  /// @param begins receives the part's maximum size when the permit is granted
+  /// @param ends receives the part's actual size
   Turn(Loop loop, int bytesMax, IntConsumer begins, ObjIntConsumer<Turn> ends) {
     this.loop = loop;
     this.bytesMax = bytesMax;
@@ -42,7 +42,7 @@ final class Turn {
         });
   }
 
-  /// Ends it, or the wait for it.
+  /// Ends the permit, or cancels the request for it.
   void end(int copiedBytes) {
     if (ended) {
       throw new IllegalStateException("a turn ends twice");

@@ -13,15 +13,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a transaction begin in a partition only once its coordinator has said that a marker will
-/// follow (KIP-890). Meanwhile all that its producer sends waits, in order; other producers go on.
-/// Owned by the partition's loop.
+/// Verifies with the transaction coordinator that a partition belongs to a transaction, before its
+/// first batch is appended (KIP-890). Meanwhile that producer's batches wait in order, and other
+/// producers continue. Owned by the partition's loop.
 final class Verifications {
-  /// Of one producer, which has five requests under way as a rule.
+  /// Per producer, which normally has at most five requests in flight.
   static final int WAITING_MAX = 100;
 
   private static final Refusal CROWDED =
-      new Refusal(ErrorCode.REQUEST_TIMED_OUT, "too much waits for the transaction's coordinator");
+      new Refusal(ErrorCode.REQUEST_TIMED_OUT, "too many batches are waiting for the transaction coordinator");
   private static final Refusal NO_COORDINATOR =
       new Refusal(ErrorCode.INVALID_TXN_STATE, "a transactional batch without a transactional id");
 
@@ -37,13 +37,13 @@ final class Verifications {
     this.log = log;
   }
 
-  /// Whether something of a producer waits.
+  /// Whether a producer has waiting batches.
   boolean holds(long producerId) {
     return !lines.isEmpty() && lines.containsKey(producerId);
   }
 
-  /// Whether a transactional batch would begin a transaction now. One of an old epoch would not,
-  /// nor any while the log takes none: they are refused.
+  /// Whether a transactional batch would begin a transaction now. False for a fenced epoch and for
+  /// a log that accepts no appends, since the batch is rejected then.
   boolean wouldBegin(long producerId, short epoch) {
     ProducerEntry entry = log.producers().find(producerId);
     return log.takesAppends()
@@ -52,7 +52,7 @@ final class Verifications {
             || (epoch == entry.epoch() && !entry.hasOpenTransaction()));
   }
 
-  /// Lets an append go on behind those of its producer, possibly before this call returns.
+  /// Queues an append after its producer's earlier ones. It may proceed before this call returns.
   void add(long producerId, Waiting append) {
     Line line = lines.get(producerId);
     if (line == null) {
@@ -67,8 +67,8 @@ final class Verifications {
     }
   }
 
-  /// A producer's marker is being appended: an answer that is under way may speak of the
-  /// transaction that it ends.
+  /// Invalidates a verification in flight, which may refer to the transaction that a new marker
+  /// ends.
   void marked(long producerId) {
     Line line = lines.get(producerId);
     if (line != null) {
@@ -76,7 +76,7 @@ final class Verifications {
     }
   }
 
-  /// Appends were undone, markers perhaps among them.
+  /// Invalidates all verifications in flight after a rollback, which may have removed markers.
   void undone() {
     lines.values().forEach(line -> line.overtaken = true);
   }
@@ -96,7 +96,7 @@ final class Verifications {
     }
   }
 
-  /// Refuses all that waits.
+  /// Fails all waiting appends.
   void stop(Refusal refusal) {
     List<Waiting> stopped = new ArrayList<>();
     for (Line line : lines.values()) {
@@ -126,7 +126,8 @@ final class Verifications {
     lines.remove(line.producerId, line);
   }
 
-  /// An answer counts for the first append only: the others may have been sent after it was given.
+  /// A response applies to the first append only: the others may have been sent after the
+  /// coordinator's check.
   private void answered(Line line, Verified verified) {
     try {
       if (!line.overtaken && !line.waiting.isEmpty()) {
@@ -149,22 +150,23 @@ final class Verifications {
     }
   }
 
-  /// An append that waits for its turn.
+  /// A waiting append.
   ///
-  /// @param isNew whether it is transactional and no duplicate; asked when its turn has come
-  /// @param then hears why it is refused, or null if it may be decided on, within that call
+  /// @param isNew whether it is transactional and no duplicate; evaluated when it is first in the
+  ///   queue
+  /// @param then receives the error, or null if the append may proceed within that call
   record Waiting(
       short epoch,
       @Nullable Verifier verifier,
       BooleanSupplier isNew,
       Consumer<@Nullable Refusal> then) {}
 
-  /// What waits of one producer. The first is being verified.
+  /// One producer's waiting appends. The first is being verified.
   private static final class Line {
     private final long producerId;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(1);
 
-    /// Whether the answer that is under way counts no more.
+    /// Whether the verification in flight is invalid.
     private boolean overtaken;
 
     Line(long producerId) {

@@ -3,7 +3,7 @@ package barnabas.replica;
 import barnabas.wire.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/// A coordinator's answer to a [Verifier].
+/// A transaction coordinator's response to a [Verifier].
 ///
 /// @param refusal null if the partition belongs to the producer's open transaction
 /// @param at an offset of the coordinator's log at which that was so

@@ -2,9 +2,8 @@ package barnabas.replica;
 
 import org.jspecify.annotations.Nullable;
 
-/// One who wants to be told when a partition has more to read. Owned by the partition's loop.
-///
-/// Told once at most; then, or after [#cancel], it is forgotten.
+/// A one-time callback for the next advance of a partition's high watermark. A delayed fetch waits
+/// with it. Owned by the partition's loop.
 public final class Watch {
   private final Runnable moved;
   @Nullable Watch previous;
@@ -16,7 +15,7 @@ public final class Watch {
     this.moved = moved;
   }
 
-  /// Forgets it. Does nothing if it was told already.
+  /// Removes the callback. Does nothing if it has run.
   public void cancel() {
     Watches holder = list;
     if (holder != null) {
@@ -25,7 +24,7 @@ public final class Watch {
     }
   }
 
-  /// Forgets it and tells, unless it was cancelled.
+  /// Removes and runs the callback, unless it was cancelled.
   void tell() {
     if (list != null) {
       cancel();

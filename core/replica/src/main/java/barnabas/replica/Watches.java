@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Those who watch a partition, in the order in which they came. Owned by the partition's loop.
+/// A partition's [Watch]es in order of registration, as a linked list. Owned by the partition's
+/// loop.
 final class Watches {
   private @Nullable Watch first;
   private @Nullable Watch last;
@@ -25,8 +26,7 @@ final class Watches {
     return first == null;
   }
 
-  /// Tells everybody who is there now. Those who come back meanwhile wait for the next time, and
-  /// those who are cancelled meanwhile are not told.
+  /// Runs all current callbacks. Those added meanwhile wait for the next call.
   void tellAll() {
     if (first == null) {
       return;

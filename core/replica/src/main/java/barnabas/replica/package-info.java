@@ -1,18 +1,11 @@
-/// A partition on this broker: who leads it, how far it is committed, and who waits for that.
+/// The partitions of this broker and their replication. Start with [Partition], the interface for
+/// request handlers, and [Replica], which switches between the leader and follower roles.
 ///
-/// One [barnabas.replica.Partitions] table stands on each loop and owns the partitions placed
-/// there. Entry points are [barnabas.replica.Partition#append], [barnabas.replica.Partition#read]
-/// and their neighbours. Answers come by callback on the same loop, at once or when the high
-/// watermark has passed what they wait for.
+/// Each loop has one [Partitions] table. Results arrive by callback on the same loop. A replica's
+/// *safe offset* is the end of its durable records: synced, or written if `flush.messages` is above
+/// 1.
 ///
-/// `Replica` moves a partition between its roles. Records are replicated (ADR 16) along this path:
-///
-/// | broker | for each partition | for each link |
-/// |---|---|---|
-/// | leader | `Followers`, `IsrPolicy`, `FeedStream` | `Feed`, `FollowerSession` |
-/// | follower | `Follower` | `Fetcher` |
-///
-/// This room never looks at clients' connections or requests. It never touches a partition of
-/// another loop.
+/// Replication (ADR 16) runs from `leader.Followers` through `sender` and a link to
+/// `follower.Fetcher` and `follower.Follower`.
 @org.jspecify.annotations.NullMarked
 package barnabas.replica;

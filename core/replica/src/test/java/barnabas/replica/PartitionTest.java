@@ -63,7 +63,7 @@ class PartitionTest {
 
     assertThat(answers)
         .containsExactly(
-            AppendAnswer.unsettled(ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker does not lead"));
+            AppendAnswer.unsettled(ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker is not the leader"));
   }
 
   @Test
