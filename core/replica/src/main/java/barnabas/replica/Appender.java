@@ -10,6 +10,7 @@ import barnabas.record.CompressionChoice;
 import barnabas.record.RecordBatch;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -322,7 +323,9 @@ final class Appender {
     }
     batch.assign(log.endOffset(), progress.leadership().leaderEpoch());
     AppendResult result = log.append(batch.bytes());
-    if (result instanceof AppendResult.Appended) {
+    if (result instanceof AppendResult.Appended(long baseOffset, long endOffset)) {
+      Invariant.equal(baseOffset, batch.baseOffset(), "a batch gets the assigned offset", log.id());
+      Invariant.equal(endOffset, log.endOffset(), "a batch is appended at the end", log.id());
       counts.appended(batch.recordCount(), batch.sizeInBytes());
     }
     return result;

@@ -1,6 +1,7 @@
 package barnabas.replica;
 
 import barnabas.record.Compression;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import barnabas.world.Work;
 import java.util.ArrayDeque;
@@ -78,6 +79,7 @@ final class BatchWork {
   /// Releases a reservation.
   void release(long bytes) {
     heldBytes -= bytes;
+    Invariant.ordered(0, heldBytes, "only reserved bytes are released", this);
     beginNext();
   }
 

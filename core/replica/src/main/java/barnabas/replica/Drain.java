@@ -161,7 +161,9 @@ final class Drain {
       backoffMs = Math.clamp(2 * backoffMs, BACKOFF_MS_MIN, BACKOFF_MS_MAX);
       context
           .news()
-          .add("leader change cancelled, since broker " + handover.successorId() + " lags behind", replica);
+          .add(
+              "leader change cancelled, since broker " + handover.successorId() + " lags behind",
+              replica);
       waiter.done.accept(false);
       resumeAppends.run();
     }

@@ -1,6 +1,7 @@
 package barnabas.replica;
 
 import barnabas.metadata.image.PartitionId;
+import barnabas.world.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -77,6 +78,7 @@ final class Feed {
     for (int i = 0; i < poll.received(); i++) {
       usedBytes -= underWay.removeFirst();
     }
+    Invariant.ordered(0, usedBytes, "only sent bytes are confirmed", this);
     for (Long number : poll.closes()) {
       FeedStream stream = Objects.requireNonNull(streams.remove(number));
       held.remove(stream.partition(), stream);

@@ -5,6 +5,7 @@ import barnabas.log.ReadResult;
 import barnabas.log.file.EpochHistory;
 import barnabas.metadata.image.PartitionId;
 import barnabas.wire.Payload;
+import barnabas.world.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// The leader's end of a replication stream: reads one partition for one follower, part by part.
@@ -61,6 +62,7 @@ final class FeedStream {
 
   /// Starts to send records and to apply the follower's reports.
   void serve(StreamSource leader) {
+    Invariant.check(source == null, "a stream is served once", position);
     source = leader;
     tell();
     count();
@@ -193,6 +195,7 @@ final class FeedStream {
     switch (result) {
       case ReadResult.Batches(Payload records, long next) -> {
         failed = records.size() == 0 && nextOffset < limit;
+        Invariant.ordered(nextOffset, next, "a stream moves forward", position);
         nextOffset = next;
         if (records.size() > 0) {
           allowance.spend(records.size());

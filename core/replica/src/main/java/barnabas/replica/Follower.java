@@ -7,6 +7,7 @@ import barnabas.record.RecordBatches;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
+import barnabas.world.Invariant;
 import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -117,6 +118,12 @@ final class Follower {
   }
 
   private void open() {
+    Invariant.equal(
+        replica.leadership().leaderEpoch(),
+        leadership.leaderEpoch(),
+        "a follower lives for one epoch",
+        log.id());
+    Invariant.ordered(log.safeOffset(), log.endOffset(), "safe offset <= end", log.id());
     Runnable changed = () -> fetcher.report(this);
     intake = new Intake(replica, log, context, pace, changed);
     if (replica.settings().followersServe()) {
@@ -178,6 +185,7 @@ final class Follower {
 
   /// Appends the next part of the stream, whose records are in `memory`.
   void take(Delivery.Part part, ReceiveMemory.Lease memory) {
+    Invariant.equal(part.stream(), stream, "only the open stream is appended", log.id());
     if (part.records().size() > 0 && isDirectoryHung()) {
       replica.troubled("the log directory makes no progress");
       return;
@@ -294,6 +302,8 @@ final class Follower {
   }
 
   private void truncate(long offset) {
+    Invariant.check(!stopped, "a stopped follower does not truncate", log.id());
+    Invariant.ordered(offset, log.endOffset(), "a truncation does not extend the log", log.id());
     if (offset < log.committedHint()) {
       LOG.error(
           "{}: committed records are lost, offsets {} to {}: leader {} of epoch {} does not have them",
@@ -328,6 +338,7 @@ final class Follower {
 
   private void adoptOffsets() {
     if (leader != null) {
+      Invariant.check(!stopped, "a stopped follower commits nothing", log.id());
       log.noteCommitted(leader.highWatermark);
       moveStart(leader.start);
     }

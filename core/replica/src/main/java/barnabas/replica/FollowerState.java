@@ -1,6 +1,7 @@
 package barnabas.replica;
 
 import barnabas.metadata.image.Broker;
+import barnabas.world.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// A leader's record of one follower's progress and ISR status, for one leader epoch. Owned by the
@@ -76,6 +77,11 @@ final class FollowerState {
   }
 
   void standing(Standing next) {
+    Invariant.check(
+        next != Standing.CLOSING_IN || standing == Standing.OUTSIDE,
+        "only a follower outside the ISR closes in",
+        this);
+    Invariant.check(next != Standing.PROPOSED || !mayBeInSync(), "no member is proposed", this);
     standing = next;
     paceTicks = 0;
     if (stream != null) {
@@ -119,6 +125,7 @@ final class FollowerState {
 
   /// Notes a new stream, which invalidates the known offsets.
   void opened(long number) {
+    Invariant.check(isNewest(number), "stream numbers rise", this);
     forgetLog();
     newestStream = number;
     linkLost = false;
@@ -126,6 +133,7 @@ final class FollowerState {
   }
 
   void served(FeedStream agreed, long leaderEndOffset) {
+    Invariant.check(stream == null, "a follower has one stream", this);
     stream = agreed;
     joinOffset = leaderEndOffset;
   }
@@ -140,6 +148,7 @@ final class FollowerState {
   }
 
   void reported(long start, long safe) {
+    Invariant.check(stream != null, "only a served stream reports", this);
     startOffset = start;
     safeOffset = safe;
     if (safe >= targetOffset) {
@@ -188,6 +197,11 @@ final class FollowerState {
     }
     return safeOffset >= leaderEndOffset
         && standing == (active ? Standing.IN_SYNC : Standing.OUTSIDE);
+  }
+
+  @Override
+  public String toString() {
+    return "follower " + brokerId + " (" + standing + ")";
   }
 
   private boolean isOnItsWayIn() {

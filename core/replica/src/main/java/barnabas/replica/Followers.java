@@ -2,6 +2,7 @@ package barnabas.replica;
 
 import barnabas.log.PartitionLog;
 import barnabas.wire.Payload;
+import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -121,8 +122,12 @@ final class Followers implements FollowerView, StreamAcceptor {
   void changed() {
     Leadership leadership = progress.leadership();
     if (leadership.partitionEpoch() != partitionEpoch) {
+      Invariant.ordered(
+          partitionEpoch, leadership.partitionEpoch(), "partition epochs rise", log.id());
       partitionEpoch = leadership.partitionEpoch();
       assign(leadership.replicas());
+      Invariant.equal(
+          all.size() + 1, leadership.replicas().size(), "each replica is tracked", log.id());
       isr.settled();
       drain.partitionEpochChanged();
     }
@@ -151,6 +156,7 @@ final class Followers implements FollowerView, StreamAcceptor {
   @Override
   public void serve(FeedStream stream) {
     FollowerState follower = Objects.requireNonNull(find(stream.followerId()));
+    Invariant.check(!progress.isStopped(), "a stopped leader serves no stream", log.id());
     Poll.Open position = stream.position();
     follower.opened(position.stream());
     replica.watch();
@@ -179,6 +185,8 @@ final class Followers implements FollowerView, StreamAcceptor {
   private void spreadOffsets() {
     long everywhere = everywhereOffset();
     if (spreadHighWatermark != progress.highWatermark() || spreadEverywhereOffset != everywhere) {
+      Invariant.ordered(
+          spreadHighWatermark, progress.highWatermark(), "the high watermark rises", log.id());
       spreadHighWatermark = progress.highWatermark();
       spreadEverywhereOffset = everywhere;
       eachStream(FeedStream::offsetsMoved);
@@ -299,6 +307,8 @@ final class Followers implements FollowerView, StreamAcceptor {
 
     @Override
     public void reported(long startOffset, long safeOffset) {
+      Invariant.ordered(
+          safeOffset, log.endOffset(), "no follower is ahead of its leader", log.id());
       follower.reported(startOffset, safeOffset);
       isr.consider(follower);
       progress.advance();

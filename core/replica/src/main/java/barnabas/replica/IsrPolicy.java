@@ -3,6 +3,7 @@ package barnabas.replica;
 import barnabas.log.PartitionLog;
 import barnabas.metadata.command.AlterIsr;
 import barnabas.replica.FollowerState.Standing;
+import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
     members.add(new AlterIsr.Member(context.brokerId(), context.brokerEpoch()));
     for (FollowerState follower : followers) {
       if (isWanted(follower)) {
+        Invariant.check(follower.isAwaited(), "the high watermark waits for the new ISR", log.id());
         members.add(new AlterIsr.Member(follower.brokerId(), follower.brokerEpoch()));
       }
       if (!logged && isUnsettled(follower)) {

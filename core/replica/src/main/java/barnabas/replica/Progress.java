@@ -4,6 +4,7 @@ import barnabas.log.PartitionLog;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.Refusal;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,7 @@ final class Progress {
 
   /// Makes commits depend on followers from now on.
   void replicate(FollowerView others) {
+    Invariant.check(followers == null, "followers are attached once", log.id());
     followers = others;
   }
 
@@ -114,10 +116,11 @@ final class Progress {
 
   /// Applies a change within the leader epoch. The caller then calls [#advance].
   void changed(Leadership changedLeadership, int changedInSyncReplicasMin) {
-    if (changedLeadership.leaderEpoch() != leadership.leaderEpoch()) {
-      throw new IllegalStateException(
-          log.id() + ": " + changedLeadership + " comes behind " + leadership);
-    }
+    Invariant.equal(
+        changedLeadership.leaderEpoch(),
+        leadership.leaderEpoch(),
+        "a leader lives for one epoch",
+        log.id());
     leadership = changedLeadership;
     inSyncReplicasMin = changedInSyncReplicasMin;
   }
@@ -217,6 +220,7 @@ final class Progress {
 
   /// Stops the high watermark, and fails all waiting requests.
   void stop(AppendAnswer answer) {
+    Invariant.check(stopped == null, "a leader stops once", log.id());
     stopped = answer;
     if (untilDeleted != null) {
       untilDeleted.refuseBehind(-1, answer);
@@ -258,12 +262,9 @@ final class Progress {
   }
 
   private void requireOrder() {
-    long safe = log.safeOffset();
-    if (log.startOffset() > highWatermark || highWatermark > safe || safe > log.endOffset()) {
-      throw new IllegalStateException(
-          "%s: start %d, high watermark %d, safe %d and end %d are out of order"
-              .formatted(log.id(), log.startOffset(), highWatermark, safe, log.endOffset()));
-    }
+    Invariant.ordered(log.startOffset(), highWatermark, "start <= high watermark", log.id());
+    Invariant.ordered(highWatermark, log.safeOffset(), "high watermark <= safe offset", log.id());
+    Invariant.ordered(log.safeOffset(), log.endOffset(), "safe offset <= end", log.id());
   }
 
   private boolean moveHighWatermark() {
@@ -273,6 +274,7 @@ final class Progress {
     }
     highWatermark = reached;
     log.noteCommitted(reached);
+    Invariant.equal(log.committedHint(), reached, "the log has the high watermark", log.id());
     return true;
   }
 

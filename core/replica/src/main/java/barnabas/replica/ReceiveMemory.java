@@ -1,5 +1,6 @@
 package barnabas.replica;
 
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -136,9 +137,7 @@ final class ReceiveMemory {
     }
 
     void release() {
-      if (holders == 0) {
-        throw new IllegalStateException("released more often than held");
-      }
+      Invariant.check(holders > 0, "a buffer is released once per reference", this);
       if (--holders == 0) {
         takenBytes -= bytes.capacity();
         pool.returnMemory(bytes);

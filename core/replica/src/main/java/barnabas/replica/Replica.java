@@ -5,6 +5,7 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
+import barnabas.world.Invariant;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,9 +131,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   }
 
   void opened(PartitionLog opened) {
-    if (log != null) {
-      throw new IllegalStateException(name() + " is opened twice");
-    }
+    Invariant.check(log == null, "a log is opened once", id);
     if (!isWanted()) {
       return;
     }
@@ -156,9 +155,10 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
 
   void changed(PartitionSettings changedSettings, Leadership next) {
     Leadership before = leadership;
-    if (next.leaderEpoch() < before.leaderEpoch()) {
-      throw new IllegalStateException(name() + ": " + next + " comes behind " + before);
-    }
+    Invariant.ordered(before.leaderEpoch(), next.leaderEpoch(), "leader epochs rise", id);
+    Invariant.ordered(before.partitionEpoch(), next.partitionEpoch(), "partition epochs rise", id);
+    Invariant.check(
+        next.replicas().contains(surroundings.brokerId()), "the broker is a replica", id);
     settings = changedSettings;
     leadership = next;
     repair();
@@ -312,6 +312,9 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   }
 
   private void lead(PartitionLog open, Role.Opening opening) {
+    Invariant.equal(leadership.leaderId(), surroundings.brokerId(), "the elected broker leads", id);
+    Invariant.check(
+        leadership.inSync().contains(leadership.leaderId()), "the leader is in the ISR", id);
     if (isOrWasReplicated()) {
       // Another leader may have accepted the batches that were rejected here.
       refused.clear();
@@ -357,6 +360,8 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   }
 
   private void follow(PartitionLog open) {
+    Invariant.check(
+        leadership.leaderId() != surroundings.brokerId(), "no broker follows itself", id);
     Replicator replicator = replicator();
     if (replicator != null && leadership.leaderId() != PartitionState.NO_LEADER) {
       Follower follower = replicator.follower(this, open);

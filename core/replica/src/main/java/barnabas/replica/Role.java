@@ -28,7 +28,8 @@ sealed interface Role {
   final class Opening implements NotLeading {
     private static final int WAITING_MAX = 10_000;
     private static final Refusal CROWDED =
-        new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "too many requests are waiting for the log to open");
+        new Refusal(
+            ErrorCode.NOT_LEADER_OR_FOLLOWER, "too many requests are waiting for the log to open");
 
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private boolean overflowed;

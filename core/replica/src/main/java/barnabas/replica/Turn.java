@@ -1,5 +1,6 @@
 package barnabas.replica;
 
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
@@ -44,9 +45,7 @@ final class Turn {
 
   /// Ends the permit, or cancels the request for it.
   void end(int copiedBytes) {
-    if (ended) {
-      throw new IllegalStateException("a turn ends twice");
-    }
+    Invariant.check(!ended, "a permit ends once", this);
     ended = true;
     ends.accept(this, begun ? copiedBytes : 0);
   }

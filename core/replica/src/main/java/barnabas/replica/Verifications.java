@@ -21,7 +21,9 @@ final class Verifications {
   static final int WAITING_MAX = 100;
 
   private static final Refusal CROWDED =
-      new Refusal(ErrorCode.REQUEST_TIMED_OUT, "too many batches are waiting for the transaction coordinator");
+      new Refusal(
+          ErrorCode.REQUEST_TIMED_OUT,
+          "too many batches are waiting for the transaction coordinator");
   private static final Refusal NO_COORDINATOR =
       new Refusal(ErrorCode.INVALID_TXN_STATE, "a transactional batch without a transactional id");
 

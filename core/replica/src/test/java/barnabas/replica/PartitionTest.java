@@ -63,7 +63,8 @@ class PartitionTest {
 
     assertThat(answers)
         .containsExactly(
-            AppendAnswer.unsettled(ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker is not the leader"));
+            AppendAnswer.unsettled(
+                ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker is not the leader"));
   }
 
   @Test

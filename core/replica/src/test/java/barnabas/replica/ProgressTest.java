@@ -99,7 +99,7 @@ class ProgressTest {
     led.on(
         () ->
             assertThatThrownBy(led.progress::advance)
-                .hasMessageContaining("high watermark 1, safe 0"));
+                .hasMessageContaining("high watermark <= safe offset (1 > 0)"));
   }
 
   private void append() {
