@@ -13,7 +13,7 @@
   <description>A partition on this broker</description>
   <properties>
     <schema.phase>generate-sources</schema.phase>
-    <schema.package>barnabas.replica</schema.package>
+    <schema.package>barnabas.replica.schema</schema.package>
   </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>generator</artifactId><scope>provided</scope></dependency>

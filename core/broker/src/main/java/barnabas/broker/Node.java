@@ -39,7 +39,7 @@ import barnabas.quorum.NodeFailure;
 import barnabas.quorum.Quorum;
 import barnabas.quorum.QuorumStatus;
 import barnabas.replica.Partitions;
-import barnabas.replica.Placement;
+import barnabas.replica.model.Placement;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import barnabas.world.Outcome;

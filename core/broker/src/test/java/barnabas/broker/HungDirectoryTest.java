@@ -3,7 +3,7 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.replica.Partition;
-import barnabas.replica.Placement;
+import barnabas.replica.model.Placement;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
 import java.util.List;

@@ -1,6 +1,8 @@
 package barnabas.replica;
 
 import barnabas.metadata.image.PartitionId;
+import barnabas.replica.common.ClusterLinks;
+import barnabas.replica.follower.ReceiveMemory;
 import java.util.List;
 
 /// The services that a broker provides to the replication of one loop. Used on that loop.

@@ -4,6 +4,7 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
+import barnabas.replica.model.PartitionSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

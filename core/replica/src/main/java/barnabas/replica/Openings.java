@@ -1,6 +1,7 @@
 package barnabas.replica;
 
 import barnabas.log.file.LogId;
+import barnabas.replica.model.Logs;
 import barnabas.world.Loop;
 import barnabas.world.OutOfRoom;
 import barnabas.world.Outcome;

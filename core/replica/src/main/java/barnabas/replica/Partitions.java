@@ -10,6 +10,18 @@ import barnabas.metadata.image.Move;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
+import barnabas.replica.common.LocalReplica;
+import barnabas.replica.common.LoopRef;
+import barnabas.replica.common.ReplicaNews;
+import barnabas.replica.common.ReplicationContext;
+import barnabas.replica.leader.BatchWork;
+import barnabas.replica.leader.Followers;
+import barnabas.replica.leader.LeaderContext;
+import barnabas.replica.model.Leadership;
+import barnabas.replica.model.Logs;
+import barnabas.replica.model.PartitionSettings;
+import barnabas.replica.model.Placement;
+import barnabas.replica.repair.RepairService;
 import barnabas.wire.Uuid;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
@@ -146,7 +158,7 @@ public final class Partitions {
     }
   }
 
-  /// Drains the leaders of some handovers that are on this loop, see [Drain].
+  /// Drains the leaders of some handovers that are on this loop, see `Drain`.
   ///
   /// @param drained gets those that were drained in time
   public void drain(List<Handover> handovers, Consumer<List<Handover>> drained) {

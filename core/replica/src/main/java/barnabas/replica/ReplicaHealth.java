@@ -3,6 +3,11 @@ package barnabas.replica;
 import barnabas.log.PartitionLog;
 import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.image.PartitionState;
+import barnabas.replica.common.IsrRequests;
+import barnabas.replica.common.ReplicationContext;
+import barnabas.replica.follower.Follower;
+import barnabas.replica.leader.Followers;
+import barnabas.replica.model.Leadership;
 import org.jspecify.annotations.Nullable;
 
 /// Detects a replica that can't work, such as one on a hung disk, and makes it resign from the ISR

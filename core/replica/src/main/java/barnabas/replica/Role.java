@@ -1,5 +1,10 @@
 package barnabas.replica;
 
+import barnabas.replica.follower.Follower;
+import barnabas.replica.leader.CarriedAppends;
+import barnabas.replica.leader.Leader;
+import barnabas.replica.model.AppendAnswer;
+import barnabas.replica.model.Leadership;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import java.util.ArrayDeque;

@@ -1,5 +1,6 @@
 package barnabas.replica;
 
+import barnabas.replica.leader.LeaderContext;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -8,6 +8,14 @@ import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
 import barnabas.metadata.image.PartitionId;
+import barnabas.replica.common.LocalReplica;
+import barnabas.replica.leader.BatchWork;
+import barnabas.replica.leader.LeaderContext;
+import barnabas.replica.leader.Progress;
+import barnabas.replica.model.LeaderSettings;
+import barnabas.replica.model.Leadership;
+import barnabas.replica.model.PartitionSettings;
+import barnabas.replica.model.ThrottleSettings;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
@@ -20,20 +28,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An empty log on a simulated node and how far the partition of its only replica has come.
-final class LedLog {
+public final class LedLog {
   private static final long WAIT_MS = 60_000;
 
-  final SimWorld world = new SimWorld(1, SimTuning.CALM);
-  final SimNode node = world.node("n");
-  final SimLoop loop = node.loop("l");
-  final PartitionLog log = open();
-  final Progress progress = new Progress(loop, log, leadership(0), 1, () -> {}, () -> {});
+  public final SimWorld world = new SimWorld(1, SimTuning.CALM);
+  public final SimNode node = world.node("n");
+  public final SimLoop loop = node.loop("l");
+  public final PartitionLog log = open();
+  public final Progress progress = new Progress(loop, log, leadership(0), 1, () -> {}, () -> {});
 
-  static Leadership leadership(int epoch) {
+  public static Leadership leadership(int epoch) {
     return new Leadership(1, epoch, 0, List.of(1), 1, List.of(1), List.of(), false);
   }
 
-  LocalReplica replica() {
+  public LocalReplica replica() {
     return partition().replica();
   }
 
@@ -62,7 +70,7 @@ final class LedLog {
   }
 
   /// Those of broker 1, which is on its own.
-  LeaderContext leaderContext(BatchWork work) {
+  public LeaderContext leaderContext(BatchWork work) {
     return new LeaderContext(
         loop,
         work,
@@ -74,7 +82,7 @@ final class LedLog {
   }
 
   /// Runs a task on the partition's loop, to its end.
-  void on(Runnable task) {
+  public void on(Runnable task) {
     boolean[] ran = new boolean[1];
     loop.post(
         () -> {
@@ -84,7 +92,7 @@ final class LedLog {
     until(() -> ran[0]);
   }
 
-  void until(java.util.function.BooleanSupplier condition) {
+  public void until(java.util.function.BooleanSupplier condition) {
     if (!world.runUntil(condition, WAIT_MS)) {
       throw new AssertionError("it doesn't come: " + world.lastEvents());
     }

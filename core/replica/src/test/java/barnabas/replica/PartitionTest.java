@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.log.file.EpochHistory;
 import barnabas.record.BatchBuilder;
+import barnabas.replica.model.AppendAnswer;
+import barnabas.replica.model.AppendListener;
+import barnabas.replica.model.AppendRequest;
+import barnabas.replica.model.Leadership;
+import barnabas.replica.model.ReadAnswer;
+import barnabas.replica.model.ReadRequest;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Outcome;
 import java.nio.ByteBuffer;

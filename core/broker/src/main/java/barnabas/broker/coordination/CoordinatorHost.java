@@ -5,7 +5,7 @@ import barnabas.broker.shard.Shard;
 import barnabas.coordinator.engine.Coordinator;
 import barnabas.log.PartitionLog;
 import barnabas.replica.Partition;
-import barnabas.replica.PartitionListener;
+import barnabas.replica.model.PartitionListener;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Loop;

@@ -8,7 +8,7 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
-import barnabas.replica.Verifier;
+import barnabas.replica.model.Verifier;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;
 import java.util.List;

@@ -5,7 +5,7 @@ import barnabas.coordinator.transaction.PartitionName;
 import barnabas.coordinator.transaction.TransactionCoordinator;
 import barnabas.coordinator.transaction.TransactionLink;
 import barnabas.coordinator.transaction.Verification;
-import barnabas.replica.Verified;
+import barnabas.replica.model.Verified;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Loop;

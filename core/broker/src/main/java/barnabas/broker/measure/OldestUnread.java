@@ -6,7 +6,7 @@ import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.replica.Partition;
-import barnabas.replica.ReadRequest;
+import barnabas.replica.model.ReadRequest;
 import barnabas.wire.Payload;
 import barnabas.world.DiskFile;
 import barnabas.world.FileSlice;

@@ -1,9 +1,9 @@
 package barnabas.broker.measure;
 
 import barnabas.log.PartitionLog;
-import barnabas.replica.OpenTransaction;
 import barnabas.replica.Partition;
-import barnabas.replica.PartitionCounts;
+import barnabas.replica.model.OpenTransaction;
+import barnabas.replica.model.PartitionCounts;
 import java.util.List;
 
 /// How a partition on this broker stands at a moment.

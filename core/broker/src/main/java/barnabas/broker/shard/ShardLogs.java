@@ -6,7 +6,7 @@ import barnabas.log.PartitionLog;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
-import barnabas.replica.Logs;
+import barnabas.replica.model.Logs;
 import barnabas.wire.Payload;
 import barnabas.wire.Uuid;
 import barnabas.world.FileSlice;

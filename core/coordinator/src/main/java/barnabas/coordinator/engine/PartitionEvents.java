@@ -9,9 +9,9 @@ import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.record.UnusableCodecException;
-import barnabas.replica.Logs;
 import barnabas.replica.Partition;
-import barnabas.replica.ReadRequest;
+import barnabas.replica.model.Logs;
+import barnabas.replica.model.ReadRequest;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Refusal;
@@ -111,7 +111,8 @@ public final class PartitionEvents<E> implements EventLog<E> {
           if (answer.error() != ErrorCode.NONE || answer.records().size() == 0) {
             answer.withoutRecords();
             replay.failed(
-                new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "cannot read the log at offset " + offset));
+                new Refusal(
+                    ErrorCode.KAFKA_STORAGE_ERROR, "cannot read the log at offset " + offset));
             return;
           }
           logs.load(
@@ -140,7 +141,8 @@ public final class PartitionEvents<E> implements EventLog<E> {
       return;
     }
     if (next == from) {
-      replay.failed(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "no complete batch at offset " + from));
+      replay.failed(
+          new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "no complete batch at offset " + from));
     } else {
       replayFrom(next, replay);
     }

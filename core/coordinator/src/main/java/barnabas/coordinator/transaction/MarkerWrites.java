@@ -2,7 +2,7 @@ package barnabas.coordinator.transaction;
 
 import barnabas.coordinator.engine.Decision;
 import barnabas.coordinator.membership.Timers;
-import barnabas.replica.Marker;
+import barnabas.replica.model.Marker;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import barnabas.coordinator.engine.MachineCommand;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.membership.Timers;
 import barnabas.log.TrustedClock;
-import barnabas.replica.Verified;
+import barnabas.replica.model.Verified;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Loop;
@@ -233,7 +233,8 @@ public final class TransactionCoordinator implements Coordinator {
       case INVALID_PRODUCER_ID_MAPPING ->
           "the transactional id has expired, or belongs to another producer";
       case TRANSACTION_ABORTABLE -> "the partition was not added to the transaction";
-      case INVALID_TXN_STATE -> "there is no open transaction, or it has already ended with the opposite result";
+      case INVALID_TXN_STATE ->
+          "there is no open transaction, or it has already ended with the opposite result";
       case INVALID_TRANSACTION_TIMEOUT ->
           "transaction.timeout.ms is not between 1 and transaction.max.timeout.ms";
       default -> null;

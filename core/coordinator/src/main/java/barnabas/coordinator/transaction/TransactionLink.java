@@ -1,7 +1,7 @@
 package barnabas.coordinator.transaction;
 
-import barnabas.replica.Marker;
-import barnabas.replica.Verified;
+import barnabas.replica.model.Marker;
+import barnabas.replica.model.Verified;
 import barnabas.wire.ErrorCode;
 import java.util.function.Consumer;
 

@@ -11,7 +11,7 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
-import barnabas.replica.PartitionListener;
+import barnabas.replica.model.PartitionListener;
 import barnabas.sim.check.CommittedIsSynced;
 import barnabas.sim.check.OneLeader;
 import barnabas.sim.ports.SimWorld;

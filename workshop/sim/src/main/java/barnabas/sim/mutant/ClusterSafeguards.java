@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class ClusterSafeguards {
   private static final String ELECTION = "quorum.raft.Election";
   private static final String ELIGIBILITY = "metadata.command.Eligibility";
-  private static final String PROGRESS = "replica.Progress";
+  private static final String PROGRESS = "replica.leader.Progress";
 
   private static final List<Safeguard> QUORUM =
       List.of(
@@ -50,35 +50,39 @@ final class ClusterSafeguards {
 
   private static final List<Safeguard> REPLICATION =
       List.of(
-          late("truncate where epochs diverge", gives("replica.LogComparison", "diverges", 0)),
+          late(
+              "truncate where epochs diverge",
+              gives("replica.common.LogComparison", "diverges", 0)),
           late(
               "never truncate by high watermark",
-              does("replica.Follower", "start", "resume", "truncateToHighWatermark")),
+              does("replica.follower.Follower", "start", "resume", "truncateToHighWatermark")),
           late(
               "report only what is synced",
-              callsInstead("replica.Follower", "safeOffset", "safeOffset", "endOffset")),
+              callsInstead("replica.follower.Follower", "safeOffset", "safeOffset", "endOffset")),
           soon(
               "commit what the followers have", gives(PROGRESS, "safeAtFollowers", Long.MAX_VALUE)),
           late("commit nothing below the minimum ISR", gives(PROGRESS, "hasMinIsr", 1)),
           late(
               "join the ISR with all that is committed",
-              gives("replica.IsrPolicy", "hasAllCommitted", 1)),
+              gives("replica.leader.IsrPolicy", "hasAllCommitted", 1)),
           late(
               "wait for a follower on its way in",
-              gives("replica.FollowerState", "isOnItsWayIn", 0)),
-          late("drop a follower that lags", gives("replica.IsrPolicy", "keepsUp", 1)),
-          late("step aside when cut off", gives("replica.IsrPolicy", "isCutOff", 0)),
+              gives("replica.leader.FollowerState", "isOnItsWayIn", 0)),
+          late("drop a follower that lags", gives("replica.leader.IsrPolicy", "keepsUp", 1)),
+          late("step aside when cut off", gives("replica.leader.IsrPolicy", "isCutOff", 0)),
           late("step aside when the disk ails", gives("replica.ReplicaHealth", "trouble", null)),
           late(
               "recognize retries of old batches",
               gives("log.producer.ProducerEntry", "holdsOlder", 0)),
-          late("drain a leader before an election", gives("replica.Drain", "isReplicated", 1)),
-          late("pause appends during a drain", gives("replica.Drain", "pausesAppends", 0)),
+          late(
+              "drain a leader before an election",
+              gives("replica.leader.Drain", "isReplicated", 1)),
+          late("pause appends during a drain", gives("replica.leader.Drain", "pausesAppends", 0)),
           late("repair damage from a replica", gives("replica.Replica", "repair", null)),
           late(
               "delete records on followers too",
-              gives("replica.Follower", "moveStart", null),
-              gives("replica.Followers", "lowWatermark", Long.MAX_VALUE)));
+              gives("replica.follower.Follower", "moveStart", null),
+              gives("replica.leader.Followers", "lowWatermark", Long.MAX_VALUE)));
 
   private static final List<Safeguard> COORDINATORS =
       List.of(late("load only what is known to be whole", gives(PROGRESS, "isEstablished", 1)));

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 final class OperationsSafeguards {
 
   private static final String MOVE = "metadata.image.Move";
-  private static final String READS = "replica.FollowerReads";
-  private static final String STREAM = "replica.FeedStream";
+  private static final String READS = "replica.follower.FollowerReads";
+  private static final String STREAM = "replica.sender.FeedStream";
 
   private static final List<Safeguard> MOVES =
       List.of(
@@ -23,7 +23,7 @@ final class OperationsSafeguards {
           late(
               "raise the epoch when a replica goes",
               gives("metadata.command.Eligibility", "hasRemovedReplica", 0)),
-          late("throttle a new replica", gives("replica.Throttle", "charge", null)),
+          late("throttle a new replica", gives("replica.common.Throttle", "charge", null)),
           late("leave a target enough in sync", gives(MOVE, "keepsEnough", 1)),
           late(
               "end a move that has caught up",
@@ -65,7 +65,7 @@ final class OperationsSafeguards {
 
   private static final List<Safeguard> NEAR_READS =
       List.of(
-          late("send consumers to their rack", gives("replica.Followers", "nearTo", null)),
+          late("send consumers to their rack", gives("replica.leader.Followers", "nearTo", null)),
           late(
               "serve only commits from a follower",
               callsInstead(READS, "highWatermark", "min", "max")),

@@ -35,9 +35,13 @@ final class TransactionSafeguards {
 
   private static final List<Safeguard> PARTITIONS =
       List.of(
-          late("verify before the first append", gives("replica.Verifications", "wouldBegin", 0)),
-          late("verify again behind a marker", gives("replica.Verifications", "marked", null)),
-          late("refuse a late marker", gives("replica.Verifications", "isLate", 0)),
+          late(
+              "verify before the first append",
+              gives("replica.leader.Verifications", "wouldBegin", 0)),
+          late(
+              "verify again behind a marker",
+              gives("replica.leader.Verifications", "marked", null)),
+          late("refuse a late marker", gives("replica.leader.Verifications", "isLate", 0)),
           soon(
               "hold the last stable offset back",
               leavesOut(PRODUCERS, "firstOpenOffset", "isEmpty", 1)),

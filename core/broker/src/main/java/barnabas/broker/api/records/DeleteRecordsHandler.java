@@ -9,7 +9,7 @@ import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.image.Topic;
-import barnabas.replica.DeletedRecords;
+import barnabas.replica.model.DeletedRecords;
 import barnabas.wire.DeleteRecordsRequest;
 import barnabas.wire.DeleteRecordsRequest.DeleteRecordsPartition;
 import barnabas.wire.DeleteRecordsRequest.DeleteRecordsTopic;

@@ -1,7 +1,7 @@
 package barnabas.broker.api.records;
 
 import barnabas.broker.api.common.FetchKey;
-import barnabas.replica.ReadAnswer;
+import barnabas.replica.model.ReadAnswer;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.FetchResponse.EpochEndOffset;
 import barnabas.wire.FetchResponse.FetchableTopicResponse;

@@ -7,7 +7,7 @@ import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.CatchUp;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
-import barnabas.replica.ReadAnswer;
+import barnabas.replica.model.ReadAnswer;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;

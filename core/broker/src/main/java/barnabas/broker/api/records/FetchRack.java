@@ -4,7 +4,7 @@ import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
-import barnabas.replica.ReadAnswer;
+import barnabas.replica.model.ReadAnswer;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 

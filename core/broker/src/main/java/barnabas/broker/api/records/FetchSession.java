@@ -2,8 +2,8 @@ package barnabas.broker.api.records;
 
 import barnabas.broker.api.common.FetchKey;
 import barnabas.broker.session.Attachment;
-import barnabas.replica.ReadAnswer;
-import barnabas.replica.ReadRequest;
+import barnabas.replica.model.ReadAnswer;
+import barnabas.replica.model.ReadRequest;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchRequest.FetchPartition;

@@ -3,7 +3,7 @@ package barnabas.broker.api.records;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
-import barnabas.replica.Watch;
+import barnabas.replica.model.Watch;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -7,7 +7,7 @@ import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.image.Topic;
-import barnabas.replica.ListedOffset;
+import barnabas.replica.model.ListedOffset;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListOffsetsRequest;
 import barnabas.wire.ListOffsetsRequest.ListOffsetsPartition;

@@ -9,7 +9,7 @@ import barnabas.broker.api.common.PartitionCalls;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.image.Topic;
-import barnabas.replica.EpochEndAnswer;
+import barnabas.replica.model.EpochEndAnswer;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetForLeaderEpochRequest;
 import barnabas.wire.OffsetForLeaderEpochRequest.OffsetForLeaderPartition;

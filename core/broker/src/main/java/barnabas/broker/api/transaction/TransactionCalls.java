@@ -4,7 +4,7 @@ import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.transaction.TransactionCoordinator;
 import barnabas.coordinator.transaction.Verification;
-import barnabas.replica.Verified;
+import barnabas.replica.model.Verified;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import java.util.function.BiConsumer;

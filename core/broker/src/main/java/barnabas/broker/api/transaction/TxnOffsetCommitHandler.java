@@ -10,7 +10,7 @@ import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.state.GroupIds;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
-import barnabas.replica.Verifier;
+import barnabas.replica.model.Verifier;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetCommitRequest;

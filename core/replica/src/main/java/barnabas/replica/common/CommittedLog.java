@@ -1,0 +1,147 @@
+package barnabas.replica.common;
+
+import barnabas.log.PartitionLog;
+import barnabas.log.ReadResult;
+import barnabas.log.file.EpochHistory;
+import barnabas.log.producer.AbortedTransaction;
+import barnabas.replica.model.EpochEndAnswer;
+import barnabas.replica.model.ReadAnswer;
+import barnabas.replica.model.ReadRequest;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A consumer's view of a log in one leader epoch: the records below the high watermark. Owned by
+/// the partition's loop.
+public final class CommittedLog {
+  private static final Logger LOG = LoggerFactory.getLogger(CommittedLog.class);
+
+  private final PartitionLog log;
+  private final int leaderEpoch;
+  private final LongSupplier highWatermark;
+  private final BooleanSupplier stopped;
+
+  /// @param stopped whether the replica has stopped serving reads
+  public CommittedLog(
+      PartitionLog log, int leaderEpoch, LongSupplier highWatermark, BooleanSupplier stopped) {
+    this.log = log;
+    this.leaderEpoch = leaderEpoch;
+    this.highWatermark = highWatermark;
+    this.stopped = stopped;
+  }
+
+  /// The last stable offset or the high watermark.
+  public long readableEnd(boolean readCommitted) {
+    return readCommitted ? log.lastStableOffset(highWatermark()) : highWatermark();
+  }
+
+  /// The error or redirection for a request whose epochs or offset do not match this log; null if
+  /// they match.
+  public @Nullable ReadAnswer objection(ReadRequest request) {
+    ErrorCode epoch = checkEpoch(request.leaderEpoch());
+    if (epoch != ErrorCode.NONE) {
+      return ReadAnswer.refused(epoch);
+    }
+    if (request.lastFetchedEpoch() >= 0) {
+      EpochEndAnswer end = endOf(request.lastFetchedEpoch());
+      if (end.epoch() < 0) {
+        // The diverging offset is unknown for an epoch that this log never had.
+        return outOfRange();
+      }
+      if (end.epoch() < request.lastFetchedEpoch() || end.offset() < request.offset()) {
+        return empty(ErrorCode.NONE).divergingAt(end);
+      }
+    }
+    if (request.offset() < log.startOffset() || request.offset() > log.endOffset()) {
+      if (LOG.isDebugEnabled()) {
+        LOG.debug(
+            "{}: fetch offset {} is outside the range {} to {}",
+            log.id(),
+            request.offset(),
+            log.startOffset(),
+            log.endOffset());
+      }
+      return outOfRange();
+    }
+    return null;
+  }
+
+  /// Reads for a request without an [#objection].
+  public void read(ReadRequest request, Consumer<ReadAnswer> answer) {
+    int bytesMax = Math.max(0, request.bytesMax());
+    if (request.offset() >= readableEnd(request.readCommitted())) {
+      answer.accept(empty(ErrorCode.NONE));
+    } else if (request.readCommitted()) {
+      log.readStable(
+          request.offset(),
+          bytesMax,
+          highWatermark(),
+          (result, aborted) -> answer.accept(answerOf(result, aborted)));
+    } else {
+      log.read(
+          request.offset(),
+          bytesMax,
+          highWatermark(),
+          true,
+          result -> answer.accept(answerOf(result, List.of())));
+    }
+  }
+
+  public ReadAnswer empty(ErrorCode error) {
+    return ReadAnswer.empty(error, highWatermark(), readableEnd(true), log.startOffset());
+  }
+
+  /// The leader's own epoch ends at the end of the log, even if nothing was written in it yet.
+  public EpochEndAnswer endOf(int epoch) {
+    if (epoch == leaderEpoch) {
+      return new EpochEndAnswer(ErrorCode.NONE, epoch, log.endOffset());
+    }
+    EpochHistory history = log.epochs();
+    if (epoch > history.latest() && epoch < leaderEpoch) {
+      // An empty log has an answer too: without one, a consumer gives up its position (KIP-320).
+      int ended = history.latest() == EpochHistory.NONE ? epoch : history.latest();
+      return new EpochEndAnswer(ErrorCode.NONE, ended, log.endOffset());
+    }
+    EpochHistory.EpochEnd end = history.endOf(epoch, log.endOffset());
+    return end == null
+        ? new EpochEndAnswer(ErrorCode.NONE, -1, -1)
+        : new EpochEndAnswer(ErrorCode.NONE, end.epoch(), end.endOffset());
+  }
+
+  /// Validates a client's current leader epoch (KIP-320).
+  public ErrorCode checkEpoch(int epoch) {
+    if (epoch < 0 || epoch == leaderEpoch) {
+      return ErrorCode.NONE;
+    }
+    return epoch < leaderEpoch ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH;
+  }
+
+  private ReadAnswer answerOf(ReadResult result, List<AbortedTransaction> aborted) {
+    if (stopped.getAsBoolean()) {
+      // The log may have been truncated since the read began.
+      if (result instanceof ReadResult.Batches batches) {
+        batches.payload().release();
+      }
+      return ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+    return switch (result) {
+      case ReadResult.Batches batches -> empty(ErrorCode.NONE).with(batches, aborted);
+      case ReadResult.OutOfRange _ -> outOfRange();
+      case ReadResult.Refused(Refusal refusal) -> empty(refusal.code());
+    };
+  }
+
+  private ReadAnswer outOfRange() {
+    return empty(ErrorCode.OFFSET_OUT_OF_RANGE);
+  }
+
+  private long highWatermark() {
+    return highWatermark.getAsLong();
+  }
+}

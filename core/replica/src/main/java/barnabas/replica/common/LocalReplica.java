@@ -1,0 +1,53 @@
+package barnabas.replica.common;
+
+import barnabas.log.PartitionLog;
+import barnabas.metadata.image.PartitionId;
+import barnabas.replica.model.Leadership;
+import barnabas.replica.model.PartitionCounts;
+import barnabas.replica.model.PartitionSettings;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/// This broker's replica of a partition, as its leader, follower and repair code see it. Used on
+/// the partition's loop.
+public interface LocalReplica {
+  /// The error for requests after [#failAfterBug].
+  Refusal APPEND_BUG =
+      new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "an append failed with an internal error");
+
+  PartitionId id();
+
+  String topic();
+
+  /// The name for logs, such as `orders-3`.
+  default String name() {
+    return topic() + "-" + id().index();
+  }
+
+  PartitionSettings settings();
+
+  Leadership leadership();
+
+  PartitionCounts counts();
+
+  /// The log; null until it is open, and after it has failed.
+  @Nullable PartitionLog log();
+
+  /// Requests the next health check, which detects operations that do not finish.
+  void watch();
+
+  /// Reports a failure that another replica may not have. The replica resigns from the ISR.
+  void troubled(String reason);
+
+  boolean isTroubled();
+
+  /// Starts or resumes the role of the current leader epoch, if the log is ready.
+  void proceed();
+
+  /// Notifies the current role that the log start offset has changed.
+  void startMoved();
+
+  /// Takes the partition offline after an unexpected exception, which may have left any state.
+  void failAfterBug(RuntimeException bug);
+}

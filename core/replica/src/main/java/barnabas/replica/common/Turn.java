@@ -1,0 +1,52 @@
+package barnabas.replica.common;
+
+import barnabas.world.Invariant;
+import barnabas.world.Loop;
+import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
+
+/// A permit to copy one part of a stream, from its request to its end. Owned by the stream's loop.
+public final class Turn {
+  private final Loop loop;
+  private final int bytesMax;
+  private final IntConsumer begins;
+  private final ObjIntConsumer<Turn> ends;
+  private boolean begun;
+  private boolean ended;
+
+  /// @param begins receives the part's maximum size when the permit is granted
+  /// @param ends receives the part's actual size
+  public Turn(Loop loop, int bytesMax, IntConsumer begins, ObjIntConsumer<Turn> ends) {
+    this.loop = loop;
+    this.bytesMax = bytesMax;
+    this.begins = begins;
+    this.ends = ends;
+  }
+
+  /// The size of the part, unless a single batch is larger. Callable anywhere.
+  public int bytesMax() {
+    return bytesMax;
+  }
+
+  public boolean hasBegun() {
+    return begun;
+  }
+
+  /// Callable anywhere.
+  public void begin() {
+    loop.post(
+        () -> {
+          if (!ended) {
+            begun = true;
+            begins.accept(bytesMax);
+          }
+        });
+  }
+
+  /// Ends the permit, or cancels the request for it.
+  public void end(int copiedBytes) {
+    Invariant.check(!ended, "a permit ends once", this);
+    ended = true;
+    ends.accept(this, begun ? copiedBytes : 0);
+  }
+}

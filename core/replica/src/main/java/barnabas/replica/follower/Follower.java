@@ -1,0 +1,385 @@
+package barnabas.replica.follower;
+
+import barnabas.log.AppendResult;
+import barnabas.log.PartitionLog;
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
+import barnabas.replica.common.LocalReplica;
+import barnabas.replica.common.LogComparison;
+import barnabas.replica.common.ReplicationContext;
+import barnabas.replica.model.Leadership;
+import barnabas.replica.model.ReadAnswer;
+import barnabas.replica.model.ReadRequest;
+import barnabas.replica.model.Watch;
+import barnabas.replica.schema.Delivery;
+import barnabas.replica.schema.Poll;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Payload;
+import barnabas.wire.Refusal;
+import barnabas.world.Invariant;
+import barnabas.world.Outcome;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The follower role of a partition for one leader epoch: copies the leader's log. Owned by the
+/// partition's loop.
+///
+/// Every error has the same remedy: the follower closes its stream and opens another from its log
+/// end offset.
+public final class Follower {
+  private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+  private static final long NO_STREAM = -1;
+
+  private final LocalReplica replica;
+  private final PartitionLog log;
+  private final Fetcher fetcher;
+  private final ReplicationContext context;
+  private final ReceiveMemory receiveMemory;
+  private final Pace pace;
+  private final Leadership leadership;
+  private long stream = NO_STREAM;
+
+  /// The leader's latest offsets on this stream; null until the leader has confirmed that the logs
+  /// agree.
+  private @Nullable LeaderOffsets leader;
+
+  /// Null without a stream.
+  private @Nullable Intake intake;
+
+  /// Null without a stream, or if only leaders serve consumers.
+  private @Nullable FollowerReads reads;
+
+  private long leaderEndOffset;
+  private boolean served;
+  private boolean damaged;
+  private boolean movingStart;
+  private boolean stopped;
+
+  Follower(
+      LocalReplica replica,
+      PartitionLog log,
+      ReplicationContext context,
+      Fetcher fetcher,
+      ReceiveMemory receiveMemory,
+      Pace pace) {
+    this.replica = replica;
+    this.log = log;
+    this.context = context;
+    this.fetcher = fetcher;
+    this.receiveMemory = receiveMemory;
+    this.pace = pace;
+    this.leadership = replica.leadership();
+  }
+
+  public void start() {
+    fetcher.add(this);
+    resume();
+  }
+
+  public void stop() {
+    stopped = true;
+    suspend();
+    fetcher.remove(this);
+  }
+
+  public long lag() {
+    return Math.max(0, leaderEndOffset - log.endOffset());
+  }
+
+  /// The offset up to which all replicas are known to have the log.
+  public long everywhereOffset() {
+    return leader == null ? 0 : leader.everywhere;
+  }
+
+  public void read(ReadRequest request, Consumer<ReadAnswer> answer) {
+    if (reads == null) {
+      answer.accept(FollowerReads.ASK_LEADER);
+    } else {
+      reads.read(request, answer);
+    }
+  }
+
+  /// See `Partition.watch`.
+  public @Nullable Watch watch(long seenHighWatermark, Runnable moved) {
+    return reads == null ? null : reads.watch(seenHighWatermark, moved);
+  }
+
+  /// Applies the current metadata and settings. Opens a stream if there is none and the link and
+  /// log are ready.
+  public void resume() {
+    if (stream == NO_STREAM && isReady()) {
+      if (isDirectoryHung()) {
+        replica.watch();
+      } else {
+        open();
+      }
+    }
+    review();
+  }
+
+  private boolean isReady() {
+    return !stopped && fetcher.isConnected() && log.takesAppends() && !replica.isTroubled();
+  }
+
+  private void open() {
+    Invariant.equal(
+        replica.leadership().leaderEpoch(),
+        leadership.leaderEpoch(),
+        "a follower lives for one epoch",
+        log.id());
+    Invariant.ordered(log.safeOffset(), log.endOffset(), "safe offset <= end", log.id());
+    Runnable changed = () -> fetcher.report(this);
+    intake = new Intake(replica, log, context, pace, changed);
+    if (replica.settings().followersServe()) {
+      reads = new FollowerReads(replica, log, context, changed);
+    }
+    stream =
+        fetcher.open(
+            this,
+            new Poll.Open(
+                NO_STREAM,
+                log.id().topicId(),
+                log.id().partition(),
+                leadership.leaderEpoch(),
+                log.startOffset(),
+                safeOffset(),
+                log.endOffset(),
+                log.epochs().latest(),
+                replica.settings().fetchBytesMax(),
+                served,
+                damaged,
+                List.of()));
+  }
+
+  /// Ends the stream, if there is one.
+  public void suspend() {
+    if (stream != NO_STREAM) {
+      fetcher.close(stream);
+      stream = NO_STREAM;
+      leader = null;
+      Objects.requireNonNull(intake).endTurn();
+      intake = null;
+    }
+    if (reads != null) {
+      reads.stop();
+      reads = null;
+    }
+  }
+
+  Poll.Report report() {
+    Intake wanted = Objects.requireNonNull(intake);
+    return new Poll.Report(
+        stream,
+        log.startOffset(),
+        safeOffset(),
+        wanted.isMetered(),
+        wanted.takeGrant(),
+        reads != null && reads.isServing(),
+        reads != null && reads.isWatched(),
+        List.of());
+  }
+
+  /// Reports a new log start offset or safe offset to the leader.
+  public void advance() {
+    if (stream != NO_STREAM) {
+      fetcher.report(this);
+      adoptOffsets();
+    }
+  }
+
+  /// Appends the next part of the stream, whose records are in `memory`.
+  void take(Delivery.Part part, ReceiveMemory.Lease memory) {
+    Invariant.equal(part.stream(), stream, "only the open stream is appended", log.id());
+    if (part.records().size() > 0 && isDirectoryHung()) {
+      replica.troubled("the log directory makes no progress");
+      return;
+    }
+    Objects.requireNonNull(intake).arrived(part);
+    served = true;
+    leader = new LeaderOffsets(part.startOffset(), part.highWatermark(), part.everywhereOffset());
+    leaderEndOffset = part.endOffset();
+    log.notePurged(part.purgedOffset());
+    if (part.records() instanceof Payload.Memory records && records.size() > 0) {
+      if (areOfEpoch(records.bytes(), part.batchEpoch())) {
+        append(records.bytes(), memory);
+      } else {
+        refuse("a batch is not of leader epoch " + part.batchEpoch());
+      }
+    }
+    adoptOffsets();
+  }
+
+  /// Truncates or resets the log as the leader demands, and reopens the stream.
+  void correct(Delivery.Correction correction) {
+    suspend();
+    if (correction.restartOffset() >= 0) {
+      LOG.info(
+          "{}: log reset to offset {}: leader {} can't continue it from offsets {} to {}",
+          log.name(),
+          correction.restartOffset(),
+          leadership.leaderId(),
+          log.startOffset(),
+          log.endOffset());
+      log.restartAt(correction.restartOffset(), afterCut(() -> {}));
+    } else if (correction.divergingEpoch() >= 0) {
+      truncate(LogComparison.commonEnd(log.epochs(), log.endOffset(), correction));
+    } else {
+      resume();
+    }
+  }
+
+  private boolean isDirectoryHung() {
+    return receiveMemory.isHung(log.directory());
+  }
+
+  /// The offset that is reported to the leader.
+  private long safeOffset() {
+    return log.safeOffset();
+  }
+
+  /// Records sent by `sendfile` change if the leader truncates its log before they have left.
+  private static boolean areOfEpoch(ByteBuffer batches, int epoch) {
+    for (RecordBatch batch : RecordBatches.in(batches)) {
+      if (batch.partitionLeaderEpoch() != epoch) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void append(ByteBuffer batches, ReceiveMemory.Lease memory) {
+    replica.watch();
+    if (!(log.appendCopied(batches, memory.hold(log.directory()))
+        instanceof AppendResult.Refused(Refusal refusal))) {
+      damaged = false;
+      replica.counts().copied(batches.remaining());
+    } else if (!log.takesAppends()) {
+      suspend();
+    } else if (refusal.code() == ErrorCode.OFFSET_OUT_OF_RANGE && isEmptyAtLeadersStart()) {
+      beginWith(batches, memory);
+    } else {
+      refuse(refusal.reason());
+    }
+  }
+
+  private boolean isEmptyAtLeadersStart() {
+    return leader != null
+        && log.startOffset() == log.endOffset()
+        && log.endOffset() <= leader.start;
+  }
+
+  /// Resets the log to a batch that contains the leader's start offset. The start moves up later.
+  private void beginWith(ByteBuffer batches, ReceiveMemory.Lease memory) {
+    suspend();
+    long baseOffset = RecordBatches.in(batches).iterator().next().baseOffset();
+    if (baseOffset < 0) {
+      refuse("a batch has base offset " + baseOffset);
+      return;
+    }
+    Runnable release = memory.hold(log.directory());
+    log.restartAt(
+        baseOffset,
+        afterCut(
+            () -> {
+              if (!stopped) {
+                append(batches, memory);
+              }
+              release.run();
+            }));
+  }
+
+  /// Retries at once after invalid records, and after a backoff if they are invalid again.
+  private void refuse(String reason) {
+    suspend();
+    if (damaged) {
+      replica.troubled("the leader sends corrupt records");
+      return;
+    }
+    LOG.warn(
+        "{}: rejected the records from leader {} at offset {}: {}",
+        log.name(),
+        leadership.leaderId(),
+        log.endOffset(),
+        reason);
+    damaged = true;
+    resume();
+  }
+
+  private void truncate(long offset) {
+    Invariant.check(!stopped, "a stopped follower does not truncate", log.id());
+    Invariant.ordered(offset, log.endOffset(), "a truncation does not extend the log", log.id());
+    if (offset < log.committedHint()) {
+      LOG.error(
+          "{}: committed records are lost, offsets {} to {}: leader {} of epoch {} does not have them",
+          log.name(),
+          offset,
+          log.committedHint() - 1,
+          leadership.leaderId(),
+          leadership.leaderEpoch());
+    }
+    LOG.info(
+        "{}: truncated from offset {} to {}, where it diverges from broker {}, the leader in epoch {}",
+        log.name(),
+        log.endOffset(),
+        offset,
+        leadership.leaderId(),
+        leadership.leaderEpoch());
+    replica.counts().truncated(log.endOffset() - offset);
+    log.truncate(offset, afterCut(() -> {}));
+  }
+
+  /// Resumes the replica's role after a truncation. If the truncation fails, the log reports that
+  /// itself.
+  private Outcome<Long> afterCut(Runnable first) {
+    replica.watch();
+    return Outcome.of(
+        _ -> {
+          first.run();
+          replica.proceed();
+        },
+        _ -> first.run());
+  }
+
+  private void adoptOffsets() {
+    if (leader != null) {
+      Invariant.check(!stopped, "a stopped follower commits nothing", log.id());
+      log.noteCommitted(leader.highWatermark);
+      moveStart(leader.start);
+    }
+    review();
+  }
+
+  private void review() {
+    if (intake != null) {
+      intake.review();
+    }
+    if (reads != null && leader != null) {
+      reads.review(leader.highWatermark);
+    }
+  }
+
+  private void moveStart(long offset) {
+    if (movingStart || offset <= log.startOffset() || offset > log.committedHint()) {
+      return;
+    }
+    movingStart = true;
+    log.deleteRecordsBefore(
+        offset,
+        Outcome.of(
+            _ -> {
+              movingStart = false;
+              replica.startMoved();
+            },
+            cause -> {
+              movingStart = false;
+              replica.troubled("records can't be deleted: " + cause.getMessage());
+            }));
+  }
+
+  private record LeaderOffsets(long start, long highWatermark, long everywhere) {}
+}

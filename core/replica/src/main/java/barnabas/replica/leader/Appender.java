@@ -1,0 +1,446 @@
+package barnabas.replica.leader;
+
+import barnabas.log.AppendResult;
+import barnabas.log.PartitionLog;
+import barnabas.log.producer.ProducerDecision;
+import barnabas.record.BatchRules;
+import barnabas.record.BatchVerdict;
+import barnabas.record.Compression;
+import barnabas.record.CompressionChoice;
+import barnabas.record.RecordBatch;
+import barnabas.replica.model.AppendAnswer;
+import barnabas.replica.model.AppendListener;
+import barnabas.replica.model.AppendRequest;
+import barnabas.replica.model.LeaderSettings;
+import barnabas.replica.model.Leadership;
+import barnabas.replica.model.PartitionCounts;
+import barnabas.replica.model.Verifier;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.world.Invariant;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Validates and appends producers' batches on a partition leader: checks the minimum ISR, the
+/// batch's contents and the producer's sequence, then assigns offsets. Owned by the partition's
+/// loop.
+///
+/// Batches are appended in arrival order. Cheap checks run inline. A large or recompressed batch,
+/// or the first of its codec, is checked by [BatchWork] while later batches wait.
+final class Appender {
+  private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
+
+  /// A larger compressed batch is checked off the loop.
+  private static final int INLINE_COMPRESSED_BYTES_MAX = 2 << 10;
+
+  /// Any larger batch is checked off the loop.
+  private static final int INLINE_BYTES_MAX = 64 << 10;
+
+  /// A batch that decompresses to more is checked off the loop.
+  private static final int INLINE_DECOMPRESSED_BYTES_MAX = 1 << 20;
+
+  /// Every client retries after this code, and knows that nothing was appended.
+  private static final Refusal SEND_AGAIN =
+      new Refusal(
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          "the producer's earlier batches are unknown to this leader; retry in order");
+
+  /// Clients take this code as success without an offset. OUT_OF_ORDER_SEQUENCE_NUMBER would make
+  /// them send the batch again in a new epoch.
+  private static final Refusal OLDER_DUPLICATE =
+      new Refusal(ErrorCode.DUPLICATE_SEQUENCE_NUMBER, "the batch is a duplicate");
+
+  private final LeaderContext context;
+  private final BatchWork work;
+  private final PartitionLog log;
+  private final Progress progress;
+  private final Verifications verifications;
+  private final RefusedProducers refused;
+  private final PartitionCounts counts;
+  private final ArrayDeque<Candidate> queue = new ArrayDeque<>(0);
+
+  /// Valid batches that wait while the log switches to another directory, or the leader drains.
+  private final ArrayDeque<Held> held = new ArrayDeque<>(0);
+
+  private LeaderSettings settings;
+
+  /// @param refused kept by the replica across leader epochs
+  Appender(
+      LeaderContext context,
+      PartitionLog log,
+      Progress progress,
+      Verifications verifications,
+      LeaderSettings settings,
+      RefusedProducers refused,
+      PartitionCounts counts) {
+    this.context = context;
+    this.work = context.work();
+    this.log = log;
+    this.progress = progress;
+    this.verifications = verifications;
+    this.settings = settings;
+    this.refused = refused;
+    this.counts = counts;
+  }
+
+  /// Sets the settings for later batches.
+  void settings(LeaderSettings changed) {
+    settings = changed;
+  }
+
+  /// Appends or rejects a batch. The result follows when the batch is as durable as its `acks`
+  /// require.
+  void append(AppendRequest request) {
+    Refusal refusal = progress.refusal(request.acks());
+    if (refusal != null) {
+      refused.addRetried(request.records());
+      refuse(request, refusal);
+      return;
+    }
+    boolean cheap = isCheap(request.records());
+    long lookedAt = cheap ? INLINE_DECOMPRESSED_BYTES_MAX : BatchRules.DECOMPRESSED_BYTES_MAX;
+    BatchRules rules = settings.rules(context.loop().wallMs(), lookedAt);
+    boolean madeAnew = isMadeAnew(request.records());
+    if (cheap && !madeAnew && queue.isEmpty()) {
+      Judgement judgement = Judgement.of(request, rules, 0);
+      if (!judgement.isTooMuch()) {
+        conclude(request, judgement, rules);
+        return;
+      }
+      cheap = false;
+    }
+    Candidate candidate = new Candidate(request, rules);
+    queue.addLast(candidate);
+    if (madeAnew) {
+      boolean here = cheap;
+      int bytes = work.bytesMax(rules.batchBytesMax());
+      work.hold(bytes, () -> check(candidate, bytes, here));
+    } else {
+      check(candidate, 0, cheap);
+    }
+  }
+
+  /// Appends a batch that the broker created, at once or not at all.
+  AppendResult appendOwn(RecordBatch batch) {
+    Refusal refusal = progress.refusal(AppendRequest.ACKS_ALL);
+    return refusal == null ? write(batch) : new AppendResult.Refused(refusal);
+  }
+
+  /// Fails the appends from offset `from` on, which the log has rolled back.
+  void undone(long from, Refusal refusal) {
+    verifications.undone();
+    progress.refuseBehind(from, request -> refuse(request, refusal));
+  }
+
+  /// Continues with the held batches. Batches that are still paused are held again, in order.
+  void resume() {
+    for (int left = held.size(); left > 0 && !held.isEmpty(); left--) {
+      Held next = held.removeFirst();
+      verify(next.request, next.batch);
+    }
+  }
+
+  /// Fails all batches that are still being checked or verified.
+  void stop(AppendAnswer answer) {
+    ArrayDeque<Candidate> stopped = new ArrayDeque<>(queue);
+    queue.clear();
+    for (Held next; (next = held.pollFirst()) != null; ) {
+      refuse(next.request, answer);
+    }
+    verifications.stop(new Refusal(answer.error(), String.valueOf(answer.message())));
+    stopped.forEach(candidate -> candidate.appended(candidate.request.slot(), answer));
+  }
+
+  /// @param heldBytes the heap reserved for the batch
+  private void check(Candidate candidate, int heldBytes, boolean cheap) {
+    candidate.heldBytes = heldBytes;
+    if (candidate.answered) {
+      candidate.keep(0);
+      return;
+    }
+    Judgement here = cheap ? Judgement.of(candidate.request, candidate.rules, heldBytes) : null;
+    if (here != null && !here.isTooMuch()) {
+      checked(candidate, here);
+      return;
+    }
+    BatchRules rules = candidate.rules.withDecompressedBytesMax(BatchRules.DECOMPRESSED_BYTES_MAX);
+    work.run(
+        () -> Judgement.of(candidate.request, rules, heldBytes),
+        judgement -> checked(candidate, judgement));
+  }
+
+  private void checked(Candidate candidate, Judgement judgement) {
+    candidate.judgement = judgement;
+    int kept = 0;
+    if (judgement instanceof Judgement.Sound(RecordBatch batch, long _)) {
+      work.used(RecordBatch.compressionId(candidate.request.records()));
+      work.used(batch.compressionId());
+      kept = candidate.answered ? 0 : batch.sizeInBytes();
+    }
+    candidate.keep(kept);
+    concludeFirst();
+  }
+
+  private void concludeFirst() {
+    for (Candidate first = queue.peekFirst();
+        first != null && first.judgement != null;
+        first = queue.peekFirst()) {
+      queue.removeFirst();
+      AppendRequest request = first.heldBytes == 0 ? first.request : first.request.heardBy(first);
+      conclude(request, first.judgement, first.rules);
+    }
+  }
+
+  private void conclude(AppendRequest request, Judgement judgement, BatchRules rules) {
+    switch (judgement) {
+      case Judgement.Refused(BatchVerdict.Refused why) -> refuse(request, why);
+      case Judgement.Failed(RuntimeException bug) -> {
+        context
+            .bugs()
+            .accept("validating a batch of " + request.records().remaining() + " bytes", bug);
+        refuse(
+            request,
+            BatchVerdict.Refused.ofContents(
+                ErrorCode.UNKNOWN_SERVER_ERROR, "internal error, see the broker's log"));
+      }
+      case Judgement.Sound(RecordBatch batch, long maxTimestampMs) -> {
+        if (rules.logAppendTime()) {
+          batch.stampLogAppendTime(rules.nowMs());
+        } else {
+          batch.stampCreateTime(maxTimestampMs);
+        }
+        verify(request, batch);
+      }
+    }
+  }
+
+  /// Admits a valid batch, after verification by its coordinator if it begins a transaction.
+  private void verify(AppendRequest request, RecordBatch batch) {
+    long producerId = batch.producerId();
+    boolean begins =
+        batch.isTransactional() && verifications.wouldBegin(producerId, batch.producerEpoch());
+    if (!begins && !verifications.holds(producerId)) {
+      admit(request, batch);
+      return;
+    }
+    verifications.add(
+        producerId,
+        new Verifications.Waiting(
+            batch.producerEpoch(),
+            request.verifier(),
+            () -> batch.isTransactional() && !isDuplicate(batch),
+            refusal -> {
+              if (refusal == null) {
+                admit(request, batch);
+              } else {
+                refuse(request, refusal);
+              }
+            }));
+  }
+
+  private boolean isDuplicate(RecordBatch batch) {
+    return log.producers().decide(batch, false).isDuplicate();
+  }
+
+  /// Whether its transaction has an epoch of its own, whose sequences begin with 0.
+  private static boolean hasOwnEpoch(AppendRequest request, RecordBatch batch) {
+    Verifier verifier = request.verifier();
+    return verifier != null && batch.isTransactional() && verifier.joins();
+  }
+
+  /// Appends a valid batch if its producer epoch and sequence allow it.
+  private void admit(AppendRequest request, RecordBatch batch) {
+    if (isPaused(request, batch)) {
+      held.addLast(new Held(request, batch));
+      return;
+    }
+    Refusal closed = log.refusal();
+    if (closed != null) {
+      refuse(request, closed);
+      return;
+    }
+    switch (log.producers().decide(batch, refused.isBehind(batch) || hasOwnEpoch(request, batch))) {
+      case ProducerDecision.Accept _ when mayHaveOvertaken(batch) -> refuse(request, SEND_AGAIN);
+      case ProducerDecision.Accept _ -> {
+        switch (write(batch)) {
+          case AppendResult.Appended(long baseOffset, long endOffset) -> {
+            refused.forget(batch.producerId());
+            long timestampMs = settings.logAppendTime() ? batch.maxTimestamp() : -1;
+            progress.await(request, endOffset, appended(baseOffset, timestampMs));
+          }
+          case AppendResult.Refused(Refusal refusal) -> refuse(request, refusal);
+        }
+      }
+      case ProducerDecision.Duplicate original -> {
+        tell(batch, "duplicate of offset", original.baseOffset());
+        progress.await(
+            request,
+            original.lastOffset() + 1,
+            appended(original.baseOffset(), original.timestampMs()));
+      }
+      case ProducerDecision.OlderDuplicate(long endOffset) -> {
+        tell(batch, "duplicate of a batch before offset", endOffset);
+        progress.await(request, endOffset, refused(OLDER_DUPLICATE));
+      }
+      // After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka bumps its epoch and sends all again, also a
+      // batch that an earlier attempt has stored.
+      case ProducerDecision.Refused(Refusal refusal, _)
+          when refusal.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
+              && refused.takeSuccessor(batch) ->
+          refuse(request, SEND_AGAIN);
+      case ProducerDecision.Refused(Refusal refusal, long dependsOn) -> {
+        tell(batch, "refused:", refusal.reason());
+        progress.await(request, dependsOn, refused(refusal));
+      }
+    }
+  }
+
+  /// A drain lets transactions pass. A leader change can't lose or double their batches, and a held
+  /// batch could be overtaken while the next one is verified.
+  private boolean isPaused(AppendRequest request, RecordBatch batch) {
+    boolean leaving = context.leaving().getAsBoolean() && progress.leadership().isReplicated();
+    boolean safe = batch.isTransactional() && request.acks() == AppendRequest.ACKS_ALL;
+    return (log.isSwitching() || (!safe && (leaving || progress.isDraining())))
+        && !progress.isStopped();
+  }
+
+  /// Whether to reject a batch of an unknown producer once. If its earlier batches went to another
+  /// broker, the producer retries those first. If the producer's state has expired here, it retries
+  /// this batch.
+  private boolean mayHaveOvertaken(RecordBatch batch) {
+    return batch.hasProducerId()
+        && batch.baseSequence() > 0
+        && mayHaveHadAnotherLeader()
+        && log.producers().find(batch.producerId()) == null
+        && !refused.isFirst(batch);
+  }
+
+  /// Also true for the last broker of a cluster that has shrunk.
+  private boolean mayHaveHadAnotherLeader() {
+    return context.clustered().getAsBoolean() || progress.leadership().leaderEpoch() > 0;
+  }
+
+  private AppendResult write(RecordBatch batch) {
+    if (progress.isStopped()) {
+      return new AppendResult.Refused(Leadership.NOT_LEADER);
+    }
+    batch.assign(log.endOffset(), progress.leadership().leaderEpoch());
+    AppendResult result = log.append(batch.bytes());
+    if (result instanceof AppendResult.Appended(long baseOffset, long endOffset)) {
+      Invariant.equal(baseOffset, batch.baseOffset(), "a batch gets the assigned offset", log.id());
+      Invariant.equal(endOffset, log.endOffset(), "a batch is appended at the end", log.id());
+      counts.appended(batch.recordCount(), batch.sizeInBytes());
+    }
+    return result;
+  }
+
+  private void tell(RecordBatch batch, String fate, Object detail) {
+    if (LOG.isDebugEnabled()) {
+      LOG.debug(
+          "{}: batch of producer {} epoch {} from sequence {}: {} {}",
+          log.id(),
+          batch.producerId(),
+          batch.producerEpoch(),
+          batch.baseSequence(),
+          fate,
+          detail);
+    }
+  }
+
+  /// @param timestampMs the batch's largest timestamp with LogAppendTime and for duplicates; else
+  ///   -1
+  private AppendAnswer appended(long baseOffset, long timestampMs) {
+    return new AppendAnswer(
+        ErrorCode.NONE, baseOffset, timestampMs, log.startOffset(), null, List.of(), true);
+  }
+
+  private AppendAnswer refused(Refusal refusal) {
+    return new AppendAnswer(
+        refusal.code(), -1, -1, log.startOffset(), refusal.reason(), List.of(), true);
+  }
+
+  private void refuse(AppendRequest request, BatchVerdict.Refused why) {
+    if (why.code() == ErrorCode.UNSUPPORTED_COMPRESSION_TYPE
+        && work.isFirstRefusal(RecordBatch.compressionId(request.records()))) {
+      LOG.warn("{}: batch rejected: {}", log.name(), why.words());
+    }
+    long logStart = why.ofContents() ? log.startOffset() : -1;
+    refuse(
+        request, new AppendAnswer(why.code(), -1, -1, logStart, why.words(), why.faults(), true));
+  }
+
+  private void refuse(AppendRequest request, Refusal refusal) {
+    refuse(request, refused(refusal));
+  }
+
+  private void refuse(AppendRequest request, AppendAnswer answer) {
+    refused.add(request.records());
+    counts.refused();
+    if (LOG.isDebugEnabled()) {
+      LOG.debug("{}: append refused: {}, {}", log.id(), answer.error(), answer.message());
+    }
+    request.answer(answer);
+  }
+
+  /// Whether the checks take little time.
+  private boolean isCheap(ByteBuffer records) {
+    int codec = RecordBatch.compressionId(records);
+    CompressionChoice wanted = settings.compression();
+    if (codec == Compression.NONE.id() && wanted == null) {
+      return records.remaining() <= INLINE_BYTES_MAX;
+    }
+    return records.remaining() <= INLINE_COMPRESSED_BYTES_MAX
+        && work.hasUsed(codec)
+        && (wanted == null || work.hasUsed(wanted.type().id()));
+  }
+
+  /// Whether the topic's `compression.type` differs from the batch's codec.
+  private boolean isMadeAnew(ByteBuffer records) {
+    CompressionChoice wanted = settings.compression();
+    return wanted != null && RecordBatch.compressionId(records) != wanted.type().id();
+  }
+
+  private record Held(AppendRequest request, RecordBatch batch) {}
+
+  /// A batch whose checks are pending. A recompressed batch listens for its own result, to release
+  /// its heap reservation.
+  private final class Candidate implements AppendListener {
+    private final AppendRequest request;
+    private final BatchRules rules;
+    private @Nullable Judgement judgement;
+    private int heldBytes;
+    private boolean answered;
+
+    private Candidate(AppendRequest request, BatchRules rules) {
+      this.request = request;
+      this.rules = rules;
+    }
+
+    /// Releases the heap reservation except for `bytes`.
+    private void keep(int bytes) {
+      int free = Math.max(0, heldBytes - bytes);
+      heldBytes -= free;
+      if (free > 0) {
+        work.release(free);
+      }
+    }
+
+    @Override
+    public void appended(int slot, AppendAnswer answer) {
+      answered = true;
+      if (judgement != null) {
+        keep(0);
+      }
+      request.listener().appended(slot, answer);
+    }
+
+    @Override
+    public boolean awaits(int slot) {
+      return request.listener().awaits(slot);
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package barnabas.replica.leader;
+
+import barnabas.record.Compression;
+import barnabas.world.Invariant;
+import barnabas.world.Loop;
+import barnabas.world.Work;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Runs the validation and recompression of batches on worker threads, and limits their heap. Owned
+/// by the partitions' loop.
+///
+/// A recompressed batch stays on the heap until it is written. At the limit, further batches wait
+/// in arrival order.
+public final class BatchWork {
+  /// A single batch may use this multiple of the limit.
+  private static final int SHARES_OF_ONE = 3;
+
+  /// A single batch may always use this much.
+  private static final int BYTES_OF_ONE = 16 << 20;
+
+  private final Loop loop;
+  private final Work work;
+  private final long heldBytesMax;
+  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+  /// Indexed by compression id.
+  private final BitSet usedCodecs = new BitSet();
+
+  private final BitSet refusedCodecs = new BitSet();
+  private long heldBytes;
+  private boolean beginning;
+
+  private record Waiting(long bytes, Runnable begin) {}
+
+  /// @param heldBytesMax the heap limit for all batches; one batch may always run
+  public BatchWork(Loop loop, Work work, long heldBytesMax) {
+    this.loop = loop;
+    this.work = work;
+    this.heldBytesMax = heldBytesMax;
+    usedCodecs.set(Compression.NONE.id());
+  }
+
+  /// The maximum size of a recompressed batch, given the topic's limit.
+  int bytesMax(int topicBytesMax) {
+    return (int) Math.min(topicBytesMax, Math.max(BYTES_OF_ONE, SHARES_OF_ONE * heldBytesMax));
+  }
+
+  /// Computes off the loop and delivers the value on it.
+  <T> void run(Supplier<T> task, Consumer<T> done) {
+    work.run(loop, task, done);
+  }
+
+  /// Whether a codec was used before. The first use may load a library, which is too slow for a
+  /// loop.
+  boolean hasUsed(int compressionId) {
+    return usedCodecs.get(compressionId);
+  }
+
+  void used(int compressionId) {
+    usedCodecs.set(compressionId);
+  }
+
+  /// Notes a rejection because of a codec, and returns whether it is the first for that codec.
+  boolean isFirstRefusal(int compressionId) {
+    boolean first = !refusedCodecs.get(compressionId);
+    refusedCodecs.set(compressionId);
+    return first;
+  }
+
+  /// Reserves heap and then calls `begin`, possibly before this call returns.
+  void hold(long bytes, Runnable begin) {
+    waiting.addLast(new Waiting(bytes, begin));
+    beginNext();
+  }
+
+  /// Releases a reservation.
+  void release(long bytes) {
+    heldBytes -= bytes;
+    Invariant.ordered(0, heldBytes, "only reserved bytes are released", this);
+    beginNext();
+  }
+
+  /// Not reentrant: a task that releases its reservation at once is followed up by this loop.
+  private void beginNext() {
+    if (beginning) {
+      return;
+    }
+    beginning = true;
+    try {
+      for (Waiting first = waiting.peekFirst();
+          first != null && (heldBytes == 0 || heldBytes + first.bytes <= heldBytesMax);
+          first = waiting.peekFirst()) {
+        waiting.removeFirst();
+        heldBytes += first.bytes;
+        first.begin.run();
+      }
+    } finally {
+      beginning = false;
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package barnabas.replica.leader;
+
+import barnabas.replica.model.AppendAnswer;
+
+/// Producers' appends that are in the log and wait across a new leader epoch of the same leader, as
+/// when a reassignment removes a follower. If they were refused, a producer without idempotence
+/// would store them again. Owned by the partition's loop.
+public record CarriedAppends(ParkedAppends untilCommitted, ParkedAppends untilSafe) {
+  public CarriedAppends() {
+    this(new ParkedAppends(), new ParkedAppends());
+  }
+
+  public void refuse(AppendAnswer answer) {
+    untilCommitted.refuseBehind(-1, answer);
+    untilSafe.refuseBehind(-1, answer);
+  }
+}

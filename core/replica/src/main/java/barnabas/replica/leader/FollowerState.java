@@ -1,0 +1,221 @@
+package barnabas.replica.leader;
+
+import barnabas.metadata.image.Broker;
+import barnabas.replica.common.ReplicationContext;
+import barnabas.replica.common.Silence;
+import barnabas.replica.sender.FeedStream;
+import barnabas.world.Invariant;
+import org.jspecify.annotations.Nullable;
+
+/// A leader's record of one follower's progress and ISR status, for one leader epoch. Owned by the
+/// partition's loop.
+final class FollowerState {
+  /// After keeping pace for this many ticks, a follower outside the ISR is awaited.
+  private static final int PACE_TICKS = 3;
+
+  private final int brokerId;
+  private Standing standing = Standing.OUTSIDE;
+  private long brokerEpoch = -1;
+  private boolean active;
+  private @Nullable FeedStream stream;
+  private long newestStream = -1;
+  private long startOffset = -1;
+  private long safeOffset = -1;
+
+  /// The leader's end offset when the stream began. Not below the start of the leader epoch.
+  private long joinOffset;
+
+  /// A recent end offset of the leader that the follower must reach to count as keeping up.
+  private long targetOffset;
+
+  private int behindTicks;
+  private int paceTicks;
+  private int unreachableTicks;
+  private boolean linkLost;
+
+  /// A follower's ISR status. The high watermark waits for all but [#OUTSIDE].
+  enum Standing {
+    OUTSIDE,
+    /// Keeps pace just below a moving high watermark, and has one tick to reach it.
+    CLOSING_IN,
+    /// The controller is asked to add it, and may do so until the partition epoch moves.
+    PROPOSED,
+    IN_SYNC
+  }
+
+  FollowerState(int brokerId) {
+    this.brokerId = brokerId;
+  }
+
+  int brokerId() {
+    return brokerId;
+  }
+
+  /// The broker epoch of the process that this state describes.
+  long brokerEpoch() {
+    return brokerEpoch;
+  }
+
+  /// Whether its broker is registered and not fenced.
+  boolean isActive() {
+    return active;
+  }
+
+  @Nullable FeedStream stream() {
+    return stream;
+  }
+
+  /// Where its log begins, -1 if unknown.
+  long startOffset() {
+    return startOffset;
+  }
+
+  /// The offset up to which its copy is durable; -1 if unknown.
+  long safeOffset() {
+    return safeOffset;
+  }
+
+  Standing standing() {
+    return standing;
+  }
+
+  void standing(Standing next) {
+    Invariant.check(
+        next != Standing.CLOSING_IN || standing == Standing.OUTSIDE,
+        "only a follower outside the ISR closes in",
+        this);
+    Invariant.check(next != Standing.PROPOSED || !mayBeInSync(), "no member is proposed", this);
+    standing = next;
+    paceTicks = 0;
+    if (stream != null) {
+      stream.resume();
+    }
+  }
+
+  boolean isAwaited() {
+    return standing == Standing.IN_SYNC || isOnItsWayIn();
+  }
+
+  /// Whether the controller may have it in the ISR.
+  boolean mayBeInSync() {
+    return standing == Standing.IN_SYNC || standing == Standing.PROPOSED;
+  }
+
+  /// Whether a consumer at an offset may be sent to it.
+  boolean servesConsumersAt(long offset) {
+    return standing == Standing.IN_SYNC && stream != null && stream.servesConsumersAt(offset);
+  }
+
+  /// Applies its broker's registration. A new process may have lost what the old one had (KIP-903).
+  void registered(@Nullable Broker broker) {
+    long epoch = broker == null ? -1 : broker.epoch();
+    boolean unfenced = broker != null && !broker.fenced();
+    if (epoch != brokerEpoch || unfenced != active) {
+      unreachableTicks = 0;
+    }
+    if (epoch != brokerEpoch) {
+      forgetLog();
+      newestStream = -1;
+    }
+    brokerEpoch = epoch;
+    active = unfenced;
+  }
+
+  /// Whether a stream is its newest, and not a late one from a link that it has given up.
+  boolean isNewest(long number) {
+    return number > newestStream;
+  }
+
+  /// Notes a new stream, which invalidates the known offsets.
+  void opened(long number) {
+    Invariant.check(isNewest(number), "stream numbers rise", this);
+    forgetLog();
+    newestStream = number;
+    linkLost = false;
+    unreachableTicks = 0;
+  }
+
+  void served(FeedStream agreed, long leaderEndOffset) {
+    Invariant.check(stream == null, "a follower has one stream", this);
+    stream = agreed;
+    joinOffset = leaderEndOffset;
+  }
+
+  void streamEnded() {
+    stream = null;
+  }
+
+  void linkLost(int silentTicks) {
+    linkLost = true;
+    unreachableTicks = silentTicks;
+  }
+
+  void reported(long start, long safe) {
+    Invariant.check(stream != null, "only a served stream reports", this);
+    startOffset = start;
+    safeOffset = safe;
+    if (safe >= targetOffset) {
+      behindTicks = 0;
+    }
+  }
+
+  /// Whether it has reached the leader's end offset at the start of its stream. That covers all
+  /// records of earlier leaders, and shows that its disk works.
+  boolean hasCaughtUp() {
+    return active && stream != null && safeOffset >= joinOffset;
+  }
+
+  boolean isUnreachable() {
+    return unreachableTicks > Silence.TICKS_MAX;
+  }
+
+  boolean lags(long lagMsMax) {
+    return behindTicks > 0 && behindTicks * ReplicationContext.TICK_MS >= lagMsMax;
+  }
+
+  /// @param linked whether its broker has a link here, if only for other partitions
+  void tick(long leaderEndOffset, boolean linked) {
+    unreachableTicks = stream == null && (linkLost || !linked) ? unreachableTicks + 1 : 0;
+    if (stream != null && safeOffset >= targetOffset) {
+      targetOffset = leaderEndOffset;
+      paceTicks++;
+    } else {
+      behindTicks++;
+      paceTicks = 0;
+    }
+    if (standing == Standing.CLOSING_IN) {
+      standing(Standing.OUTSIDE);
+    } else if (standing == Standing.OUTSIDE && paceTicks >= PACE_TICKS && hasCaughtUp()) {
+      standing(Standing.CLOSING_IN);
+    }
+    if (stream != null) {
+      stream.retry();
+    }
+  }
+
+  /// Whether further ticks would change nothing.
+  boolean isAtRest(long leaderEndOffset) {
+    if (stream == null) {
+      return !active && standing == Standing.OUTSIDE;
+    }
+    return safeOffset >= leaderEndOffset
+        && standing == (active ? Standing.IN_SYNC : Standing.OUTSIDE);
+  }
+
+  @Override
+  public String toString() {
+    return "follower " + brokerId + " (" + standing + ")";
+  }
+
+  private boolean isOnItsWayIn() {
+    return standing == Standing.CLOSING_IN || standing == Standing.PROPOSED;
+  }
+
+  private void forgetLog() {
+    if (stream != null) {
+      stream.end();
+    }
+    startOffset = -1;
+    safeOffset = -1;
+  }
+}

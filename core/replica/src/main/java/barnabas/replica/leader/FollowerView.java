@@ -1,0 +1,23 @@
+package barnabas.replica.leader;
+
+/// The state of a partition's followers, as far as commits and appends depend on it. [Progress]
+/// reads it at each decision, so no copy can be stale. Used on the partition's loop.
+interface FollowerView {
+  /// The smallest safe offset of the followers that are in the ISR or joining it.
+  long safeOffset();
+
+  /// The smallest log start offset of the replicas that may be elected.
+  long lowWatermark();
+
+  /// Whether neither the followers nor the controller respond.
+  boolean isIsolated();
+
+  /// Whether a planned leader change pauses appends.
+  boolean pausesAppends();
+
+  /// Whether the controller may elect a successor while appends continue.
+  boolean isElectionPending();
+
+  /// Called after each recalculation of the high watermark.
+  void highWatermarkChecked();
+}

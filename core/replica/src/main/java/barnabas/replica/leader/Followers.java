@@ -1,0 +1,349 @@
+package barnabas.replica.leader;
+
+import barnabas.log.PartitionLog;
+import barnabas.replica.common.IsrRequests;
+import barnabas.replica.common.LocalReplica;
+import barnabas.replica.common.LogComparison;
+import barnabas.replica.common.ReplicationContext;
+import barnabas.replica.model.Leadership;
+import barnabas.replica.model.ReadRequest;
+import barnabas.replica.schema.Delivery;
+import barnabas.replica.schema.Poll;
+import barnabas.replica.sender.FeedStream;
+import barnabas.replica.sender.Feeds;
+import barnabas.replica.sender.StreamAcceptor;
+import barnabas.replica.sender.StreamSource;
+import barnabas.wire.Payload;
+import barnabas.world.Invariant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A leader's followers: admits their streams and aggregates their progress. Owned by the
+/// partition's loop, for one leader epoch.
+public final class Followers implements FollowerView, StreamAcceptor {
+  private final LocalReplica replica;
+  private final PartitionLog log;
+  private final Progress progress;
+  private final ReplicationContext context;
+  private final Feeds feeds;
+  private final List<FollowerState> all = new ArrayList<>(2);
+  private final IsrPolicy isr;
+  private final Drain drain;
+  private int partitionEpoch = -1;
+  private long spreadHighWatermark;
+  private long spreadEverywhereOffset;
+
+  /// @param resumeAppends called when a pause of appends may have ended
+  Followers(
+      LocalReplica replica,
+      PartitionLog log,
+      Progress progress,
+      ReplicationContext context,
+      Feeds feeds,
+      IsrRequests requests,
+      Runnable resumeAppends) {
+    this.replica = replica;
+    this.log = log;
+    this.progress = progress;
+    this.context = context;
+    this.feeds = feeds;
+    this.drain = new Drain(replica, log, context, all, resumeAppends, this::reviewIsr);
+    this.isr = new IsrPolicy(replica, log, progress, context, requests, all, drain);
+    changed();
+  }
+
+  public Drain drain() {
+    return drain;
+  }
+
+  /// See [IsrPolicy#isCutOff].
+  public boolean isCutOff() {
+    return isr.isCutOff();
+  }
+
+  @Override
+  public boolean isIsolated() {
+    return isr.isIsolated();
+  }
+
+  @Override
+  public boolean pausesAppends() {
+    return drain.pausesAppends();
+  }
+
+  @Override
+  public boolean isElectionPending() {
+    return drain.isOverdue();
+  }
+
+  @Override
+  public void highWatermarkChecked() {
+    spreadOffsets();
+    drain.advance();
+  }
+
+  @Override
+  public long safeOffset() {
+    long least = Long.MAX_VALUE;
+    for (FollowerState follower : all) {
+      if (follower.isAwaited()) {
+        least = Math.min(least, follower.safeOffset());
+      }
+    }
+    return least;
+  }
+
+  /// The offset up to which all replicas have the committed log, including offline ones.
+  public long everywhereOffset() {
+    long least = progress.highWatermark();
+    for (FollowerState follower : all) {
+      least = Math.min(least, follower.safeOffset());
+    }
+    return Math.max(0, least);
+  }
+
+  @Override
+  public long lowWatermark() {
+    long least = log.startOffset();
+    for (FollowerState follower : all) {
+      if (isComplete(follower)) {
+        least = Math.min(least, follower.startOffset());
+      }
+    }
+    return Math.max(0, least);
+  }
+
+  /// The follower to which a consumer is sent, null if it stays with the leader (KIP-392).
+  @Nullable FollowerState nearTo(ReadRequest request) {
+    List<Integer> near = request.nearBrokers();
+    if (near.isEmpty() || near.contains(context.brokerId())) {
+      return null;
+    }
+    for (FollowerState follower : all) {
+      if (near.contains(follower.brokerId()) && follower.servesConsumersAt(request.offset())) {
+        return follower;
+      }
+    }
+    return null;
+  }
+
+  /// Applies new metadata and settings. A new partition epoch ends all ISR proposals.
+  void changed() {
+    Leadership leadership = progress.leadership();
+    if (leadership.partitionEpoch() != partitionEpoch) {
+      Invariant.ordered(
+          partitionEpoch, leadership.partitionEpoch(), "partition epochs rise", log.id());
+      partitionEpoch = leadership.partitionEpoch();
+      assign(leadership.replicas());
+      Invariant.equal(
+          all.size() + 1, leadership.replicas().size(), "each replica is tracked", log.id());
+      isr.settled();
+      drain.partitionEpochChanged();
+    }
+    brokersChanged();
+    eachStream(FeedStream::resume);
+  }
+
+  public void brokersChanged() {
+    for (FollowerState follower : all) {
+      follower.registered(context.image().brokers().get(follower.brokerId()));
+      isr.consider(follower);
+      watchUnlessAtRest(follower);
+    }
+    isr.review();
+  }
+
+  @Override
+  public boolean admits(FeedStream stream) {
+    FollowerState follower = find(stream.followerId());
+    return follower != null
+        && isOfThisEpoch(stream)
+        && isOfRegisteredProcess(stream, follower)
+        && follower.isNewest(stream.position().stream());
+  }
+
+  @Override
+  public void serve(FeedStream stream) {
+    FollowerState follower = Objects.requireNonNull(find(stream.followerId()));
+    Invariant.check(!progress.isStopped(), "a stopped leader serves no stream", log.id());
+    Poll.Open position = stream.position();
+    follower.opened(position.stream());
+    replica.watch();
+    Delivery.Correction correction =
+        new LogComparison(log.epochs(), log.startOffset(), log.writtenOffset(), purgedOffset())
+            .correction(position, isComplete(follower));
+    if (correction != null) {
+      stream.end(correction);
+      return;
+    }
+    if (position.damaged() && position.endOffset() < log.writtenOffset()) {
+      log.suspect(position.endOffset());
+    }
+    follower.served(stream, log.writtenOffset());
+    stream.serve(new Source(follower));
+  }
+
+  /// Notifies the streams of a new log start offset or of new records.
+  public void logMoved() {
+    context.noteProduced();
+    eachStream(FeedStream::wake);
+    replica.watch();
+  }
+
+  /// Sends the high watermark to the followers if it has changed.
+  private void spreadOffsets() {
+    long everywhere = everywhereOffset();
+    if (spreadHighWatermark != progress.highWatermark() || spreadEverywhereOffset != everywhere) {
+      Invariant.ordered(
+          spreadHighWatermark, progress.highWatermark(), "the high watermark rises", log.id());
+      spreadHighWatermark = progress.highWatermark();
+      spreadEverywhereOffset = everywhere;
+      eachStream(FeedStream::offsetsMoved);
+    }
+  }
+
+  public void tick() {
+    for (FollowerState follower : all) {
+      follower.tick(
+          log.writtenOffset(), follower.stream() != null || feeds.reach(follower.brokerId()));
+      watchUnlessAtRest(follower);
+    }
+    isr.tick();
+    progress.advance();
+  }
+
+  void stop() {
+    drain.stop();
+    eachStream(FeedStream::end);
+  }
+
+  private void reviewIsr() {
+    isr.review();
+  }
+
+  private void watchUnlessAtRest(FollowerState follower) {
+    if (!follower.isAtRest(log.writtenOffset())) {
+      replica.watch();
+    }
+  }
+
+  private boolean isOfThisEpoch(FeedStream stream) {
+    return stream.position().leaderEpoch() == progress.leadership().leaderEpoch();
+  }
+
+  private static boolean isOfRegisteredProcess(FeedStream stream, FollowerState follower) {
+    return stream.followerEpoch() == follower.brokerEpoch();
+  }
+
+  private boolean isComplete(FollowerState follower) {
+    return follower.mayBeInSync() || progress.leadership().isComplete(follower.brokerId());
+  }
+
+  private long purgedOffset() {
+    return Math.min(log.purgedOffset(), progress.highWatermark());
+  }
+
+  private void assign(List<Integer> replicas) {
+    eachStream(
+        stream -> {
+          if (!replicas.contains(stream.followerId())) {
+            stream.end(Delivery.Correction.DEFAULT);
+          }
+        });
+    all.removeIf(follower -> !replicas.contains(follower.brokerId()));
+    for (int brokerId : replicas) {
+      if (brokerId != context.brokerId() && find(brokerId) == null) {
+        all.add(new FollowerState(brokerId));
+      }
+    }
+  }
+
+  private @Nullable FollowerState find(int brokerId) {
+    for (FollowerState follower : all) {
+      if (follower.brokerId() == brokerId) {
+        return follower;
+      }
+    }
+    return null;
+  }
+
+  private void eachStream(Consumer<FeedStream> task) {
+    for (FollowerState follower : all) {
+      FeedStream stream = follower.stream();
+      if (stream != null) {
+        task.accept(stream);
+      }
+    }
+  }
+
+  /// Connects one follower's stream to this leader.
+  private final class Source implements StreamSource {
+    private final FollowerState follower;
+
+    Source(FollowerState follower) {
+      this.follower = follower;
+    }
+
+    @Override
+    public LocalReplica replica() {
+      return replica;
+    }
+
+    @Override
+    public PartitionLog log() {
+      return log;
+    }
+
+    @Override
+    public boolean isAwaited() {
+      return follower.isAwaited();
+    }
+
+    @Override
+    public Delivery.Part part(long stream, int batchEpoch, Payload records) {
+      return new Delivery.Part(
+          stream,
+          log.startOffset(),
+          progress.highWatermark(),
+          log.endOffset(),
+          everywhereOffset(),
+          purgedOffset(),
+          batchEpoch,
+          records,
+          !follower.isAwaited() && context.isBusy(),
+          List.of());
+    }
+
+    @Override
+    public void reported(long startOffset, long safeOffset) {
+      Invariant.ordered(
+          safeOffset, log.endOffset(), "no follower is ahead of its leader", log.id());
+      follower.reported(startOffset, safeOffset);
+      isr.consider(follower);
+      progress.advance();
+    }
+
+    /// Committed records are repaired from another replica. Uncommitted ones would block the high
+    /// watermark forever, so the leader resigns.
+    @Override
+    public void readFailed(long offset) {
+      if (offset >= progress.highWatermark()) {
+        replica.troubled("records can't be read for followers");
+      }
+    }
+
+    @Override
+    public void linkLost(int silentTicks) {
+      follower.linkLost(silentTicks);
+    }
+
+    @Override
+    public void ended() {
+      follower.streamEnded();
+      replica.watch();
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package barnabas.replica.leader;
+
+import barnabas.log.PartitionLog;
+import barnabas.metadata.command.AlterIsr;
+import barnabas.replica.common.IsrRequests;
+import barnabas.replica.common.LocalReplica;
+import barnabas.replica.common.ReplicationContext;
+import barnabas.replica.leader.FollowerState.Standing;
+import barnabas.replica.model.Leadership;
+import barnabas.world.Invariant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when a leader asks the controller to shrink or expand the ISR. Owned by the partition's
+/// loop, for one leader epoch.
+///
+/// A change takes effect through the metadata, never through a response. Until the partition epoch
+/// changes, the high watermark waits for old and proposed members, and each tick repeats the
+/// request. Even an unchanged ISR raises the epoch, which invalidates earlier requests.
+final class IsrPolicy implements IsrRequests.Proposer {
+  /// The controller counts as unreachable after a change has been pending for this many ticks.
+  private static final int UNSETTLED_TICKS_MAX = 3;
+
+  private final LocalReplica replica;
+  private final PartitionLog log;
+  private final Progress progress;
+  private final ReplicationContext context;
+  private final IsrRequests requests;
+  private final List<FollowerState> followers;
+  private final Drain drain;
+  private int unsettledTicks;
+  private boolean logged;
+
+  /// @param followers a live view
+  IsrPolicy(
+      LocalReplica replica,
+      PartitionLog log,
+      Progress progress,
+      ReplicationContext context,
+      IsrRequests requests,
+      List<FollowerState> followers,
+      Drain drain) {
+    this.replica = replica;
+    this.log = log;
+    this.progress = progress;
+    this.context = context;
+    this.requests = requests;
+    this.followers = followers;
+    this.drain = drain;
+  }
+
+  /// Adopts the ISR of a new partition epoch.
+  void settled() {
+    unsettledTicks = 0;
+    logged = false;
+    for (FollowerState follower : followers) {
+      boolean member = progress.leadership().inSync().contains(follower.brokerId());
+      follower.standing(member ? Standing.IN_SYNC : Standing.OUTSIDE);
+    }
+  }
+
+  /// Proposes a follower if it may join.
+  void consider(FollowerState follower) {
+    if (!follower.mayBeInSync() && mayJoin(follower)) {
+      follower.standing(Standing.PROPOSED);
+      review();
+    }
+  }
+
+  /// Sends a request to the controller if a change is pending.
+  void review() {
+    if (isUnsettled()) {
+      requests.alter(this);
+      replica.watch();
+    }
+  }
+
+  void tick() {
+    boolean wasIsolated = isIsolated();
+    unsettledTicks = isUnsettled() ? unsettledTicks + 1 : 0;
+    if (!wasIsolated && isIsolated()) {
+      context
+          .news()
+          .add("rejecting appends, since neither followers nor controller respond", replica);
+    }
+    review();
+  }
+
+  @Override
+  public AlterIsr.@Nullable Change change() {
+    if (progress.isStopped() || !isUnsettled()) {
+      return null;
+    }
+    List<AlterIsr.Member> members = new ArrayList<>();
+    members.add(new AlterIsr.Member(context.brokerId(), context.brokerEpoch()));
+    for (FollowerState follower : followers) {
+      if (isWanted(follower)) {
+        Invariant.check(follower.isAwaited(), "the high watermark waits for the new ISR", log.id());
+        members.add(new AlterIsr.Member(follower.brokerId(), follower.brokerEpoch()));
+      }
+      if (!logged && isUnsettled(follower)) {
+        context.news().add("broker " + follower.brokerId() + " " + fate(follower), replica);
+      }
+    }
+    logged = true;
+    Leadership leadership = progress.leadership();
+    return new AlterIsr.Change(
+        replica.id(), leadership.leaderEpoch(), leadership.partitionEpoch(), members);
+  }
+
+  /// Whether too few followers reach this leader, although enough of them are alive to replace it.
+  boolean isCutOff() {
+    int needed = progress.leadership().minIsr(replica.settings().leader().inSyncReplicasMin());
+    int active = 0;
+    int reached = 0;
+    for (FollowerState follower : followers) {
+      if (follower.isActive()) {
+        active++;
+        reached += follower.isUnreachable() ? 0 : 1;
+      }
+    }
+    return 1 + reached < needed && active >= needed;
+  }
+
+  /// Whether neither followers nor controller answer. Another broker probably leads by now.
+  boolean isIsolated() {
+    return unsettledTicks > UNSETTLED_TICKS_MAX
+        && followers.stream().allMatch(follower -> follower.stream() == null);
+  }
+
+  private boolean mayJoin(FollowerState follower) {
+    return hasAllCommitted(follower)
+        && follower.startOffset() >= log.startOffset()
+        && keepsUp(follower);
+  }
+
+  private boolean hasAllCommitted(FollowerState follower) {
+    return follower.hasCaughtUp() && follower.safeOffset() >= progress.highWatermark();
+  }
+
+  private boolean keepsUp(FollowerState follower) {
+    return !follower.isUnreachable() && !follower.lags(replica.settings().lagMsMax());
+  }
+
+  private boolean isWanted(FollowerState follower) {
+    return switch (follower.standing()) {
+      case IN_SYNC -> keepsUp(follower);
+      case PROPOSED -> mayJoin(follower);
+      case OUTSIDE, CLOSING_IN -> false;
+    };
+  }
+
+  private boolean isUnsettled() {
+    return drain.isOverdue() || followers.stream().anyMatch(this::isUnsettled);
+  }
+
+  private boolean isUnsettled(FollowerState follower) {
+    return follower.standing() == Standing.PROPOSED
+        || (follower.standing() == Standing.IN_SYNC && !keepsUp(follower));
+  }
+
+  private String fate(FollowerState follower) {
+    if (follower.standing() == Standing.PROPOSED) {
+      return "has caught up; requesting to add it to the ISR";
+    }
+    return follower.isUnreachable()
+        ? "is not connected; requesting to remove it from the ISR"
+        : "lags by more than replica.lag.time.max.ms; requesting to remove it from the ISR";
+  }
+}

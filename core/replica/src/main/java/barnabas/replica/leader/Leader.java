@@ -1,0 +1,318 @@
+package barnabas.replica.leader;
+
+import barnabas.log.AppendResult;
+import barnabas.log.PartitionLog;
+import barnabas.record.RecordBatch;
+import barnabas.replica.common.CommittedLog;
+import barnabas.replica.common.IsrRequests;
+import barnabas.replica.common.LocalReplica;
+import barnabas.replica.common.ReplicationContext;
+import barnabas.replica.model.AppendAnswer;
+import barnabas.replica.model.AppendRequest;
+import barnabas.replica.model.DeletedRecords;
+import barnabas.replica.model.EpochEndAnswer;
+import barnabas.replica.model.LeaderSettings;
+import barnabas.replica.model.Leadership;
+import barnabas.replica.model.ListedOffset;
+import barnabas.replica.model.PartitionListener;
+import barnabas.replica.model.ReadAnswer;
+import barnabas.replica.model.ReadRequest;
+import barnabas.replica.model.Watch;
+import barnabas.replica.sender.Feeds;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.world.Outcome;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leader role of a partition for one leader epoch: serves appends, reads and offset lookups.
+/// Owned by the partition's loop.
+///
+/// [Appender] validates and appends, [Progress] computes the high watermark, and [Followers] tracks
+/// the other replicas.
+public final class Leader {
+  private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
+
+  private static final long LATEST = -1;
+  private static final long EARLIEST = -2;
+  private static final long MAX_TIMESTAMP = -3;
+  private static final long EARLIEST_LOCAL = -4;
+  private static final long LATEST_TIERED = -5;
+  private static final long EARLIEST_PENDING_UPLOAD = -6;
+
+  private final LocalReplica replica;
+  private final PartitionLog log;
+  private final Progress progress;
+  private final CommittedLog committed;
+  private final Appender appender;
+  private final Transactions transactions;
+  private LeaderSettings settings;
+  private @Nullable Followers followers;
+
+  /// @param refused kept by the replica across leader epochs
+  /// @param listeners a live view
+  /// @param parked called when a request begins to wait, so that its timeout is checked
+  /// @param advanced called when the high watermark has advanced
+  public Leader(
+      LocalReplica replica,
+      PartitionLog log,
+      LeaderContext context,
+      RefusedProducers refused,
+      List<PartitionListener> listeners,
+      Runnable parked,
+      Runnable advanced) {
+    Leadership leadership = replica.leadership();
+    this.replica = replica;
+    this.log = log;
+    this.settings = replica.settings().leader();
+    this.progress =
+        new Progress(
+            context.loop(), log, leadership, settings.inSyncReplicasMin(), parked, advanced);
+    this.committed =
+        new CommittedLog(
+            log, leadership.leaderEpoch(), progress::highWatermark, progress::isStopped);
+    var verifications = new Verifications(replica, log);
+    this.appender =
+        new Appender(context, log, progress, verifications, settings, refused, replica.counts());
+    this.transactions =
+        new Transactions(context.loop(), log, progress, this::appendOwn, verifications, listeners);
+  }
+
+  /// Starts to track followers. Called once, as soon as the partition has other replicas.
+  public void replicate(ReplicationContext context, Feeds feeds, IsrRequests requests) {
+    followers = new Followers(replica, log, progress, context, feeds, requests, this::resume);
+    progress.replicate(followers);
+  }
+
+  /// Null before [#replicate].
+  public @Nullable Followers followers() {
+    return followers;
+  }
+
+  public long highWatermark() {
+    return progress.highWatermark();
+  }
+
+  public long lastStableOffset() {
+    return log.lastStableOffset(highWatermark());
+  }
+
+  /// See [Progress#isEstablished].
+  public boolean isEstablished() {
+    return progress.isEstablished();
+  }
+
+  /// Takes a change of settings or metadata within the leader epoch.
+  public void changed() {
+    Leadership leadership = replica.leadership();
+    LOG.debug("{}: {} becomes {}", log.id(), progress.leadership(), leadership);
+    settings = replica.settings().leader();
+    appender.settings(settings);
+    progress.changed(leadership, settings.inSyncReplicasMin());
+    if (followers != null) {
+      followers.changed();
+    }
+    progress.advance();
+  }
+
+  /// Ends the leader epoch, and fails all waiting requests.
+  public void stop(Refusal refusal) {
+    AppendAnswer answer = AppendAnswer.unsettled(refusal.code(), refusal.reason());
+    appender.stop(answer);
+    progress.stop(answer);
+    if (followers != null) {
+      followers.stop();
+    }
+  }
+
+  public void append(AppendRequest request) {
+    try {
+      appender.append(request);
+    } catch (RuntimeException bug) {
+      replica.failAfterBug(bug);
+      if (request.listener().awaits(request.slot())) {
+        request.answer(AppendAnswer.refused(ErrorCode.UNKNOWN_SERVER_ERROR, null));
+      }
+    }
+  }
+
+  /// Appends a batch that the broker created, at once or not at all.
+  public AppendResult appendOwn(RecordBatch batch) {
+    try {
+      replica.watch();
+      return appender.appendOwn(batch);
+    } catch (RuntimeException bug) {
+      replica.failAfterBug(bug);
+      return new AppendResult.Refused(LocalReplica.APPEND_BUG);
+    }
+  }
+
+  public Transactions transactions() {
+    return transactions;
+  }
+
+  /// Runs a task once, when the high watermark advances or the leader stops.
+  public Watch watch(Runnable moved) {
+    return progress.watch(moved);
+  }
+
+  /// Recalculates the high watermark after the log's safe offset has advanced.
+  public void advance() {
+    progress.advance();
+  }
+
+  /// Fails the appends from an offset on, which the log has rolled back.
+  public void undone(long from, Refusal refusal) {
+    appender.undone(from, refusal);
+  }
+
+  /// Continues with paused appends, if the pause has ended.
+  public void resume() {
+    appender.resume();
+  }
+
+  /// Fails the requests that have timed out, and returns whether others still wait.
+  public boolean refuseOverdue(long nowNanos) {
+    return progress.refuseOverdue(nowNanos);
+  }
+
+  /// Removes the waiting appends, for this broker's next leader epoch.
+  public CarriedAppends carryOver() {
+    return progress.carryOver();
+  }
+
+  /// See [Progress#takeOver].
+  public boolean takeOver(CarriedAppends carried) {
+    return progress.takeOver(carried);
+  }
+
+  /// See [Progress#releaseCarried].
+  public void releaseCarried() {
+    progress.releaseCarried();
+  }
+
+  public void read(ReadRequest request, Consumer<ReadAnswer> answer) {
+    ReadAnswer instead = committed.objection(request);
+    if (instead == null) {
+      instead = elsewhere(request);
+    }
+    if (instead == null) {
+      committed.read(request, answer);
+    } else {
+      answer.accept(instead);
+    }
+  }
+
+  /// The response that redirects a consumer to another broker; null if it is served here.
+  private @Nullable ReadAnswer elsewhere(ReadRequest request) {
+    // An isolated leader serves what it has, but the log may go on at its successor.
+    if (progress.isIsolated()
+        && request.offset() >= committed.readableEnd(request.readCommitted())) {
+      return ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+    FollowerState near = followers == null ? null : followers.nearTo(request);
+    return near == null ? null : committed.empty(ErrorCode.NONE).preferring(near.brokerId());
+  }
+
+  /// Looks up the offset for a timestamp, among the records that the consumer may read.
+  public void listOffset(
+      long timestampMs, int leaderEpoch, boolean readCommitted, Consumer<ListedOffset> answer) {
+    ErrorCode epoch = committed.checkEpoch(leaderEpoch);
+    if (epoch != ErrorCode.NONE) {
+      answer.accept(ListedOffset.refused(epoch));
+    } else if (dependsOnEnd(timestampMs) && !progress.isEstablished()) {
+      answer.accept(ListedOffset.refused(ErrorCode.OFFSET_NOT_AVAILABLE));
+    } else if (timestampMs == LATEST) {
+      answer.accept(listed(committed.readableEnd(readCommitted), leaderEpoch()));
+    } else if (timestampMs == EARLIEST || timestampMs == EARLIEST_LOCAL) {
+      answer.accept(listed(log.startOffset(), epochAt(log.startOffset())));
+    } else if (timestampMs == LATEST_TIERED || timestampMs == EARLIEST_PENDING_UPLOAD) {
+      answer.accept(ListedOffset.NONE);
+    } else if (timestampMs == MAX_TIMESTAMP || timestampMs >= 0) {
+      search(timestampMs, committed.readableEnd(readCommitted), answer);
+    } else {
+      answer.accept(ListedOffset.refused(ErrorCode.UNSUPPORTED_VERSION));
+    }
+  }
+
+  private static boolean dependsOnEnd(long timestampMs) {
+    return timestampMs == LATEST || timestampMs == MAX_TIMESTAMP;
+  }
+
+  private void search(long timestampMs, long end, Consumer<ListedOffset> answer) {
+    boolean established = progress.isEstablished();
+    Outcome<PartitionLog.Found> outcome =
+        Outcome.of(
+            found -> answer.accept(listed(found, established)),
+            _ -> answer.accept(ListedOffset.refused(ErrorCode.KAFKA_STORAGE_ERROR)));
+    if (timestampMs == MAX_TIMESTAMP) {
+      log.findMaxTimestamp(end, outcome);
+    } else {
+      log.findTimestamp(timestampMs, end, outcome);
+    }
+  }
+
+  /// @param complete whether all committed records were searched
+  private ListedOffset listed(PartitionLog.Found found, boolean complete) {
+    if (progress.isStopped()) {
+      return ListedOffset.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+    return found.offset() < 0 && !complete
+        ? ListedOffset.refused(ErrorCode.OFFSET_NOT_AVAILABLE)
+        : new ListedOffset(
+            ErrorCode.NONE, found.timestampMs(), found.offset(), found.leaderEpoch());
+  }
+
+  private static ListedOffset listed(long offset, int leaderEpoch) {
+    return new ListedOffset(ErrorCode.NONE, -1, offset, leaderEpoch);
+  }
+
+  /// The epoch of the record at an offset; at the end of the log the leader's own.
+  private int epochAt(long offset) {
+    return offset >= log.endOffset() ? leaderEpoch() : log.epochs().epochAt(offset);
+  }
+
+  /// The end offset of a leader epoch.
+  public EpochEndAnswer epochEnd(int currentLeaderEpoch, int epoch) {
+    ErrorCode error = committed.checkEpoch(currentLeaderEpoch);
+    return error == ErrorCode.NONE ? committed.endOf(epoch) : EpochEndAnswer.refused(error);
+  }
+
+  /// Deletes the records before an offset, -1 for all that is committed.
+  public void deleteRecords(long beforeOffset, int timeoutMs, Consumer<DeletedRecords> answer) {
+    long offset = beforeOffset == LATEST ? highWatermark() : beforeOffset;
+    if (!settings.deletable()) {
+      answer.accept(DeletedRecords.refused(ErrorCode.POLICY_VIOLATION));
+    } else if (!progress.isEstablished() && (beforeOffset == LATEST || offset > highWatermark())) {
+      answer.accept(DeletedRecords.refused(ErrorCode.LEADER_NOT_AVAILABLE));
+    } else if (offset < 0 || offset > highWatermark()) {
+      answer.accept(DeletedRecords.refused(ErrorCode.OFFSET_OUT_OF_RANGE));
+    } else {
+      long before = log.startOffset();
+      log.deleteRecordsBefore(
+          offset,
+          Outcome.of(
+              start -> {
+                // Kafka Streams asks again and again, mostly for what is gone already.
+                if (start > before) {
+                  LOG.info("{}: log start offset raised to {} by DeleteRecords", log.name(), start);
+                  replica.startMoved();
+                }
+                progress.awaitDeletion(
+                    start,
+                    timeoutMs,
+                    error ->
+                        answer.accept(
+                            new DeletedRecords(error, error == ErrorCode.NONE ? start : -1)));
+              },
+              _ -> answer.accept(DeletedRecords.refused(ErrorCode.KAFKA_STORAGE_ERROR))));
+    }
+  }
+
+  private int leaderEpoch() {
+    return progress.leadership().leaderEpoch();
+  }
+}

@@ -1,0 +1,17 @@
+package barnabas.replica.leader;
+
+import barnabas.world.Loop;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+
+/// The services that the leaders of one loop share, with or without followers. Used on that loop.
+///
+/// @param bugs receives unexpected exceptions that affect only one batch or partition
+/// @param clustered whether the cluster has other brokers
+/// @param leaving whether the broker is draining its leaders for a shutdown
+public record LeaderContext(
+    Loop loop,
+    BatchWork work,
+    BiConsumer<String, RuntimeException> bugs,
+    BooleanSupplier clustered,
+    BooleanSupplier leaving) {}

@@ -1,0 +1,79 @@
+package barnabas.replica.leader;
+
+import barnabas.replica.model.AppendAnswer;
+import barnabas.replica.model.AppendRequest;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+
+/// A queue of appends that wait for an offset to become durable or committed. Owned by the
+/// partition's loop.
+///
+/// An entry is removed before its listener is called, so the listener may append again at once.
+final class ParkedAppends {
+  private final ArrayDeque<Parked> parked = new ArrayDeque<>(0);
+
+  void park(AppendRequest request, long requiredEnd, AppendAnswer answer, long deadlineNanos) {
+    parked.addLast(new Parked(request, requiredEnd, answer, deadlineNanos));
+  }
+
+  boolean isEmpty() {
+    return parked.isEmpty();
+  }
+
+  /// Completes the appends that end at or before `safeEnd`.
+  void release(long safeEnd) {
+    for (Parked first = parked.peekFirst();
+        first != null && first.requiredEnd <= safeEnd;
+        first = parked.peekFirst()) {
+      parked.removeFirst();
+      first.request.answer(first.answer);
+    }
+  }
+
+  /// Fails the appends that end after `keptEnd`.
+  void refuseBehind(long keptEnd, AppendAnswer refusal) {
+    refuseBehind(keptEnd, request -> request.answer(refusal));
+  }
+
+  /// Passes the appends that end after `keptEnd` to `refuse`.
+  void refuseBehind(long keptEnd, Consumer<AppendRequest> refuse) {
+    ArrayDeque<Parked> refused = new ArrayDeque<>();
+    for (Iterator<Parked> each = parked.iterator(); each.hasNext(); ) {
+      Parked entry = each.next();
+      if (entry.requiredEnd > keptEnd) {
+        each.remove();
+        refused.addLast(entry);
+      }
+    }
+    refused.forEach(entry -> refuse.accept(entry.request));
+  }
+
+  /// Moves those that match to the end of `target`, with their answers and deadlines.
+  void moveTo(ParkedAppends target, BiPredicate<AppendRequest, Long> byRequiredEnd) {
+    for (Iterator<Parked> each = parked.iterator(); each.hasNext(); ) {
+      Parked entry = each.next();
+      if (byRequiredEnd.test(entry.request, entry.requiredEnd)) {
+        each.remove();
+        target.parked.addLast(entry);
+      }
+    }
+  }
+
+  /// Fails the appends that have timed out.
+  void refuseOverdue(long nowNanos, AppendAnswer refusal) {
+    ArrayDeque<Parked> overdue = new ArrayDeque<>();
+    for (Iterator<Parked> each = parked.iterator(); each.hasNext(); ) {
+      Parked entry = each.next();
+      if (entry.deadlineNanos - nowNanos <= 0) {
+        each.remove();
+        overdue.addLast(entry);
+      }
+    }
+    overdue.forEach(entry -> entry.request.answer(refusal));
+  }
+
+  private record Parked(
+      AppendRequest request, long requiredEnd, AppendAnswer answer, long deadlineNanos) {}
+}

@@ -1,0 +1,150 @@
+package barnabas.replica.leader;
+
+import barnabas.log.AppendResult;
+import barnabas.log.PartitionLog;
+import barnabas.log.producer.ProducerEntry;
+import barnabas.record.ControlMarker;
+import barnabas.record.RecordBatch;
+import barnabas.replica.model.Marker;
+import barnabas.replica.model.OpenTransaction;
+import barnabas.replica.model.PartitionListener;
+import barnabas.replica.model.Verifier;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.world.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Writes transaction markers on a partition leader, and admits the coordinators' own transactional
+/// appends. Owned by the partition's loop.
+///
+/// Markers may arrive late or twice. A duplicate is written again and ends nothing. A marker that
+/// would end a later transaction than its own is rejected.
+public final class Transactions {
+
+  private static final long NANOS_PER_MS = 1_000_000;
+
+  private final Loop loop;
+  private final PartitionLog log;
+  private final Progress progress;
+  private final Function<RecordBatch, AppendResult> appendOwn;
+  private final Verifications verifications;
+  private final List<PartitionListener> listeners;
+
+  /// @param listeners a live view
+  Transactions(
+      Loop loop,
+      PartitionLog log,
+      Progress progress,
+      Function<RecordBatch, AppendResult> appendOwn,
+      Verifications verifications,
+      List<PartitionListener> listeners) {
+    this.loop = loop;
+    this.log = log;
+    this.progress = progress;
+    this.appendOwn = appendOwn;
+    this.verifications = verifications;
+    this.listeners = listeners;
+  }
+
+  /// See `Partition.appendMarker`.
+  public void appendMarker(Marker marker, Consumer<ErrorCode> answer) {
+    Refusal closed = log.refusal();
+    if (closed != null) {
+      answer.accept(closed.code());
+      return;
+    }
+    ErrorCode error = decide(marker);
+    if (error == ErrorCode.NONE) {
+      write(marker, answer);
+    } else {
+      // The sender gives up for good, so the reason must not be undone.
+      answerAt(log.endOffset(), error, answer);
+    }
+  }
+
+  /// See `Partition.inTransaction`.
+  public void enter(
+      long producerId, short epoch, Verifier verifier, Consumer<@Nullable Refusal> then) {
+    verifications.add(
+        producerId,
+        new Verifications.Waiting(
+            epoch,
+            verifier,
+            () -> true,
+            refusal -> then.accept(refusal != null ? refusal : decideOwn(producerId, epoch))));
+  }
+
+  /// The oldest first.
+  public List<OpenTransaction> open() {
+    List<OpenTransaction> open = new ArrayList<>();
+    for (ProducerEntry entry : log.producers().open()) {
+      long openMs = (loop.nanos() - entry.openedNanos()) / NANOS_PER_MS;
+      open.add(
+          new OpenTransaction(entry.producerId, entry.epoch(), entry.transactionOffset(), openMs));
+    }
+    return open;
+  }
+
+  private @Nullable Refusal decideOwn(long producerId, short epoch) {
+    return log.takesAppends() ? log.producers().decideOwn(producerId, epoch) : log.refusal();
+  }
+
+  private ErrorCode decide(Marker marker) {
+    ProducerEntry entry = log.producers().find(marker.producerId());
+    if (verifications.isLate(marker)
+        || (entry != null && (hasOldEpoch(marker, entry) || beganThisEpoch(marker, entry)))) {
+      return ErrorCode.INVALID_PRODUCER_EPOCH;
+    }
+    return entry != null && hasOldCoordinator(marker, entry)
+        ? ErrorCode.TRANSACTION_COORDINATOR_FENCED
+        : ErrorCode.NONE;
+  }
+
+  private static boolean hasOldEpoch(Marker marker, ProducerEntry entry) {
+    return marker.producerEpoch() < entry.epoch();
+  }
+
+  /// Whether it ended the transaction before the one that is open (KIP-1228).
+  private static boolean beganThisEpoch(Marker marker, ProducerEntry entry) {
+    return marker.raisesEpoch()
+        && entry.hasOpenTransaction()
+        && marker.producerEpoch() == entry.epoch();
+  }
+
+  private static boolean hasOldCoordinator(Marker marker, ProducerEntry entry) {
+    return marker.coordinatorEpoch() < entry.coordinatorEpoch();
+  }
+
+  private void write(Marker marker, Consumer<ErrorCode> answer) {
+    long producerId = marker.producerId();
+    RecordBatch batch =
+        new ControlMarker(marker.committed(), marker.coordinatorEpoch())
+            .batch(producerId, marker.producerEpoch(), loop.wallMs());
+    verifications.marked(producerId);
+    switch (appendOwn.apply(batch)) {
+      case AppendResult.Refused(Refusal refusal) -> answer.accept(refusal.code());
+      case AppendResult.Appended(long _, long endOffset) -> {
+        listeners.forEach(listener -> listener.marked(producerId, marker.committed(), endOffset));
+        answerAt(
+            endOffset,
+            ErrorCode.NONE,
+            error -> {
+              if (error == ErrorCode.NONE) {
+                verifications.ended(producerId, progress.highWatermark());
+              }
+              answer.accept(error);
+            });
+      }
+    }
+  }
+
+  /// Calls `answer` with `error` once the high watermark has reached `end`, or with the reason why
+  /// it has not.
+  private void answerAt(long end, ErrorCode error, Consumer<ErrorCode> answer) {
+    progress.awaitCommit(end, waited -> answer.accept(waited == ErrorCode.NONE ? error : waited));
+  }
+}

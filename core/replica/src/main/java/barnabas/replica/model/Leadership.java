@@ -1,0 +1,61 @@
+package barnabas.replica.model;
+
+import barnabas.metadata.image.MinIsr;
+import barnabas.metadata.image.PartitionState;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import java.util.List;
+
+/// A partition's leader, replicas and ISR according to the cluster metadata.
+///
+/// @param leaderId -1 if there is no leader
+/// @param partitionEpoch rises with every change of these values
+/// @param settledReplicas the number of replicas, without those that are being added
+/// @param inSync the ISR
+/// @param eligible the replicas outside the ISR that have all committed records (ELR, KIP-966)
+/// @param unclean whether the leader was elected in an unclean election
+public record Leadership(
+    int leaderId,
+    int leaderEpoch,
+    int partitionEpoch,
+    List<Integer> replicas,
+    int settledReplicas,
+    List<Integer> inSync,
+    List<Integer> eligible,
+    boolean unclean) {
+
+  /// The error for a request that needs the leader.
+  public static final Refusal NOT_LEADER =
+      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker is not the leader");
+
+  public static Leadership of(PartitionState state) {
+    return new Leadership(
+        state.leader(),
+        state.leaderEpoch(),
+        state.partitionEpoch(),
+        state.replicas(),
+        state.settledReplicas(),
+        state.isr(),
+        state.elr(),
+        state.unclean());
+  }
+
+  public boolean isReplicated() {
+    return replicas.size() > 1;
+  }
+
+  /// Whether a replica has all committed records, so that it may be elected.
+  public boolean isComplete(int brokerId) {
+    return inSync.contains(brokerId) || eligible.contains(brokerId);
+  }
+
+  /// Whether enough replicas are in sync for appends that wait for all of them.
+  public boolean hasMinIsr(int inSyncReplicasMin) {
+    return inSync.size() >= minIsr(inSyncReplicasMin);
+  }
+
+  /// The `min.insync.replicas` in force, given its topic's setting.
+  public int minIsr(int setting) {
+    return MinIsr.inForce(setting, settledReplicas);
+  }
+}

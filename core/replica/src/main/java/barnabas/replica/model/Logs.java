@@ -1,0 +1,28 @@
+package barnabas.replica.model;
+
+import barnabas.log.LogListener;
+import barnabas.log.LogSettings;
+import barnabas.log.PartitionLog;
+import barnabas.log.file.LogId;
+import barnabas.wire.Payload;
+import barnabas.world.Outcome;
+import java.nio.ByteBuffer;
+
+/// Opens and deletes the logs of this broker's partitions. Used on the loop that owns the
+/// partitions.
+public interface Logs {
+
+  /// Opens a partition's recovered log, or creates one.
+  ///
+  /// @param listener receives the log's events from then on
+  /// @param outcome delivered on the calling loop
+  void open(LogId id, LogSettings settings, LogListener listener, Outcome<PartitionLog> outcome);
+
+  /// The bytes of what was read from a log, in memory. Releases the payload.
+  ///
+  /// @param outcome delivered on the calling loop
+  void load(LogId id, Payload payload, Outcome<ByteBuffer> outcome);
+
+  /// Deletes the log of a partition, whether it is open or not.
+  void delete(LogId id);
+}

@@ -1,0 +1,88 @@
+package barnabas.replica.repair;
+
+import barnabas.link.Caller;
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.link.Service;
+import barnabas.log.repair.Donor;
+import barnabas.replica.common.LocalReplica;
+import barnabas.replica.schema.CopyGiven;
+import barnabas.replica.schema.CopyWanted;
+import barnabas.replica.schema.RepairMessage;
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Payload;
+import barnabas.wire.Reader;
+import barnabas.world.Loop;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A source of intact batches on another broker, for one repair attempt. Calls that broker's
+/// [RepairService]. Owned by the partition's loop.
+final class RemoteDonor implements Donor {
+  private static final long TIMEOUT_MS = 15_000;
+
+  private final LocalReplica replica;
+  private final int brokerId;
+  private final Loop loop;
+  private final @Nullable Caller caller;
+
+  /// @param replica the damaged one
+  /// @param peer null if the broker is down
+  RemoteDonor(LocalReplica replica, int brokerId, @Nullable Peer peer, Links links) {
+    this.replica = replica;
+    this.brokerId = brokerId;
+    this.loop = links.loop();
+    this.caller = peer == null ? null : new Caller(links, peer, Service.REPAIR);
+  }
+
+  @Override
+  public String name() {
+    return "broker " + brokerId;
+  }
+
+  @Override
+  public boolean isInSync() {
+    return replica.leadership().isComplete(brokerId);
+  }
+
+  @Override
+  public void fetch(long offset, int maxBytes, Consumer<Answer> answer) {
+    if (caller == null) {
+      loop.post(() -> answer.accept(new Nothing("it is down")));
+      return;
+    }
+    var wanted =
+        new CopyWanted(replica.id().topicId(), replica.id().index(), offset, maxBytes, List.of());
+    caller.call(
+        wanted::write,
+        RemoteDonor::decode,
+        TIMEOUT_MS,
+        new Caller.Reply<>() {
+          @Override
+          public void answered(Answer given) {
+            answer.accept(given);
+          }
+
+          @Override
+          public void failed(String reason, boolean sent) {
+            answer.accept(new Nothing(reason));
+          }
+        });
+  }
+
+  void hangUp() {
+    if (caller != null) {
+      caller.hangUp("the repair is over");
+    }
+  }
+
+  private static Answer decode(Reader in) {
+    if (!(RepairMessage.read(in) instanceof CopyGiven given)) {
+      throw new MalformedMessageException("not a repair response");
+    }
+    return given.records() instanceof Payload.Memory records && records.size() > 0
+        ? new Copy(records.bytes(), given.purgedOffset())
+        : new Nothing(given.reason());
+  }
+}

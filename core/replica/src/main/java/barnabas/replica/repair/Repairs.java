@@ -1,0 +1,135 @@
+package barnabas.replica.repair;
+
+import barnabas.log.PartitionLog;
+import barnabas.log.file.Damage;
+import barnabas.log.repair.LogRepair;
+import barnabas.replica.common.ClusterLinks;
+import barnabas.replica.common.LocalReplica;
+import barnabas.replica.common.ReplicationContext;
+import barnabas.world.Loop;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Repairs one loop's corrupt logs from other replicas, one at a time and in any role. Owned by
+/// that loop.
+public final class Repairs {
+  private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
+  private static final long PAUSE_MS_MIN = 250;
+  private static final long PAUSE_MS_MAX = 30_000;
+
+  /// Failures are logged from this backoff on. The first ones are normal after a start.
+  private static final long LOGGED_FROM_MS = 8_000;
+
+  private static final long LOG_PAUSE_NANOS = 600_000_000_000L;
+
+  private final ReplicationContext context;
+  private final ClusterLinks cluster;
+  private final Loop loop;
+
+  /// The replicas that are being repaired, queued or backing off.
+  private final Set<LocalReplica> damaged = new LinkedHashSet<>();
+
+  /// The first one is under way.
+  private final ArrayDeque<Job> due = new ArrayDeque<>();
+
+  public Repairs(ReplicationContext context) {
+    this.context = context;
+    this.cluster = context.cluster();
+    this.loop = context.loop();
+  }
+
+  /// Repairs a replica until no damage is known in it. Begins after this call has returned.
+  public void add(LocalReplica replica, Damage first) {
+    if (damaged.add(replica)) {
+      LOG.warn("{}: {}; repairing from other replicas", replica.name(), first);
+      enqueue(new Job(replica));
+    }
+  }
+
+  private void enqueue(Job job) {
+    due.addLast(job);
+    if (due.size() == 1) {
+      loop.post(this::attempt);
+    }
+  }
+
+  private void attempt() {
+    Job job = due.getFirst();
+    PartitionLog log = job.replica.log();
+    if (log == null || log.damages().isEmpty()) {
+      damaged.remove(job.replica);
+      nextTurn();
+      return;
+    }
+    Damage damage = log.damages().getFirst();
+    List<RemoteDonor> donors = donors(job.replica);
+    new LogRepair(
+            log,
+            List.copyOf(donors),
+            reason -> {
+              donors.forEach(RemoteDonor::hangUp);
+              nextTurn();
+              ended(job, damage, reason);
+            })
+        .start();
+  }
+
+  private void nextTurn() {
+    due.removeFirst();
+    if (!due.isEmpty()) {
+      loop.post(this::attempt);
+    }
+  }
+
+  /// Those in sync first.
+  private List<RemoteDonor> donors(LocalReplica replica) {
+    Set<Integer> brokers = new LinkedHashSet<>(replica.leadership().inSync());
+    brokers.addAll(replica.leadership().replicas());
+    brokers.remove(cluster.links().nodeId());
+    return brokers.stream()
+        .map(
+            id ->
+                new RemoteDonor(
+                    replica,
+                    id,
+                    context.image().isActive(id) ? cluster.peer(id) : null,
+                    cluster.links()))
+        .toList();
+  }
+
+  private void ended(Job job, Damage damage, @Nullable String reason) {
+    if (job.replica.log() == null) {
+      damaged.remove(job.replica);
+      return;
+    }
+    // Its role may have waited while the log took no appends.
+    job.replica.proceed();
+    if (reason == null) {
+      enqueue(new Job(job.replica));
+      return;
+    }
+    job.pauseMs = Math.clamp(2 * job.pauseMs, PAUSE_MS_MIN, PAUSE_MS_MAX);
+    if (job.pauseMs >= LOGGED_FROM_MS
+        && (job.loggedNanos == null || loop.nanos() - job.loggedNanos >= LOG_PAUSE_NANOS)) {
+      job.loggedNanos = loop.nanos();
+      LOG.error("{}: {}; repair failed: {}", job.replica.name(), damage, reason);
+    }
+    loop.after(job.pauseMs, () -> enqueue(job));
+  }
+
+  /// A replica and its failures in a row.
+  private static final class Job {
+    private final LocalReplica replica;
+    private long pauseMs;
+    private @Nullable Long loggedNanos;
+
+    Job(LocalReplica replica) {
+      this.replica = replica;
+    }
+  }
+}

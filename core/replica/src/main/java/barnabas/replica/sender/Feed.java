@@ -1,0 +1,220 @@
+package barnabas.replica.sender;
+
+import barnabas.metadata.image.PartitionId;
+import barnabas.replica.common.LoopRef;
+import barnabas.replica.schema.Delivery;
+import barnabas.replica.schema.Poll;
+import barnabas.world.Invariant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
+
+/// Sends the records of one loop's partitions to one follower, within the follower's receive
+/// window. Owned by that loop.
+///
+/// Streams are served round-robin, one part each. Streams that the high watermark waits for get
+/// every second part, so that replicas that are catching up do not delay producers.
+final class Feed {
+  /// A delivery is sent once it reaches this size.
+  private static final int DELIVERY_BYTES = 768 << 10;
+
+  /// The window that a delivery and a part use in addition to their records.
+  private static final int DELIVERY_OVERHEAD_BYTES = 1 << 10;
+
+  private static final int PART_OVERHEAD_BYTES = 64;
+
+  /// How long a new high watermark waits for records to travel with.
+  private static final long LINGER_MS = 100;
+
+  private final LoopRef<Feeds> owner;
+  private final int brokerId;
+  private final long brokerEpoch;
+  private final Consumer<Delivery> out;
+  private final Map<Long, FeedStream> streams = new LinkedHashMap<>();
+
+  /// Streams that wait until the metadata of both brokers and this broker's log are ready.
+  private final Map<PartitionId, FeedStream> held = new LinkedHashMap<>();
+
+  private final SequencedSet<FeedStream> inSync = new LinkedHashSet<>();
+  private final SequencedSet<FeedStream> catchingUp = new LinkedHashSet<>();
+  private final SequencedSet<FeedStream> lingering = new LinkedHashSet<>();
+  private final List<Delivery.Part> parts = new ArrayList<>();
+  private final List<Delivery.Correction> corrections = new ArrayList<>();
+
+  /// The size of each unconfirmed delivery.
+  private final ArrayDeque<Long> underWay = new ArrayDeque<>();
+
+  private int windowBytes;
+
+  /// The window in use: bytes being read, buffered or in flight.
+  private long usedBytes;
+
+  private long gatheredBytes;
+  private boolean inSyncsTurn;
+  private boolean sendDue;
+  private boolean lingerDue;
+
+  /// Callable anywhere.
+  Feed(LoopRef<Feeds> owner, int brokerId, long brokerEpoch, Consumer<Delivery> out) {
+    this.owner = owner;
+    this.brokerId = brokerId;
+    this.brokerEpoch = brokerEpoch;
+    this.out = out;
+  }
+
+  int brokerId() {
+    return brokerId;
+  }
+
+  long brokerEpoch() {
+    return brokerEpoch;
+  }
+
+  void take(Poll poll) {
+    windowBytes = poll.windowBytes();
+    for (int i = 0; i < poll.received(); i++) {
+      usedBytes -= underWay.removeFirst();
+    }
+    Invariant.ordered(0, usedBytes, "only sent bytes are confirmed", this);
+    for (Long number : poll.closes()) {
+      FeedStream stream = Objects.requireNonNull(streams.remove(number));
+      held.remove(stream.partition(), stream);
+      stream.end();
+    }
+    poll.opens().forEach(this::open);
+    for (Poll.Report report : poll.reports()) {
+      Objects.requireNonNull(streams.get(report.stream())).take(report);
+    }
+    if (hasReady()) {
+      sendSoon();
+    }
+  }
+
+  /// Ends all streams because the link is lost.
+  void close(int silentTicks) {
+    feeds().remove(this);
+    streams.values().forEach(stream -> stream.lost(silentTicks));
+  }
+
+  /// Serves the stream that is held for a partition, if that can be done now.
+  void offer(PartitionId id) {
+    FeedStream stream = held.get(id);
+    StreamAcceptor leader = feeds().leader(id);
+    if (stream != null && leader != null && leader.admits(stream)) {
+      held.remove(id);
+      leader.serve(stream);
+    }
+  }
+
+  void offerAll() {
+    List.copyOf(held.keySet()).forEach(this::offer);
+  }
+
+  /// Schedules a stream's next part.
+  void ready(FeedStream stream, boolean awaited) {
+    (awaited ? inSync : catchingUp).add(stream);
+    sendSoon();
+  }
+
+  /// Schedules a stream's next part after the linger time.
+  void linger(FeedStream stream) {
+    lingering.add(stream);
+    if (!lingerDue) {
+      lingerDue = true;
+      owner.loop().after(LINGER_MS, this::endLinger);
+    }
+  }
+
+  /// Removes an ended stream from the schedule.
+  void forget(FeedStream stream) {
+    inSync.remove(stream);
+    catchingUp.remove(stream);
+    lingering.remove(stream);
+  }
+
+  void deliver(Delivery.Part part) {
+    long bytes =
+        (long) part.records().size()
+            + PART_OVERHEAD_BYTES
+            + (parts.isEmpty() ? DELIVERY_OVERHEAD_BYTES : 0);
+    parts.add(part);
+    usedBytes += bytes;
+    gatheredBytes += bytes;
+    if (gatheredBytes >= DELIVERY_BYTES) {
+      flush();
+    }
+  }
+
+  void deliver(Delivery.Correction correction) {
+    corrections.add(correction);
+    sendSoon();
+  }
+
+  private Feeds feeds() {
+    return owner.value().get();
+  }
+
+  private void open(Poll.Open open) {
+    feeds().add(this);
+    FeedStream stream = new FeedStream(this, open, feeds().context());
+    streams.put(open.stream(), stream);
+    held.put(stream.partition(), stream);
+    offer(stream.partition());
+  }
+
+  private void endLinger() {
+    lingerDue = false;
+    while (!lingering.isEmpty()) {
+      lingering.removeFirst().tell();
+    }
+  }
+
+  private boolean hasReady() {
+    return !inSync.isEmpty() || !catchingUp.isEmpty();
+  }
+
+  private void sendSoon() {
+    if (!sendDue) {
+      sendDue = true;
+      owner.loop().atTurnEnd(this::send);
+    }
+  }
+
+  private void send() {
+    while (usedBytes < windowBytes && hasReady()) {
+      inSyncsTurn = catchingUp.isEmpty() || (!inSyncsTurn && !inSync.isEmpty());
+      FeedStream stream = (inSyncsTurn ? inSync : catchingUp).removeFirst();
+      lingering.remove(stream);
+      int bytesMax = Math.clamp(stream.position().partBytesMax(), 1, windowBytes);
+      usedBytes += bytesMax;
+      stream.read(
+          bytesMax,
+          () -> {
+            usedBytes -= bytesMax;
+            sendSoon();
+          });
+    }
+    sendDue = false;
+    flush();
+  }
+
+  private void flush() {
+    if (parts.isEmpty() && corrections.isEmpty()) {
+      return;
+    }
+    if (!parts.isEmpty()) {
+      underWay.addLast(gatheredBytes);
+    }
+    Delivery delivery = new Delivery(List.copyOf(parts), List.copyOf(corrections), List.of());
+    parts.clear();
+    corrections.clear();
+    gatheredBytes = 0;
+    out.accept(delivery);
+  }
+}

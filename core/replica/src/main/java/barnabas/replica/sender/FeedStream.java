@@ -1,0 +1,222 @@
+package barnabas.replica.sender;
+
+import barnabas.log.PartitionLog;
+import barnabas.log.ReadResult;
+import barnabas.log.file.EpochHistory;
+import barnabas.metadata.image.PartitionId;
+import barnabas.replica.common.ReplicationContext;
+import barnabas.replica.schema.Delivery;
+import barnabas.replica.schema.Poll;
+import barnabas.wire.Payload;
+import barnabas.world.Invariant;
+import org.jspecify.annotations.Nullable;
+
+/// The leader's end of a replication stream: reads one partition for one follower, part by part.
+/// Owned by the partition's loop.
+///
+/// A stream is held at first, served once the logs are known to agree, and finally ended.
+public final class FeedStream {
+  private final Feed feed;
+  private final Poll.Open position;
+  private final Allowance allowance;
+  private Poll.Report reported;
+  private long nextOffset;
+  private @Nullable StreamSource source;
+  private boolean reading;
+
+  /// Whether the last read failed. The next one waits for a tick.
+  private boolean failed;
+
+  FeedStream(Feed feed, Poll.Open position, ReplicationContext context) {
+    this.feed = feed;
+    this.position = position;
+    this.allowance = new Allowance(context, feed.brokerId(), this::resume);
+    this.reported =
+        Poll.Report.DEFAULT
+            .withStartOffset(position.startOffset())
+            .withSafeOffset(position.safeOffset());
+    this.nextOffset = position.endOffset();
+  }
+
+  public int followerId() {
+    return feed.brokerId();
+  }
+
+  /// The broker epoch of the follower's process.
+  public long followerEpoch() {
+    return feed.brokerEpoch();
+  }
+
+  /// The follower's log when the stream began.
+  public Poll.Open position() {
+    return position;
+  }
+
+  PartitionId partition() {
+    return new PartitionId(position.topicId(), position.partition());
+  }
+
+  /// Whether the follower would serve a consumer at an offset.
+  public boolean servesConsumersAt(long offset) {
+    return reported.serving()
+        && offset >= reported.startOffset()
+        && offset <= reported.safeOffset();
+  }
+
+  /// Starts to send records and to apply the follower's reports.
+  public void serve(StreamSource leader) {
+    Invariant.check(source == null, "a stream is served once", position);
+    source = leader;
+    tell();
+    count();
+  }
+
+  void take(Poll.Report report) {
+    if (report.watched() && !reported.watched()) {
+      tell();
+    }
+    reported = report;
+    if (allowance.take(report)) {
+      resume();
+    }
+    count();
+  }
+
+  /// Schedules new records. If they are throttled, only the new offsets are sent, after the linger
+  /// time.
+  public void wake() {
+    if (source != null && allowedBytes(source) == 0) {
+      feed.linger(this);
+    } else {
+      tell();
+    }
+  }
+
+  /// Schedules throttled records if there is credit now.
+  public void resume() {
+    if (source != null && hasBacklog(source) && allowedBytes(source) > 0) {
+      tell();
+    }
+  }
+
+  /// Sends a part soon, with or without records.
+  void tell() {
+    if (source != null && !reading && !failed) {
+      feed.ready(this, source.isAwaited());
+    }
+  }
+
+  /// Schedules new offsets: at once if consumers wait at the follower, else after the linger time.
+  public void offsetsMoved() {
+    if (reported.watched()) {
+      tell();
+    } else {
+      feed.linger(this);
+    }
+  }
+
+  /// Reads again if the last read failed.
+  public void retry() {
+    if (failed) {
+      failed = false;
+      wake();
+    }
+  }
+
+  public void end() {
+    StreamSource served = source;
+    source = null;
+    feed.forget(this);
+    allowance.spend(0);
+    if (served != null) {
+      served.ended();
+    }
+  }
+
+  /// Ends the stream with a correction for the follower's log.
+  public void end(Delivery.Correction correction) {
+    end();
+    feed.deliver(correction.withStream(position.stream()));
+  }
+
+  /// Ends the stream because its link is lost.
+  void lost(int silentTicks) {
+    if (source != null) {
+      source.linkLost(silentTicks);
+    }
+    end();
+  }
+
+  /// Delivers the next part, with batches of one epoch.
+  ///
+  /// @param done runs when the read is over, possibly before this call returns
+  void read(int bytesMax, Runnable done) {
+    if (source == null || reading) {
+      done.run();
+      return;
+    }
+    PartitionLog log = source.log();
+    int epoch = log.epochs().epochAt(nextOffset);
+    EpochHistory.EpochEnd end =
+        epoch == log.epochs().latest() ? null : log.epochs().endOf(epoch, log.endOffset());
+    long epochEnd = Math.min(log.writtenOffset(), end == null ? Long.MAX_VALUE : end.endOffset());
+    int allowedBytes = allowedBytes(source);
+    long limit = allowedBytes == 0 ? nextOffset : epochEnd;
+    reading = true;
+    log.read(
+        nextOffset,
+        Math.min(bytesMax, allowedBytes),
+        limit,
+        true,
+        result -> {
+          reading = false;
+          if (source != null) {
+            deliver(source, result, epoch, limit);
+          } else if (result instanceof ReadResult.Batches batches) {
+            batches.payload().release();
+          }
+          done.run();
+        });
+  }
+
+  private int allowedBytes(StreamSource served) {
+    return isExempt(served) || !hasBacklog(served)
+        ? Integer.MAX_VALUE
+        : allowance.claim(served.replica());
+  }
+
+  /// A follower that producers wait for is never throttled.
+  private static boolean isExempt(StreamSource served) {
+    return served.isAwaited();
+  }
+
+  private boolean hasBacklog(StreamSource served) {
+    return nextOffset < served.log().writtenOffset();
+  }
+
+  private void deliver(StreamSource served, ReadResult result, int epoch, long limit) {
+    switch (result) {
+      case ReadResult.Batches(Payload records, long next) -> {
+        failed = records.size() == 0 && nextOffset < limit;
+        Invariant.ordered(nextOffset, next, "a stream moves forward", position);
+        nextOffset = next;
+        if (records.size() > 0) {
+          allowance.spend(records.size());
+        }
+        feed.deliver(served.part(position.stream(), epoch, records));
+        resume();
+      }
+      case ReadResult.OutOfRange _ -> end(Delivery.Correction.DEFAULT);
+      case ReadResult.Refused _ -> {
+        failed = true;
+        served.readFailed(nextOffset);
+      }
+    }
+  }
+
+  private void count() {
+    if (source != null) {
+      source.reported(reported.startOffset(), Math.min(reported.safeOffset(), nextOffset));
+    }
+  }
+}

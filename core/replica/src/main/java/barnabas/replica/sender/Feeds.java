@@ -1,0 +1,66 @@
+package barnabas.replica.sender;
+
+import barnabas.metadata.image.PartitionId;
+import barnabas.replica.common.ReplicationContext;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The replication senders of one loop, one per follower link. Owned by that loop.
+public final class Feeds {
+  private final ReplicationContext context;
+  private final Function<PartitionId, @Nullable StreamAcceptor> leaders;
+  private final Set<Feed> feeds = new LinkedHashSet<>();
+
+  /// The follower of each link to this broker, on any loop.
+  private final List<Integer> linked = new ArrayList<>();
+
+  /// @param leaders finds a partition of this loop that has followers
+  public Feeds(
+      ReplicationContext context, Function<PartitionId, @Nullable StreamAcceptor> leaders) {
+    this.context = context;
+    this.leaders = leaders;
+  }
+
+  ReplicationContext context() {
+    return context;
+  }
+
+  @Nullable StreamAcceptor leader(PartitionId id) {
+    return leaders.apply(id);
+  }
+
+  void add(Feed feed) {
+    feeds.add(feed);
+  }
+
+  void remove(Feed feed) {
+    feeds.remove(feed);
+  }
+
+  void linkOpened(int brokerId) {
+    linked.add(brokerId);
+  }
+
+  void linkClosed(int brokerId) {
+    linked.remove(Integer.valueOf(brokerId));
+  }
+
+  /// Whether a broker has a link here. It may still be opening its logs.
+  public boolean reach(int brokerId) {
+    return linked.contains(brokerId);
+  }
+
+  /// Serves the streams that have waited for a partition, if that can be done now.
+  public void offer(PartitionId id) {
+    feeds.forEach(feed -> feed.offer(id));
+  }
+
+  /// The same for all partitions.
+  public void offerAll() {
+    feeds.forEach(Feed::offerAll);
+  }
+}
