@@ -12,7 +12,7 @@ import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.LoopRef;
-import barnabas.replica.common.ReplicaNews;
+import barnabas.replica.common.ReplicaEventLog;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.leader.BatchWork;
 import barnabas.replica.leader.Followers;
@@ -53,16 +53,16 @@ public final class Partitions {
   private final int loopNumber;
   private final Loop loop;
   private final Placement placement;
-  private final Surroundings surroundings;
-  private final Openings openings;
-  private final KeptSettings settings;
+  private final ReplicaContext replicaContext;
+  private final LogOpener opener;
+  private final SettingsCache settings;
   private final Map<PartitionId, Partition> partitions = new LinkedHashMap<>();
   private final List<Consumer<Partition>> arrivals = new ArrayList<>();
   private ClusterImage image = ClusterImage.EMPTY;
   private long brokerEpoch = -1;
   private @Nullable ClusterAccess cluster;
   private @Nullable Replicator replicator;
-  private @Nullable ReplicaNews news;
+  private @Nullable ReplicaEventLog events;
   private boolean sweeping;
   private boolean leaving;
   private boolean stopped;
@@ -86,8 +86,8 @@ public final class Partitions {
     this.loopNumber = loopNumber;
     this.loop = loop;
     this.placement = placement;
-    this.surroundings =
-        new Surroundings(
+    this.replicaContext =
+        new ReplicaContext(
             brokerId,
             new LeaderContext(
                 loop,
@@ -95,10 +95,10 @@ public final class Partitions {
                 bugs,
                 () -> image.brokers().size() > 1,
                 () -> leaving),
-            new OverdueCheck(loop),
+            new RequestTimeouts(loop),
             () -> cluster == null ? null : replicator());
-    this.openings = new Openings(loop, logs);
-    this.settings = new KeptSettings(brokerId, settings);
+    this.opener = new LogOpener(loop, logs);
+    this.settings = new SettingsCache(brokerId, settings);
   }
 
   /// Enables replication with other brokers. Call before the loop runs.
@@ -154,7 +154,7 @@ public final class Partitions {
     if (replicator != null && !delta.changedBrokers().isEmpty()) {
       replicator.redial();
       allFollowers().forEach(Followers::brokersChanged);
-      replicator.feeds().offerAll();
+      replicator.senders().offerAll();
     }
   }
 
@@ -197,7 +197,7 @@ public final class Partitions {
   public void stop() {
     loop.requireCurrent();
     stopped = true;
-    openings.stop();
+    opener.stop();
     for (Partition partition : List.copyOf(partitions.values())) {
       partition.replica().stopped();
     }
@@ -206,11 +206,11 @@ public final class Partitions {
     }
   }
 
-  private ReplicaNews news() {
-    if (news == null) {
-      news = new ReplicaNews(loop);
+  private ReplicaEventLog events() {
+    if (events == null) {
+      events = new ReplicaEventLog(loop);
     }
-    return news;
+    return events;
   }
 
   /// Created at first use, so that a single broker does not load the replication code.
@@ -224,10 +224,10 @@ public final class Partitions {
               loop,
               access,
               new State(),
-              news(),
+              events(),
               first.ref(Replicator::leaderThrottle),
               first.ref(Replicator::followerThrottle));
-      replicator = new Replicator(context, access, this::followersOf, openings::endedCount);
+      replicator = new Replicator(context, access, this::followersOf, opener::endedCount);
     }
     return replicator;
   }
@@ -235,8 +235,8 @@ public final class Partitions {
   private LinkHandler acceptFollower(ClusterAccess access) {
     return replicator()
         .accept(
-            id -> access.owner(id).ref(Replicator::feeds),
-            access.loops().stream().map(each -> each.ref(Replicator::feeds)).toList());
+            id -> access.owner(id).ref(Replicator::senders),
+            access.loops().stream().map(each -> each.ref(Replicator::senders)).toList());
   }
 
   /// Callable on any loop.
@@ -296,7 +296,8 @@ public final class Partitions {
 
   private void create(
       PartitionId id, String topic, PartitionSettings current, Leadership leadership) {
-    Partition partition = new Partition(new Replica(id, topic, surroundings, current, leadership));
+    Partition partition =
+        new Partition(new Replica(id, topic, replicaContext, current, leadership));
     partitions.put(id, partition);
     if (!sweeping) {
       sweeping = true;
@@ -305,7 +306,7 @@ public final class Partitions {
     for (Consumer<Partition> arrival : arrivals) {
       arrival.accept(partition);
     }
-    openings.open(partition);
+    opener.open(partition);
   }
 
   /// Runs each log's periodic work: retention and producer expiration.
@@ -327,14 +328,14 @@ public final class Partitions {
   private void delete(PartitionId id) {
     Partition partition = partitions.remove(id);
     if (partition != null) {
-      news()
+      events()
           .add(
               image.topic(id.topicId()) == null
                   ? "replicas deleted with their topic"
                   : "replicas deleted after their reassignment to other brokers",
               partition.replica());
       partition.replica().deleted();
-      openings.delete(partition);
+      opener.delete(partition);
     }
   }
 

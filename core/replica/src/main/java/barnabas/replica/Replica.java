@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A [Leader] or [Follower] lives for one leader epoch. It is stopped before the next one is
 /// created, and changes nothing afterwards.
-final class Replica implements LocalReplica, OverdueCheck.Waiting {
+final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
   private static final Refusal DELETED =
       new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the partition is deleted");
@@ -38,7 +38,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
 
   private final PartitionId id;
   private final String topic;
-  private final Surroundings surroundings;
+  private final ReplicaContext context;
   private final RefusedProducers refused = new RefusedProducers();
   private final PartitionCounts counts = new PartitionCounts();
   private final List<PartitionListener> listeners = new ArrayList<>(0);
@@ -59,12 +59,12 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   Replica(
       PartitionId id,
       String topic,
-      Surroundings surroundings,
+      ReplicaContext surroundings,
       PartitionSettings settings,
       Leadership leadership) {
     this.id = id;
     this.topic = topic;
-    this.surroundings = surroundings;
+    this.context = surroundings;
     this.settings = settings;
     this.leadership = leadership;
     this.role = firstRole();
@@ -106,7 +106,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
 
   /// The current role. Also asserts that the caller is on the partition's loop.
   Role role() {
-    surroundings.leaders().loop().requireCurrent();
+    context.leaders().loop().requireCurrent();
     return role;
   }
 
@@ -125,10 +125,10 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   }
 
   @Override
-  public void watch() {
+  public void requestHealthCheck() {
     ReplicaHealth watched = health();
     if (watched != null) {
-      watched.watch();
+      watched.requestCheck();
     }
   }
 
@@ -168,8 +168,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
     Leadership before = leadership;
     Invariant.ordered(before.leaderEpoch(), next.leaderEpoch(), "leader epochs rise", id);
     Invariant.ordered(before.partitionEpoch(), next.partitionEpoch(), "partition epochs rise", id);
-    Invariant.check(
-        next.replicas().contains(surroundings.brokerId()), "the broker is a replica", id);
+    Invariant.check(next.replicas().contains(context.brokerId()), "the broker is a replica", id);
     settings = changedSettings;
     leadership = next;
     repair();
@@ -190,7 +189,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
 
   @Override
   public void proceed() {
-    watch();
+    requestHealthCheck();
     PartitionLog open = log;
     if (open == null) {
       return;
@@ -235,12 +234,12 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
     resign(new Role.Offline(refusal, awaited), refusal);
     if (refusal.code() == ErrorCode.KAFKA_STORAGE_ERROR) {
       LOG.error("{}: offline: {}", name(), refusal.reason());
-      troubled("the log is offline");
+      degrade("the log is offline");
     }
   }
 
   @Override
-  public void troubled(String reason) {
+  public void degrade(String reason) {
     ReplicaHealth troubled = health();
     if (troubled != null) {
       troubled.failed(reason);
@@ -248,13 +247,13 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   }
 
   @Override
-  public boolean isTroubled() {
-    return health != null && health.isTroubled();
+  public boolean isDegraded() {
+    return health != null && health.isDegraded();
   }
 
   @Override
   public void failAfterBug(RuntimeException bug) {
-    surroundings.leaders().bugs().accept("appending to " + name(), bug);
+    context.leaders().bugs().accept("appending to " + name(), bug);
     goOffline(APPEND_BUG);
   }
 
@@ -296,7 +295,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   }
 
   private @Nullable Replicator replicator() {
-    return leadership.isReplicated() ? surroundings.replicator().get() : null;
+    return leadership.isReplicated() ? context.replicator().get() : null;
   }
 
   private boolean isOrWasReplicated() {
@@ -304,9 +303,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   }
 
   private Role firstRole() {
-    return leadership.leaderId() == surroundings.brokerId()
-        ? new Role.Opening()
-        : new Role.Elsewhere();
+    return leadership.leaderId() == context.brokerId() ? new Role.Opening() : new Role.Elsewhere();
   }
 
   @SuppressWarnings("ReferenceEquality") // The first use of a record's equals slows the start.
@@ -323,7 +320,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   }
 
   private void lead(PartitionLog open, Role.Opening opening) {
-    Invariant.equal(leadership.leaderId(), surroundings.brokerId(), "the elected broker leads", id);
+    Invariant.equal(leadership.leaderId(), context.brokerId(), "the elected broker leads", id);
     Invariant.check(
         leadership.inSync().contains(leadership.leaderId()), "the leader is in the ISR", id);
     if (isOrWasReplicated()) {
@@ -332,7 +329,7 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
     }
     var leader =
         new Leader(
-            this, open, surroundings.leaders(), refused, listeners, this::parked, this::committed);
+            this, open, context.leaders(), refused, listeners, this::parked, this::committed);
     boolean carries = leader.takeOver(opening.carried());
     role = new Role.Leading(leader);
     LOG.debug(
@@ -364,21 +361,20 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
       return;
     }
     if (leader.followers() == null) {
-      leader.replicate(replicator.context(), replicator.feeds(), replicator.requests());
-      replicator.context().news().add("elected as leader", this);
+      leader.replicate(replicator.context(), replicator.senders(), replicator.requests());
+      replicator.context().events().add("elected as leader", this);
     }
-    replicator.feeds().offer(id());
+    replicator.senders().offer(id());
   }
 
   private void follow(PartitionLog open) {
-    Invariant.check(
-        leadership.leaderId() != surroundings.brokerId(), "no broker follows itself", id);
+    Invariant.check(leadership.leaderId() != context.brokerId(), "no broker follows itself", id);
     Replicator replicator = replicator();
     if (replicator != null && leadership.leaderId() != PartitionState.NO_LEADER) {
       Follower follower = replicator.follower(this, open);
       role = new Role.Following(follower);
       followed = true;
-      replicator.context().news().add("following broker " + leadership.leaderId(), this);
+      replicator.context().events().add("following broker " + leadership.leaderId(), this);
       follower.start();
     }
   }
@@ -401,8 +397,8 @@ final class Replica implements LocalReplica, OverdueCheck.Waiting {
   }
 
   private void parked() {
-    surroundings.timeouts().watch(this);
-    watch();
+    context.timeouts().watch(this);
+    requestHealthCheck();
   }
 
   private void committed() {

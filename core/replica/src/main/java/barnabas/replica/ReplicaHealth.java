@@ -48,7 +48,7 @@ final class ReplicaHealth implements IsrRequests.Resigner {
   }
 
   /// Asks for the next tick.
-  void watch() {
+  void requestCheck() {
     if (!watched) {
       watched = true;
       replicator.watch(this::tick);
@@ -61,7 +61,7 @@ final class ReplicaHealth implements IsrRequests.Resigner {
     act();
   }
 
-  boolean isTroubled() {
+  boolean isDegraded() {
     return trouble() != null;
   }
 
@@ -79,7 +79,7 @@ final class ReplicaHealth implements IsrRequests.Resigner {
 
   /// Null if the replica is healthy, or if no other replica could take over.
   @Override
-  public @Nullable String reasonToStepAside() {
+  public @Nullable String reasonToResign() {
     Followers followers = replica.followers();
     String reason =
         followers != null && followers.isCutOff() ? "followers can't reach this leader" : trouble();
@@ -89,7 +89,7 @@ final class ReplicaHealth implements IsrRequests.Resigner {
   }
 
   @Override
-  public ResignFromIsr.Replica stepAside(String reason) {
+  public ResignFromIsr.Replica resign(String reason) {
     Leadership leadership = replica.leadership();
     if (isElected() && yieldedEpoch != leadership.leaderEpoch()) {
       long nowNanos = context.loop().nanos();
@@ -100,24 +100,24 @@ final class ReplicaHealth implements IsrRequests.Resigner {
     }
     if (loggedPartitionEpoch != leadership.partitionEpoch()) {
       loggedPartitionEpoch = leadership.partitionEpoch();
-      context.news().add("resigning from the ISR (" + reason + ")", replica);
+      context.events().add("resigning from the ISR (" + reason + ")", replica);
     }
     return new ResignFromIsr.Replica(replica.id(), leadership.leaderEpoch());
   }
 
   private void act() {
     if (replica.role() instanceof Role.Following(Follower follower)) {
-      if (isTroubled()) {
+      if (isDegraded()) {
         follower.suspend();
       } else {
         follower.resume();
       }
     }
-    if (reasonToStepAside() != null) {
-      replicator.requests().stepAside(this);
+    if (reasonToResign() != null) {
+      replicator.requests().resign(this);
     }
-    if (failureTicks > 0 || awaitsDisk() || (isTroubled() && isInSync())) {
-      watch();
+    if (failureTicks > 0 || awaitsDisk() || (isDegraded() && isInSync())) {
+      requestCheck();
     }
   }
 
@@ -126,7 +126,7 @@ final class ReplicaHealth implements IsrRequests.Resigner {
     if (replica.isWanted()
         && leaderId != PartitionState.NO_LEADER
         && !isElected()
-        && !isTroubled()) {
+        && !isDegraded()) {
       replicator.expect(leaderId);
     }
   }

@@ -12,8 +12,8 @@ import barnabas.replica.follower.Fetchers;
 import barnabas.replica.follower.Follower;
 import barnabas.replica.follower.ReceiveMemory;
 import barnabas.replica.repair.Repairs;
-import barnabas.replica.sender.Feeds;
 import barnabas.replica.sender.FollowerSession;
+import barnabas.replica.sender.ReplicationSenders;
 import barnabas.replica.sender.StreamAcceptor;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// tick visits the links, and only those replicas that requested it.
 final class Replicator {
   private final ReplicationContext context;
-  private final Feeds feeds;
+  private final ReplicationSenders senders;
   private final Fetchers fetchers;
   private final IsrRequests requests;
   private final Repairs repairs;
@@ -48,7 +48,7 @@ final class Replicator {
       Function<PartitionId, @Nullable StreamAcceptor> leaders,
       LongSupplier logsOpened) {
     this.context = context;
-    this.feeds = new Feeds(context, leaders);
+    this.senders = new ReplicationSenders(context, leaders);
     this.fetchers = new Fetchers(context, pool);
     this.requests = new IsrRequests(context);
     this.repairs = new Repairs(context);
@@ -61,8 +61,8 @@ final class Replicator {
     return context;
   }
 
-  Feeds feeds() {
-    return feeds;
+  ReplicationSenders senders() {
+    return senders;
   }
 
   IsrRequests requests() {
@@ -105,7 +105,9 @@ final class Replicator {
   ///
   /// @param owner finds the senders of a partition's loop
   /// @param all the senders of every loop
-  LinkHandler accept(Function<PartitionId, LoopRef<Feeds>> owner, List<LoopRef<Feeds>> all) {
+  LinkHandler accept(
+      Function<PartitionId, LoopRef<ReplicationSenders>> owner,
+      List<LoopRef<ReplicationSenders>> all) {
     FollowerSession session = new FollowerSession(context.loop(), owner, all, sessions::remove);
     sessions.add(session);
     tickLater();

@@ -10,8 +10,8 @@ import barnabas.log.file.LogId;
 import barnabas.metadata.image.PartitionId;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.leader.BatchWork;
+import barnabas.replica.leader.CommitTracker;
 import barnabas.replica.leader.LeaderContext;
-import barnabas.replica.leader.Progress;
 import barnabas.replica.model.LeaderSettings;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.PartitionSettings;
@@ -35,7 +35,8 @@ public final class LedLog {
   public final SimNode node = world.node("n");
   public final SimLoop loop = node.loop("l");
   public final PartitionLog log = open();
-  public final Progress progress = new Progress(loop, log, leadership(0), 1, () -> {}, () -> {});
+  public final CommitTracker progress =
+      new CommitTracker(loop, log, leadership(0), 1, () -> {}, () -> {});
 
   public static Leadership leadership(int epoch) {
     return new Leadership(1, epoch, 0, List.of(1), 1, List.of(1), List.of(), false);
@@ -53,10 +54,10 @@ public final class LedLog {
         new Replica(
             new PartitionId(log.id().topicId(), log.id().partition()),
             "flights",
-            new Surroundings(
+            new ReplicaContext(
                 1,
                 leaderContext(new BatchWork(loop, node.work(), 1 << 20)),
-                new OverdueCheck(loop),
+                new RequestTimeouts(loop),
                 () -> null),
             new PartitionSettings(
                 leader,

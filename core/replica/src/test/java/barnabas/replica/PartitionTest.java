@@ -62,7 +62,7 @@ class PartitionTest {
 
     led.on(
         () -> {
-          partition.append(request(10).heardBy(listener));
+          partition.append(request(10).withListener(listener));
           elect(2, 1);
         });
     led.world.runFor(100);
@@ -113,7 +113,7 @@ class PartitionTest {
   private void open() {
     led.on(
         () -> {
-          led.log.listen(new LogEvents(led.loop, replica));
+          led.log.listen(new ReplicaLogListener(led.loop, replica));
           replica.opened(led.log);
         });
   }

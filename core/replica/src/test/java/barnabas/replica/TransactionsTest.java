@@ -40,7 +40,7 @@ class TransactionsTest {
   void lead() {
     led.on(
         () -> {
-          led.log.listen(new LogEvents(led.loop, partition.replica()));
+          led.log.listen(new ReplicaLogListener(led.loop, partition.replica()));
           partition.replica().opened(led.log);
         });
   }

@@ -43,7 +43,7 @@ public final class CommittedLog {
 
   /// The error or redirection for a request whose epochs or offset do not match this log; null if
   /// they match.
-  public @Nullable ReadAnswer objection(ReadRequest request) {
+  public @Nullable ReadAnswer mismatch(ReadRequest request) {
     ErrorCode epoch = checkEpoch(request.leaderEpoch());
     if (epoch != ErrorCode.NONE) {
       return ReadAnswer.refused(epoch);
@@ -72,7 +72,7 @@ public final class CommittedLog {
     return null;
   }
 
-  /// Reads for a request without an [#objection].
+  /// Reads for a request without an [#mismatch].
   public void read(ReadRequest request, Consumer<ReadAnswer> answer) {
     int bytesMax = Math.max(0, request.bytesMax());
     if (request.offset() >= readableEnd(request.readCommitted())) {

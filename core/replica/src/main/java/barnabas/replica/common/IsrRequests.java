@@ -37,10 +37,10 @@ public final class IsrRequests {
   /// A replica that may have to leave the ISR.
   public interface Resigner {
     /// Why it should resign now; null if it should not.
-    @Nullable String reasonToStepAside();
+    @Nullable String reasonToResign();
 
     /// Notes that the request is being sent, and returns its entry.
-    ResignFromIsr.Replica stepAside(String reason);
+    ResignFromIsr.Replica resign(String reason);
   }
 
   public IsrRequests(ReplicationContext context) {
@@ -52,7 +52,7 @@ public final class IsrRequests {
     sendSoon();
   }
 
-  public void stepAside(Resigner replica) {
+  public void resign(Resigner replica) {
     leaving.add(replica);
     sendSoon();
   }
@@ -63,7 +63,7 @@ public final class IsrRequests {
       busy = true;
       context
           .loop()
-          .atTurnEnd(() -> submit(nextStepAside(), () -> submit(nextAlterIsr(), this::sent)));
+          .atTurnEnd(() -> submit(nextResignation(), () -> submit(nextAlterIsr(), this::sent)));
     }
   }
 
@@ -88,15 +88,15 @@ public final class IsrRequests {
             });
   }
 
-  private @Nullable ResignFromIsr nextStepAside() {
+  private @Nullable ResignFromIsr nextResignation() {
     List<ResignFromIsr.Replica> replicas = new ArrayList<>();
     Set<String> reasons = new LinkedHashSet<>();
     while (!leaving.isEmpty() && replicas.size() < PARTITIONS_MAX) {
       Resigner replica = leaving.removeFirst();
-      String reason = replica.reasonToStepAside();
+      String reason = replica.reasonToResign();
       if (reason != null) {
         reasons.add(reason);
-        replicas.add(replica.stepAside(reason));
+        replicas.add(replica.resign(reason));
       }
     }
     return replicas.isEmpty()

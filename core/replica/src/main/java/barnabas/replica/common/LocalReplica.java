@@ -35,12 +35,12 @@ public interface LocalReplica {
   @Nullable PartitionLog log();
 
   /// Requests the next health check, which detects operations that do not finish.
-  void watch();
+  void requestHealthCheck();
 
   /// Reports a failure that another replica may not have. The replica resigns from the ISR.
-  void troubled(String reason);
+  void degrade(String reason);
 
-  boolean isTroubled();
+  boolean isDegraded();
 
   /// Starts or resumes the role of the current leader epoch, if the log is ready.
   void proceed();

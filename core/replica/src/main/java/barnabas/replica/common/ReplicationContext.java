@@ -17,7 +17,7 @@ public final class ReplicationContext {
   private final Loop loop;
   private final ClusterLinks cluster;
   private final BrokerState broker;
-  private final ReplicaNews news;
+  private final ReplicaEventLog events;
   private final LoopRef<Throttle> leaderThrottle;
   private final LoopRef<Throttle> followerThrottle;
   private int busyTicks;
@@ -36,13 +36,13 @@ public final class ReplicationContext {
       Loop loop,
       ClusterLinks cluster,
       BrokerState broker,
-      ReplicaNews news,
+      ReplicaEventLog news,
       LoopRef<Throttle> leaderThrottle,
       LoopRef<Throttle> followerThrottle) {
     this.loop = loop;
     this.cluster = cluster;
     this.broker = broker;
-    this.news = news;
+    this.events = news;
     this.leaderThrottle = leaderThrottle;
     this.followerThrottle = followerThrottle;
   }
@@ -71,8 +71,8 @@ public final class ReplicationContext {
     return broker.isStopped();
   }
 
-  public ReplicaNews news() {
-    return news;
+  public ReplicaEventLog events() {
+    return events;
   }
 
   /// The broker-wide throttle for `leader.replication.throttled.rate`.

@@ -22,7 +22,7 @@ public final class Throttle {
   private static final long WAIT_MS_MAX = 60_000;
 
   private final Loop loop;
-  private final SequencedSet<Turn> waiting = new LinkedHashSet<>();
+  private final SequencedSet<CopyPermit> waiting = new LinkedHashSet<>();
   private long bytesPerSecond;
   private double unpaidBytes;
   private long paidNanos;
@@ -35,10 +35,10 @@ public final class Throttle {
   /// Requests a permit from any loop.
   ///
   /// @param bytesPerSecond the rate from now on
-  public static Turn ask(
+  public static CopyPermit ask(
       Loop asking, LoopRef<Throttle> owner, long bytesPerSecond, IntConsumer begins) {
-    Turn turn =
-        new Turn(
+    CopyPermit turn =
+        new CopyPermit(
             asking,
             Math.clamp((long) (bytesPerSecond * TURN_SECONDS), 1, TURN_BYTES_MAX),
             begins,
@@ -68,14 +68,14 @@ public final class Throttle {
     return !replica.leadership().hasMinIsr(replica.settings().leader().inSyncReplicasMin());
   }
 
-  private void add(Turn turn, long rate) {
+  private void add(CopyPermit turn, long rate) {
     charge(0);
     bytesPerSecond = rate;
     waiting.add(turn);
     serve();
   }
 
-  private void end(Turn turn, int copiedBytes) {
+  private void end(CopyPermit turn, int copiedBytes) {
     if (!waiting.remove(turn)) {
       charge(copiedBytes - turn.bytesMax());
     }
@@ -94,7 +94,7 @@ public final class Throttle {
         timer = loop.after(Math.min(waitMs, WAIT_MS_MAX), this::serve);
         return;
       }
-      Turn next = waiting.removeFirst();
+      CopyPermit next = waiting.removeFirst();
       charge(next.bytesMax());
       next.begin();
     }

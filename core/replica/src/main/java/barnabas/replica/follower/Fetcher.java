@@ -5,8 +5,8 @@ import barnabas.link.Link;
 import barnabas.link.LinkHandler;
 import barnabas.link.Peer;
 import barnabas.link.Service;
+import barnabas.replica.common.LinkTimeout;
 import barnabas.replica.common.ReplicationContext;
-import barnabas.replica.common.Silence;
 import barnabas.replica.schema.Delivery;
 import barnabas.replica.schema.Poll;
 import barnabas.replica.schema.ReplicationMessage;
@@ -42,7 +42,7 @@ final class Fetcher implements LinkHandler {
   private final ReceiveMemory receiveMemory;
   private final IntSupplier windowBytes;
   private final LongSupplier nextStream;
-  private final Silence silence = new Silence();
+  private final LinkTimeout timeout = new LinkTimeout();
   private final Set<Follower> followers = new LinkedHashSet<>();
   private final Map<Long, Follower> streams = new HashMap<>();
   private final Map<Long, Poll.Open> opens = new LinkedHashMap<>();
@@ -157,7 +157,7 @@ final class Fetcher implements LinkHandler {
       return false;
     }
     if (dialer != null) {
-      silence.tick(dialer.link(), context.loop());
+      timeout.tick(dialer.link(), context.loop());
     }
     poll(true);
     return true;

@@ -11,13 +11,13 @@ import java.util.TreeMap;
 public final class Fetchers {
   private final ReplicationContext context;
   private final ReceiveMemory memory;
-  private final Pace pace;
+  private final CopyPacer pace;
   private final Map<Integer, Fetcher> byLeader = new TreeMap<>();
   private long lastStream;
 
   public Fetchers(ReplicationContext context, ReceiveMemory.Pool pool) {
     this.context = context;
-    this.pace = new Pace(context.loop());
+    this.pace = new CopyPacer(context.loop());
     this.memory = new ReceiveMemory(pool, () -> byLeader.values().forEach(Fetcher::memoryFreed));
   }
 

@@ -40,7 +40,7 @@ public final class Follower {
   private final Fetcher fetcher;
   private final ReplicationContext context;
   private final ReceiveMemory receiveMemory;
-  private final Pace pace;
+  private final CopyPacer pace;
   private final Leadership leadership;
   private long stream = NO_STREAM;
 
@@ -49,7 +49,7 @@ public final class Follower {
   private @Nullable LeaderOffsets leader;
 
   /// Null without a stream.
-  private @Nullable Intake intake;
+  private @Nullable FlowControl flowControl;
 
   /// Null without a stream, or if only leaders serve consumers.
   private @Nullable FollowerReads reads;
@@ -66,7 +66,7 @@ public final class Follower {
       ReplicationContext context,
       Fetcher fetcher,
       ReceiveMemory receiveMemory,
-      Pace pace) {
+      CopyPacer pace) {
     this.replica = replica;
     this.log = log;
     this.context = context;
@@ -114,7 +114,7 @@ public final class Follower {
   public void resume() {
     if (stream == NO_STREAM && isReady()) {
       if (isDirectoryHung()) {
-        replica.watch();
+        replica.requestHealthCheck();
       } else {
         open();
       }
@@ -123,7 +123,7 @@ public final class Follower {
   }
 
   private boolean isReady() {
-    return !stopped && fetcher.isConnected() && log.takesAppends() && !replica.isTroubled();
+    return !stopped && fetcher.isConnected() && log.takesAppends() && !replica.isDegraded();
   }
 
   private void open() {
@@ -134,7 +134,7 @@ public final class Follower {
         log.id());
     Invariant.ordered(log.safeOffset(), log.endOffset(), "safe offset <= end", log.id());
     Runnable changed = () -> fetcher.report(this);
-    intake = new Intake(replica, log, context, pace, changed);
+    flowControl = new FlowControl(replica, log, context, pace, changed);
     if (replica.settings().followersServe()) {
       reads = new FollowerReads(replica, log, context, changed);
     }
@@ -162,8 +162,8 @@ public final class Follower {
       fetcher.close(stream);
       stream = NO_STREAM;
       leader = null;
-      Objects.requireNonNull(intake).endTurn();
-      intake = null;
+      Objects.requireNonNull(flowControl).endPermit();
+      flowControl = null;
     }
     if (reads != null) {
       reads.stop();
@@ -172,7 +172,7 @@ public final class Follower {
   }
 
   Poll.Report report() {
-    Intake wanted = Objects.requireNonNull(intake);
+    FlowControl wanted = Objects.requireNonNull(flowControl);
     return new Poll.Report(
         stream,
         log.startOffset(),
@@ -196,10 +196,10 @@ public final class Follower {
   void take(Delivery.Part part, ReceiveMemory.Lease memory) {
     Invariant.equal(part.stream(), stream, "only the open stream is appended", log.id());
     if (part.records().size() > 0 && isDirectoryHung()) {
-      replica.troubled("the log directory makes no progress");
+      replica.degrade("the log directory makes no progress");
       return;
     }
-    Objects.requireNonNull(intake).arrived(part);
+    Objects.requireNonNull(flowControl).arrived(part);
     served = true;
     leader = new LeaderOffsets(part.startOffset(), part.highWatermark(), part.everywhereOffset());
     leaderEndOffset = part.endOffset();
@@ -225,7 +225,7 @@ public final class Follower {
           leadership.leaderId(),
           log.startOffset(),
           log.endOffset());
-      log.restartAt(correction.restartOffset(), afterCut(() -> {}));
+      log.restartAt(correction.restartOffset(), afterTruncation(() -> {}));
     } else if (correction.divergingEpoch() >= 0) {
       truncate(LogComparison.commonEnd(log.epochs(), log.endOffset(), correction));
     } else {
@@ -253,7 +253,7 @@ public final class Follower {
   }
 
   private void append(ByteBuffer batches, ReceiveMemory.Lease memory) {
-    replica.watch();
+    replica.requestHealthCheck();
     if (!(log.appendCopied(batches, memory.hold(log.directory()))
         instanceof AppendResult.Refused(Refusal refusal))) {
       damaged = false;
@@ -284,7 +284,7 @@ public final class Follower {
     Runnable release = memory.hold(log.directory());
     log.restartAt(
         baseOffset,
-        afterCut(
+        afterTruncation(
             () -> {
               if (!stopped) {
                 append(batches, memory);
@@ -297,7 +297,7 @@ public final class Follower {
   private void refuse(String reason) {
     suspend();
     if (damaged) {
-      replica.troubled("the leader sends corrupt records");
+      replica.degrade("the leader sends corrupt records");
       return;
     }
     LOG.warn(
@@ -330,13 +330,13 @@ public final class Follower {
         leadership.leaderId(),
         leadership.leaderEpoch());
     replica.counts().truncated(log.endOffset() - offset);
-    log.truncate(offset, afterCut(() -> {}));
+    log.truncate(offset, afterTruncation(() -> {}));
   }
 
   /// Resumes the replica's role after a truncation. If the truncation fails, the log reports that
   /// itself.
-  private Outcome<Long> afterCut(Runnable first) {
-    replica.watch();
+  private Outcome<Long> afterTruncation(Runnable first) {
+    replica.requestHealthCheck();
     return Outcome.of(
         _ -> {
           first.run();
@@ -355,8 +355,8 @@ public final class Follower {
   }
 
   private void review() {
-    if (intake != null) {
-      intake.review();
+    if (flowControl != null) {
+      flowControl.review();
     }
     if (reads != null && leader != null) {
       reads.review(leader.highWatermark);
@@ -377,7 +377,7 @@ public final class Follower {
             },
             cause -> {
               movingStart = false;
-              replica.troubled("records can't be deleted: " + cause.getMessage());
+              replica.degrade("records can't be deleted: " + cause.getMessage());
             }));
   }
 

@@ -77,13 +77,13 @@ final class FollowerReads {
       changed.run();
     }
     if (moved || !serving) {
-      watches.tellAll();
+      watches.fireAll();
     }
   }
 
   void stop() {
     serving = false;
-    watches.tellAll();
+    watches.fireAll();
   }
 
   void read(ReadRequest request, Consumer<ReadAnswer> answer) {
@@ -93,7 +93,7 @@ final class FollowerReads {
     }
     expectedUntilNanos = context.loop().nanos() + EXPECTED_NANOS;
     review(highWatermark);
-    ReadAnswer objection = committed.objection(request);
+    ReadAnswer objection = committed.mismatch(request);
     if (objection != null) {
       answer.accept(movesPosition(objection) ? ASK_LEADER : objection);
     } else if (request.offset() > highWatermark()) {
@@ -128,7 +128,7 @@ final class FollowerReads {
       return read;
     }
     if (serving && !movesPosition(read)) {
-      context.news().add("sending consumers to the leader after " + read.error(), replica);
+      context.events().add("sending consumers to the leader after " + read.error(), replica);
       failedUntilNanos = context.loop().nanos() + FAILED_NANOS;
       review(highWatermark);
     }

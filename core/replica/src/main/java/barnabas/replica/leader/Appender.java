@@ -57,7 +57,7 @@ final class Appender {
   private final LeaderContext context;
   private final BatchWork work;
   private final PartitionLog log;
-  private final Progress progress;
+  private final CommitTracker progress;
   private final Verifications verifications;
   private final RefusedProducers refused;
   private final PartitionCounts counts;
@@ -72,7 +72,7 @@ final class Appender {
   Appender(
       LeaderContext context,
       PartitionLog log,
-      Progress progress,
+      CommitTracker progress,
       Verifications verifications,
       LeaderSettings settings,
       RefusedProducers refused,
@@ -104,10 +104,10 @@ final class Appender {
     boolean cheap = isCheap(request.records());
     long lookedAt = cheap ? INLINE_DECOMPRESSED_BYTES_MAX : BatchRules.DECOMPRESSED_BYTES_MAX;
     BatchRules rules = settings.rules(context.loop().wallMs(), lookedAt);
-    boolean madeAnew = isMadeAnew(request.records());
+    boolean madeAnew = needsRecompression(request.records());
     if (cheap && !madeAnew && queue.isEmpty()) {
-      Judgement judgement = Judgement.of(request, rules, 0);
-      if (!judgement.isTooMuch()) {
+      ValidationResult judgement = ValidationResult.of(request, rules, 0);
+      if (!judgement.isTooLarge()) {
         conclude(request, judgement, rules);
         return;
       }
@@ -133,7 +133,7 @@ final class Appender {
   /// Fails the appends from offset `from` on, which the log has rolled back.
   void undone(long from, Refusal refusal) {
     verifications.undone();
-    progress.refuseBehind(from, request -> refuse(request, refusal));
+    progress.refuseAfter(from, request -> refuse(request, refusal));
   }
 
   /// Continues with the held batches. Batches that are still paused are held again, in order.
@@ -162,21 +162,22 @@ final class Appender {
       candidate.keep(0);
       return;
     }
-    Judgement here = cheap ? Judgement.of(candidate.request, candidate.rules, heldBytes) : null;
-    if (here != null && !here.isTooMuch()) {
+    ValidationResult here =
+        cheap ? ValidationResult.of(candidate.request, candidate.rules, heldBytes) : null;
+    if (here != null && !here.isTooLarge()) {
       checked(candidate, here);
       return;
     }
     BatchRules rules = candidate.rules.withDecompressedBytesMax(BatchRules.DECOMPRESSED_BYTES_MAX);
     work.run(
-        () -> Judgement.of(candidate.request, rules, heldBytes),
+        () -> ValidationResult.of(candidate.request, rules, heldBytes),
         judgement -> checked(candidate, judgement));
   }
 
-  private void checked(Candidate candidate, Judgement judgement) {
+  private void checked(Candidate candidate, ValidationResult judgement) {
     candidate.judgement = judgement;
     int kept = 0;
-    if (judgement instanceof Judgement.Sound(RecordBatch batch, long _)) {
+    if (judgement instanceof ValidationResult.Valid(RecordBatch batch, long _)) {
       work.used(RecordBatch.compressionId(candidate.request.records()));
       work.used(batch.compressionId());
       kept = candidate.answered ? 0 : batch.sizeInBytes();
@@ -190,15 +191,16 @@ final class Appender {
         first != null && first.judgement != null;
         first = queue.peekFirst()) {
       queue.removeFirst();
-      AppendRequest request = first.heldBytes == 0 ? first.request : first.request.heardBy(first);
+      AppendRequest request =
+          first.heldBytes == 0 ? first.request : first.request.withListener(first);
       conclude(request, first.judgement, first.rules);
     }
   }
 
-  private void conclude(AppendRequest request, Judgement judgement, BatchRules rules) {
+  private void conclude(AppendRequest request, ValidationResult judgement, BatchRules rules) {
     switch (judgement) {
-      case Judgement.Refused(BatchVerdict.Refused why) -> refuse(request, why);
-      case Judgement.Failed(RuntimeException bug) -> {
+      case ValidationResult.Refused(BatchVerdict.Refused why) -> refuse(request, why);
+      case ValidationResult.Failed(RuntimeException bug) -> {
         context
             .bugs()
             .accept("validating a batch of " + request.records().remaining() + " bytes", bug);
@@ -207,7 +209,7 @@ final class Appender {
             BatchVerdict.Refused.ofContents(
                 ErrorCode.UNKNOWN_SERVER_ERROR, "internal error, see the broker's log"));
       }
-      case Judgement.Sound(RecordBatch batch, long maxTimestampMs) -> {
+      case ValidationResult.Valid(RecordBatch batch, long maxTimestampMs) -> {
         if (rules.logAppendTime()) {
           batch.stampLogAppendTime(rules.nowMs());
         } else {
@@ -263,7 +265,8 @@ final class Appender {
       refuse(request, closed);
       return;
     }
-    switch (log.producers().decide(batch, refused.isBehind(batch) || hasOwnEpoch(request, batch))) {
+    switch (log.producers()
+        .decide(batch, refused.followsRefused(batch) || hasOwnEpoch(request, batch))) {
       case ProducerDecision.Accept _ when mayHaveOvertaken(batch) -> refuse(request, SEND_AGAIN);
       case ProducerDecision.Accept _ -> {
         switch (write(batch)) {
@@ -276,14 +279,14 @@ final class Appender {
         }
       }
       case ProducerDecision.Duplicate original -> {
-        tell(batch, "duplicate of offset", original.baseOffset());
+        logDecision(batch, "duplicate of offset", original.baseOffset());
         progress.await(
             request,
             original.lastOffset() + 1,
             appended(original.baseOffset(), original.timestampMs()));
       }
       case ProducerDecision.OlderDuplicate(long endOffset) -> {
-        tell(batch, "duplicate of a batch before offset", endOffset);
+        logDecision(batch, "duplicate of a batch before offset", endOffset);
         progress.await(request, endOffset, refused(OLDER_DUPLICATE));
       }
       // After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka bumps its epoch and sends all again, also a
@@ -293,7 +296,7 @@ final class Appender {
               && refused.takeSuccessor(batch) ->
           refuse(request, SEND_AGAIN);
       case ProducerDecision.Refused(Refusal refusal, long dependsOn) -> {
-        tell(batch, "refused:", refusal.reason());
+        logDecision(batch, "refused:", refusal.reason());
         progress.await(request, dependsOn, refused(refusal));
       }
     }
@@ -338,7 +341,7 @@ final class Appender {
     return result;
   }
 
-  private void tell(RecordBatch batch, String fate, Object detail) {
+  private void logDecision(RecordBatch batch, String fate, Object detail) {
     if (LOG.isDebugEnabled()) {
       LOG.debug(
           "{}: batch of producer {} epoch {} from sequence {}: {} {}",
@@ -399,7 +402,7 @@ final class Appender {
   }
 
   /// Whether the topic's `compression.type` differs from the batch's codec.
-  private boolean isMadeAnew(ByteBuffer records) {
+  private boolean needsRecompression(ByteBuffer records) {
     CompressionChoice wanted = settings.compression();
     return wanted != null && RecordBatch.compressionId(records) != wanted.type().id();
   }
@@ -411,7 +414,7 @@ final class Appender {
   private final class Candidate implements AppendListener {
     private final AppendRequest request;
     private final BatchRules rules;
-    private @Nullable Judgement judgement;
+    private @Nullable ValidationResult judgement;
     private int heldBytes;
     private boolean answered;
 

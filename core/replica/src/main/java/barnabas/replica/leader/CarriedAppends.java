@@ -11,7 +11,7 @@ public record CarriedAppends(ParkedAppends untilCommitted, ParkedAppends untilSa
   }
 
   public void refuse(AppendAnswer answer) {
-    untilCommitted.refuseBehind(-1, answer);
-    untilSafe.refuseBehind(-1, answer);
+    untilCommitted.refuseAfter(-1, answer);
+    untilSafe.refuseAfter(-1, answer);
   }
 }

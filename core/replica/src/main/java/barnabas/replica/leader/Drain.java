@@ -162,7 +162,7 @@ public final class Drain {
       failedNanos = loop.nanos();
       backoffMs = Math.clamp(2 * backoffMs, BACKOFF_MS_MIN, BACKOFF_MS_MAX);
       context
-          .news()
+          .events()
           .add(
               "leader change cancelled, since broker " + handover.successorId() + " lags behind",
               replica);

@@ -1,9 +1,9 @@
 package barnabas.replica.leader;
 
 import barnabas.metadata.image.Broker;
+import barnabas.replica.common.LinkTimeout;
 import barnabas.replica.common.ReplicationContext;
-import barnabas.replica.common.Silence;
-import barnabas.replica.sender.FeedStream;
+import barnabas.replica.sender.SenderStream;
 import barnabas.world.Invariant;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +14,10 @@ final class FollowerState {
   private static final int PACE_TICKS = 3;
 
   private final int brokerId;
-  private Standing standing = Standing.OUTSIDE;
+  private IsrStatus status = IsrStatus.OUTSIDE;
   private long brokerEpoch = -1;
   private boolean active;
-  private @Nullable FeedStream stream;
+  private @Nullable SenderStream stream;
   private long newestStream = -1;
   private long startOffset = -1;
   private long safeOffset = -1;
@@ -34,7 +34,7 @@ final class FollowerState {
   private boolean linkLost;
 
   /// A follower's ISR status. The high watermark waits for all but [#OUTSIDE].
-  enum Standing {
+  enum IsrStatus {
     OUTSIDE,
     /// Keeps pace just below a moving high watermark, and has one tick to reach it.
     CLOSING_IN,
@@ -61,7 +61,7 @@ final class FollowerState {
     return active;
   }
 
-  @Nullable FeedStream stream() {
+  @Nullable SenderStream stream() {
     return stream;
   }
 
@@ -75,17 +75,17 @@ final class FollowerState {
     return safeOffset;
   }
 
-  Standing standing() {
-    return standing;
+  IsrStatus status() {
+    return status;
   }
 
-  void standing(Standing next) {
+  void status(IsrStatus next) {
     Invariant.check(
-        next != Standing.CLOSING_IN || standing == Standing.OUTSIDE,
+        next != IsrStatus.CLOSING_IN || status == IsrStatus.OUTSIDE,
         "only a follower outside the ISR closes in",
         this);
-    Invariant.check(next != Standing.PROPOSED || !mayBeInSync(), "no member is proposed", this);
-    standing = next;
+    Invariant.check(next != IsrStatus.PROPOSED || !mayBeInSync(), "no member is proposed", this);
+    status = next;
     paceTicks = 0;
     if (stream != null) {
       stream.resume();
@@ -93,17 +93,17 @@ final class FollowerState {
   }
 
   boolean isAwaited() {
-    return standing == Standing.IN_SYNC || isOnItsWayIn();
+    return status == IsrStatus.IN_SYNC || isJoining();
   }
 
   /// Whether the controller may have it in the ISR.
   boolean mayBeInSync() {
-    return standing == Standing.IN_SYNC || standing == Standing.PROPOSED;
+    return status == IsrStatus.IN_SYNC || status == IsrStatus.PROPOSED;
   }
 
   /// Whether a consumer at an offset may be sent to it.
   boolean servesConsumersAt(long offset) {
-    return standing == Standing.IN_SYNC && stream != null && stream.servesConsumersAt(offset);
+    return status == IsrStatus.IN_SYNC && stream != null && stream.servesConsumersAt(offset);
   }
 
   /// Applies its broker's registration. A new process may have lost what the old one had (KIP-903).
@@ -135,7 +135,7 @@ final class FollowerState {
     unreachableTicks = 0;
   }
 
-  void served(FeedStream agreed, long leaderEndOffset) {
+  void served(SenderStream agreed, long leaderEndOffset) {
     Invariant.check(stream == null, "a follower has one stream", this);
     stream = agreed;
     joinOffset = leaderEndOffset;
@@ -166,7 +166,7 @@ final class FollowerState {
   }
 
   boolean isUnreachable() {
-    return unreachableTicks > Silence.TICKS_MAX;
+    return unreachableTicks > LinkTimeout.TICKS_MAX;
   }
 
   boolean lags(long lagMsMax) {
@@ -183,10 +183,10 @@ final class FollowerState {
       behindTicks++;
       paceTicks = 0;
     }
-    if (standing == Standing.CLOSING_IN) {
-      standing(Standing.OUTSIDE);
-    } else if (standing == Standing.OUTSIDE && paceTicks >= PACE_TICKS && hasCaughtUp()) {
-      standing(Standing.CLOSING_IN);
+    if (status == IsrStatus.CLOSING_IN) {
+      status(IsrStatus.OUTSIDE);
+    } else if (status == IsrStatus.OUTSIDE && paceTicks >= PACE_TICKS && hasCaughtUp()) {
+      status(IsrStatus.CLOSING_IN);
     }
     if (stream != null) {
       stream.retry();
@@ -196,19 +196,19 @@ final class FollowerState {
   /// Whether further ticks would change nothing.
   boolean isAtRest(long leaderEndOffset) {
     if (stream == null) {
-      return !active && standing == Standing.OUTSIDE;
+      return !active && status == IsrStatus.OUTSIDE;
     }
     return safeOffset >= leaderEndOffset
-        && standing == (active ? Standing.IN_SYNC : Standing.OUTSIDE);
+        && status == (active ? IsrStatus.IN_SYNC : IsrStatus.OUTSIDE);
   }
 
   @Override
   public String toString() {
-    return "follower " + brokerId + " (" + standing + ")";
+    return "follower " + brokerId + " (" + status + ")";
   }
 
-  private boolean isOnItsWayIn() {
-    return standing == Standing.CLOSING_IN || standing == Standing.PROPOSED;
+  private boolean isJoining() {
+    return status == IsrStatus.CLOSING_IN || status == IsrStatus.PROPOSED;
   }
 
   private void forgetLog() {

@@ -9,8 +9,8 @@ import barnabas.replica.model.Leadership;
 import barnabas.replica.model.ReadRequest;
 import barnabas.replica.schema.Delivery;
 import barnabas.replica.schema.Poll;
-import barnabas.replica.sender.FeedStream;
-import barnabas.replica.sender.Feeds;
+import barnabas.replica.sender.ReplicationSenders;
+import barnabas.replica.sender.SenderStream;
 import barnabas.replica.sender.StreamAcceptor;
 import barnabas.replica.sender.StreamSource;
 import barnabas.wire.Payload;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class Followers implements FollowerView, StreamAcceptor {
   private final LocalReplica replica;
   private final PartitionLog log;
-  private final Progress progress;
+  private final CommitTracker progress;
   private final ReplicationContext context;
-  private final Feeds feeds;
+  private final ReplicationSenders senders;
   private final List<FollowerState> all = new ArrayList<>(2);
   private final IsrPolicy isr;
   private final Drain drain;
@@ -40,16 +40,16 @@ public final class Followers implements FollowerView, StreamAcceptor {
   Followers(
       LocalReplica replica,
       PartitionLog log,
-      Progress progress,
+      CommitTracker progress,
       ReplicationContext context,
-      Feeds feeds,
+      ReplicationSenders feeds,
       IsrRequests requests,
       Runnable resumeAppends) {
     this.replica = replica;
     this.log = log;
     this.progress = progress;
     this.context = context;
-    this.feeds = feeds;
+    this.senders = feeds;
     this.drain = new Drain(replica, log, context, all, resumeAppends, this::reviewIsr);
     this.isr = new IsrPolicy(replica, log, progress, context, requests, all, drain);
     changed();
@@ -144,7 +144,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
       drain.partitionEpochChanged();
     }
     brokersChanged();
-    eachStream(FeedStream::resume);
+    eachStream(SenderStream::resume);
   }
 
   public void brokersChanged() {
@@ -157,7 +157,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   @Override
-  public boolean admits(FeedStream stream) {
+  public boolean admits(SenderStream stream) {
     FollowerState follower = find(stream.followerId());
     return follower != null
         && isOfThisEpoch(stream)
@@ -166,12 +166,12 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   @Override
-  public void serve(FeedStream stream) {
+  public void serve(SenderStream stream) {
     FollowerState follower = Objects.requireNonNull(find(stream.followerId()));
     Invariant.check(!progress.isStopped(), "a stopped leader serves no stream", log.id());
     Poll.Open position = stream.position();
     follower.opened(position.stream());
-    replica.watch();
+    replica.requestHealthCheck();
     Delivery.Correction correction =
         new LogComparison(log.epochs(), log.startOffset(), log.writtenOffset(), purgedOffset())
             .correction(position, isComplete(follower));
@@ -189,8 +189,8 @@ public final class Followers implements FollowerView, StreamAcceptor {
   /// Notifies the streams of a new log start offset or of new records.
   public void logMoved() {
     context.noteProduced();
-    eachStream(FeedStream::wake);
-    replica.watch();
+    eachStream(SenderStream::wake);
+    replica.requestHealthCheck();
   }
 
   /// Sends the high watermark to the followers if it has changed.
@@ -201,14 +201,14 @@ public final class Followers implements FollowerView, StreamAcceptor {
           spreadHighWatermark, progress.highWatermark(), "the high watermark rises", log.id());
       spreadHighWatermark = progress.highWatermark();
       spreadEverywhereOffset = everywhere;
-      eachStream(FeedStream::offsetsMoved);
+      eachStream(SenderStream::offsetsMoved);
     }
   }
 
   public void tick() {
     for (FollowerState follower : all) {
       follower.tick(
-          log.writtenOffset(), follower.stream() != null || feeds.reach(follower.brokerId()));
+          log.writtenOffset(), follower.stream() != null || senders.reach(follower.brokerId()));
       watchUnlessAtRest(follower);
     }
     isr.tick();
@@ -217,7 +217,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   void stop() {
     drain.stop();
-    eachStream(FeedStream::end);
+    eachStream(SenderStream::end);
   }
 
   private void reviewIsr() {
@@ -226,15 +226,15 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   private void watchUnlessAtRest(FollowerState follower) {
     if (!follower.isAtRest(log.writtenOffset())) {
-      replica.watch();
+      replica.requestHealthCheck();
     }
   }
 
-  private boolean isOfThisEpoch(FeedStream stream) {
+  private boolean isOfThisEpoch(SenderStream stream) {
     return stream.position().leaderEpoch() == progress.leadership().leaderEpoch();
   }
 
-  private static boolean isOfRegisteredProcess(FeedStream stream, FollowerState follower) {
+  private static boolean isOfRegisteredProcess(SenderStream stream, FollowerState follower) {
     return stream.followerEpoch() == follower.brokerEpoch();
   }
 
@@ -270,9 +270,9 @@ public final class Followers implements FollowerView, StreamAcceptor {
     return null;
   }
 
-  private void eachStream(Consumer<FeedStream> task) {
+  private void eachStream(Consumer<SenderStream> task) {
     for (FollowerState follower : all) {
-      FeedStream stream = follower.stream();
+      SenderStream stream = follower.stream();
       if (stream != null) {
         task.accept(stream);
       }
@@ -331,7 +331,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
     @Override
     public void readFailed(long offset) {
       if (offset >= progress.highWatermark()) {
-        replica.troubled("records can't be read for followers");
+        replica.degrade("records can't be read for followers");
       }
     }
 
@@ -343,7 +343,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
     @Override
     public void ended() {
       follower.streamEnded();
-      replica.watch();
+      replica.requestHealthCheck();
     }
   }
 }

@@ -5,7 +5,7 @@ import barnabas.metadata.command.AlterIsr;
 import barnabas.replica.common.IsrRequests;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.ReplicationContext;
-import barnabas.replica.leader.FollowerState.Standing;
+import barnabas.replica.leader.FollowerState.IsrStatus;
 import barnabas.replica.model.Leadership;
 import barnabas.world.Invariant;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
 
   private final LocalReplica replica;
   private final PartitionLog log;
-  private final Progress progress;
+  private final CommitTracker progress;
   private final ReplicationContext context;
   private final IsrRequests requests;
   private final List<FollowerState> followers;
@@ -36,7 +36,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
   IsrPolicy(
       LocalReplica replica,
       PartitionLog log,
-      Progress progress,
+      CommitTracker progress,
       ReplicationContext context,
       IsrRequests requests,
       List<FollowerState> followers,
@@ -56,14 +56,14 @@ final class IsrPolicy implements IsrRequests.Proposer {
     logged = false;
     for (FollowerState follower : followers) {
       boolean member = progress.leadership().inSync().contains(follower.brokerId());
-      follower.standing(member ? Standing.IN_SYNC : Standing.OUTSIDE);
+      follower.status(member ? IsrStatus.IN_SYNC : IsrStatus.OUTSIDE);
     }
   }
 
   /// Proposes a follower if it may join.
   void consider(FollowerState follower) {
     if (!follower.mayBeInSync() && mayJoin(follower)) {
-      follower.standing(Standing.PROPOSED);
+      follower.status(IsrStatus.PROPOSED);
       review();
     }
   }
@@ -72,7 +72,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
   void review() {
     if (isUnsettled()) {
       requests.alter(this);
-      replica.watch();
+      replica.requestHealthCheck();
     }
   }
 
@@ -81,7 +81,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
     unsettledTicks = isUnsettled() ? unsettledTicks + 1 : 0;
     if (!wasIsolated && isIsolated()) {
       context
-          .news()
+          .events()
           .add("rejecting appends, since neither followers nor controller respond", replica);
     }
     review();
@@ -100,7 +100,9 @@ final class IsrPolicy implements IsrRequests.Proposer {
         members.add(new AlterIsr.Member(follower.brokerId(), follower.brokerEpoch()));
       }
       if (!logged && isUnsettled(follower)) {
-        context.news().add("broker " + follower.brokerId() + " " + fate(follower), replica);
+        context
+            .events()
+            .add("broker " + follower.brokerId() + " " + describeChange(follower), replica);
       }
     }
     logged = true;
@@ -144,7 +146,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
   }
 
   private boolean isWanted(FollowerState follower) {
-    return switch (follower.standing()) {
+    return switch (follower.status()) {
       case IN_SYNC -> keepsUp(follower);
       case PROPOSED -> mayJoin(follower);
       case OUTSIDE, CLOSING_IN -> false;
@@ -156,12 +158,12 @@ final class IsrPolicy implements IsrRequests.Proposer {
   }
 
   private boolean isUnsettled(FollowerState follower) {
-    return follower.standing() == Standing.PROPOSED
-        || (follower.standing() == Standing.IN_SYNC && !keepsUp(follower));
+    return follower.status() == IsrStatus.PROPOSED
+        || (follower.status() == IsrStatus.IN_SYNC && !keepsUp(follower));
   }
 
-  private String fate(FollowerState follower) {
-    if (follower.standing() == Standing.PROPOSED) {
+  private String describeChange(FollowerState follower) {
+    if (follower.status() == IsrStatus.PROPOSED) {
       return "has caught up; requesting to add it to the ISR";
     }
     return follower.isUnreachable()

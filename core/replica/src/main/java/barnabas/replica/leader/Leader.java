@@ -18,7 +18,7 @@ import barnabas.replica.model.PartitionListener;
 import barnabas.replica.model.ReadAnswer;
 import barnabas.replica.model.ReadRequest;
 import barnabas.replica.model.Watch;
-import barnabas.replica.sender.Feeds;
+import barnabas.replica.sender.ReplicationSenders;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /// The leader role of a partition for one leader epoch: serves appends, reads and offset lookups.
 /// Owned by the partition's loop.
 ///
-/// [Appender] validates and appends, [Progress] computes the high watermark, and [Followers] tracks
-/// the other replicas.
+/// [Appender] validates and appends, [CommitTracker] computes the high watermark, and [Followers]
+/// tracks the other replicas.
 public final class Leader {
   private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
 
@@ -45,7 +45,7 @@ public final class Leader {
 
   private final LocalReplica replica;
   private final PartitionLog log;
-  private final Progress progress;
+  private final CommitTracker progress;
   private final CommittedLog committed;
   private final Appender appender;
   private final Transactions transactions;
@@ -69,7 +69,7 @@ public final class Leader {
     this.log = log;
     this.settings = replica.settings().leader();
     this.progress =
-        new Progress(
+        new CommitTracker(
             context.loop(), log, leadership, settings.inSyncReplicasMin(), parked, advanced);
     this.committed =
         new CommittedLog(
@@ -82,7 +82,8 @@ public final class Leader {
   }
 
   /// Starts to track followers. Called once, as soon as the partition has other replicas.
-  public void replicate(ReplicationContext context, Feeds feeds, IsrRequests requests) {
+  public void replicate(
+      ReplicationContext context, ReplicationSenders feeds, IsrRequests requests) {
     followers = new Followers(replica, log, progress, context, feeds, requests, this::resume);
     progress.replicate(followers);
   }
@@ -100,7 +101,7 @@ public final class Leader {
     return log.lastStableOffset(highWatermark());
   }
 
-  /// See [Progress#isEstablished].
+  /// See [CommitTracker#isEstablished].
   public boolean isEstablished() {
     return progress.isEstablished();
   }
@@ -142,7 +143,7 @@ public final class Leader {
   /// Appends a batch that the broker created, at once or not at all.
   public AppendResult appendOwn(RecordBatch batch) {
     try {
-      replica.watch();
+      replica.requestHealthCheck();
       return appender.appendOwn(batch);
     } catch (RuntimeException bug) {
       replica.failAfterBug(bug);
@@ -184,18 +185,18 @@ public final class Leader {
     return progress.carryOver();
   }
 
-  /// See [Progress#takeOver].
+  /// See [CommitTracker#takeOver].
   public boolean takeOver(CarriedAppends carried) {
     return progress.takeOver(carried);
   }
 
-  /// See [Progress#releaseCarried].
+  /// See [CommitTracker#releaseCarried].
   public void releaseCarried() {
     progress.releaseCarried();
   }
 
   public void read(ReadRequest request, Consumer<ReadAnswer> answer) {
-    ReadAnswer instead = committed.objection(request);
+    ReadAnswer instead = committed.mismatch(request);
     if (instead == null) {
       instead = elsewhere(request);
     }

@@ -33,12 +33,12 @@ final class ParkedAppends {
   }
 
   /// Fails the appends that end after `keptEnd`.
-  void refuseBehind(long keptEnd, AppendAnswer refusal) {
-    refuseBehind(keptEnd, request -> request.answer(refusal));
+  void refuseAfter(long keptEnd, AppendAnswer refusal) {
+    refuseAfter(keptEnd, request -> request.answer(refusal));
   }
 
   /// Passes the appends that end after `keptEnd` to `refuse`.
-  void refuseBehind(long keptEnd, Consumer<AppendRequest> refuse) {
+  void refuseAfter(long keptEnd, Consumer<AppendRequest> refuse) {
     ArrayDeque<Parked> refused = new ArrayDeque<>();
     for (Iterator<Parked> each = parked.iterator(); each.hasNext(); ) {
       Parked entry = each.next();

@@ -45,7 +45,7 @@ public final class RefusedProducers {
   }
 
   /// Whether a batch follows a rejected one that has not been retried.
-  boolean isBehind(RecordBatch batch) {
+  boolean followsRefused(RecordBatch batch) {
     if (firsts.isEmpty()) {
       return false;
     }
@@ -59,7 +59,7 @@ public final class RefusedProducers {
   /// so a producer that has abandoned that batch still gets OUT_OF_ORDER_SEQUENCE_NUMBER.
   boolean takeSuccessor(RecordBatch batch) {
     First refused = firsts.get(batch.producerId());
-    if (refused == null || refused.successors == 0 || !isBehind(batch)) {
+    if (refused == null || refused.successors == 0 || !followsRefused(batch)) {
       return false;
     }
     firsts.put(

@@ -29,7 +29,7 @@ public final class Transactions {
 
   private final Loop loop;
   private final PartitionLog log;
-  private final Progress progress;
+  private final CommitTracker progress;
   private final Function<RecordBatch, AppendResult> appendOwn;
   private final Verifications verifications;
   private final List<PartitionListener> listeners;
@@ -38,7 +38,7 @@ public final class Transactions {
   Transactions(
       Loop loop,
       PartitionLog log,
-      Progress progress,
+      CommitTracker progress,
       Function<RecordBatch, AppendResult> appendOwn,
       Verifications verifications,
       List<PartitionListener> listeners) {

@@ -33,7 +33,7 @@ public final class Verifications {
 
   private final LocalReplica replica;
   private final PartitionLog log;
-  private final Map<Long, Line> lines = new LinkedHashMap<>();
+  private final Map<Long, ProducerQueue> lines = new LinkedHashMap<>();
 
   /// [Verified#at] of each producer's transaction, until its marker is committed.
   private final Map<Long, Long> verifiedAt = new LinkedHashMap<>();
@@ -60,9 +60,9 @@ public final class Verifications {
 
   /// Queues an append after its producer's earlier ones. It may proceed before this call returns.
   void add(long producerId, Waiting append) {
-    Line line = lines.get(producerId);
+    ProducerQueue line = lines.get(producerId);
     if (line == null) {
-      line = new Line(producerId);
+      line = new ProducerQueue(producerId);
       lines.put(producerId, line);
       line.waiting.addLast(append);
       advance(line);
@@ -76,7 +76,7 @@ public final class Verifications {
   /// Invalidates a verification in flight, which may refer to the transaction that a new marker
   /// ends.
   void marked(long producerId) {
-    Line line = lines.get(producerId);
+    ProducerQueue line = lines.get(producerId);
     if (line != null) {
       line.overtaken = true;
     }
@@ -105,7 +105,7 @@ public final class Verifications {
   /// Fails all waiting appends.
   void stop(Refusal refusal) {
     List<Waiting> stopped = new ArrayList<>();
-    for (Line line : lines.values()) {
+    for (ProducerQueue line : lines.values()) {
       stopped.addAll(line.waiting);
       line.waiting.clear();
     }
@@ -113,7 +113,7 @@ public final class Verifications {
     stopped.forEach(append -> append.then.accept(refusal));
   }
 
-  private void advance(Line line) {
+  private void advance(ProducerQueue line) {
     while (!line.waiting.isEmpty()) {
       Waiting first = line.waiting.getFirst();
       boolean begins = first.isNew.getAsBoolean() && wouldBegin(line.producerId, first.epoch);
@@ -134,7 +134,7 @@ public final class Verifications {
 
   /// A response applies to the first append only: the others may have been sent after the
   /// coordinator's check.
-  private void answered(Line line, Verified verified) {
+  private void answered(ProducerQueue line, Verified verified) {
     try {
       if (!line.overtaken && !line.waiting.isEmpty()) {
         if (verified.refusal() == null) {
@@ -168,14 +168,14 @@ public final class Verifications {
       Consumer<@Nullable Refusal> then) {}
 
   /// One producer's waiting appends. The first is being verified.
-  private static final class Line {
+  private static final class ProducerQueue {
     private final long producerId;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(1);
 
     /// Whether the verification in flight is invalid.
     private boolean overtaken;
 
-    Line(long producerId) {
+    ProducerQueue(long producerId) {
       this.producerId = producerId;
     }
   }

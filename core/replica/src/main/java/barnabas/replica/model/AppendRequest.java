@@ -42,7 +42,7 @@ public record AppendRequest(
   }
 
   /// The same append with another listener.
-  public AppendRequest heardBy(AppendListener other) {
+  public AppendRequest withListener(AppendListener other) {
     return new AppendRequest(records, acks, timeoutMs, zstd, slot, other, verifier);
   }
 

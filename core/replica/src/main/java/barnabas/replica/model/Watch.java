@@ -25,7 +25,7 @@ public final class Watch {
   }
 
   /// Removes and runs the callback, unless it was cancelled.
-  void tell() {
+  void fire() {
     if (list != null) {
       cancel();
       moved.run();

@@ -27,7 +27,7 @@ public final class Watches {
   }
 
   /// Runs all current callbacks. Those added meanwhile wait for the next call.
-  public void tellAll() {
+  public void fireAll() {
     if (first == null) {
       return;
     }
@@ -36,7 +36,7 @@ public final class Watches {
       telling.add(watch);
     }
     for (Watch watch : telling) {
-      watch.tell();
+      watch.fire();
     }
   }
 

@@ -113,19 +113,19 @@ public final class Repairs {
       enqueue(new Job(job.replica));
       return;
     }
-    job.pauseMs = Math.clamp(2 * job.pauseMs, PAUSE_MS_MIN, PAUSE_MS_MAX);
-    if (job.pauseMs >= LOGGED_FROM_MS
+    job.backoffMs = Math.clamp(2 * job.backoffMs, PAUSE_MS_MIN, PAUSE_MS_MAX);
+    if (job.backoffMs >= LOGGED_FROM_MS
         && (job.loggedNanos == null || loop.nanos() - job.loggedNanos >= LOG_PAUSE_NANOS)) {
       job.loggedNanos = loop.nanos();
       LOG.error("{}: {}; repair failed: {}", job.replica.name(), damage, reason);
     }
-    loop.after(job.pauseMs, () -> enqueue(job));
+    loop.after(job.backoffMs, () -> enqueue(job));
   }
 
   /// A replica and its failures in a row.
   private static final class Job {
     private final LocalReplica replica;
-    private long pauseMs;
+    private long backoffMs;
     private @Nullable Long loggedNanos;
 
     Job(LocalReplica replica) {

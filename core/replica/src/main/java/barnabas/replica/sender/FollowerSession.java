@@ -3,9 +3,9 @@ package barnabas.replica.sender;
 import barnabas.link.Link;
 import barnabas.link.LinkHandler;
 import barnabas.metadata.image.PartitionId;
+import barnabas.replica.common.LinkTimeout;
 import barnabas.replica.common.LoopRef;
 import barnabas.replica.common.ReplicationContext;
-import barnabas.replica.common.Silence;
 import barnabas.replica.schema.Delivery;
 import barnabas.replica.schema.Poll;
 import barnabas.replica.schema.ReplicationMessage;
@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's end of a link from a follower. Splits each [Poll] among the [Feed]s of the
-/// partitions' loops, and sends their deliveries. Owned by the loop that accepted the link.
+/// The leader's end of a link from a follower. Splits each [Poll] among the [ReplicationSender]s of
+/// the partitions' loops, and sends their deliveries. Owned by the loop that accepted the link.
 public final class FollowerSession implements LinkHandler {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerSession.class);
   private static final int STREAMS_MAX = 100_000;
 
   private final Loop loop;
-  private final Function<PartitionId, LoopRef<Feeds>> owners;
-  private final List<LoopRef<Feeds>> allLoops;
+  private final Function<PartitionId, LoopRef<ReplicationSenders>> owners;
+  private final List<LoopRef<ReplicationSenders>> allLoops;
   private final Consumer<FollowerSession> ended;
-  private final Silence silence = new Silence();
+  private final LinkTimeout timeout = new LinkTimeout();
   private final Map<Loop, Branch> branches = new LinkedHashMap<>();
   private final Map<Long, Branch> streams = new HashMap<>();
 
@@ -47,8 +47,8 @@ public final class FollowerSession implements LinkHandler {
 
   public FollowerSession(
       Loop loop,
-      Function<PartitionId, LoopRef<Feeds>> owners,
-      List<LoopRef<Feeds>> allLoops,
+      Function<PartitionId, LoopRef<ReplicationSenders>> owners,
+      List<LoopRef<ReplicationSenders>> allLoops,
       Consumer<FollowerSession> ended) {
     this.loop = loop;
     this.owners = owners;
@@ -58,14 +58,14 @@ public final class FollowerSession implements LinkHandler {
 
   public void tick() {
     if (link != null) {
-      silence.tick(link, loop);
+      timeout.tick(link, loop);
     }
   }
 
   @Override
   public void opened(Link opened) {
     link = opened;
-    tellAllLoops(opened.peerId(), Feeds::linkOpened);
+    notifyAllLoops(opened.peerId(), ReplicationSenders::linkOpened);
   }
 
   @Override
@@ -101,25 +101,26 @@ public final class FollowerSession implements LinkHandler {
           streams.size(),
           reason);
     }
-    int silentTicks = silence.ticks();
+    int silentTicks = timeout.ticks();
     for (Branch branch : branches.values()) {
       branch.owner.post(() -> branch.feed.close(silentTicks));
     }
     if (link != null) {
-      tellAllLoops(link.peerId(), Feeds::linkClosed);
+      notifyAllLoops(link.peerId(), ReplicationSenders::linkClosed);
     }
     ended.accept(this);
   }
 
-  private void tellAllLoops(int brokerId, ObjIntConsumer<Feeds> news) {
-    for (LoopRef<Feeds> each : allLoops) {
+  private void notifyAllLoops(int brokerId, ObjIntConsumer<ReplicationSenders> news) {
+    for (LoopRef<ReplicationSenders> each : allLoops) {
       runOn(each.loop(), () -> news.accept(each.value().get(), brokerId));
     }
   }
 
   private void open(Link from, long brokerEpoch, Poll.Open open) {
     require(streams.size() < STREAMS_MAX, "too many streams");
-    LoopRef<Feeds> owner = owners.apply(new PartitionId(open.topicId(), open.partition()));
+    LoopRef<ReplicationSenders> owner =
+        owners.apply(new PartitionId(open.topicId(), open.partition()));
     Branch branch =
         branches.computeIfAbsent(owner.loop(), _ -> new Branch(from, brokerEpoch, owner));
     require(streams.put(open.stream(), branch) == null, "a stream is opened twice");
@@ -151,17 +152,17 @@ public final class FollowerSession implements LinkHandler {
   /// One loop's sender, and its share of the current poll.
   private final class Branch {
     private final Loop owner;
-    private final Feed feed;
+    private final ReplicationSender feed;
     private final List<Long> closes = new ArrayList<>();
     private final List<Poll.Open> opens = new ArrayList<>();
     private final List<Poll.Report> reports = new ArrayList<>();
     private int received;
     private int windowBytes;
 
-    Branch(Link to, long brokerEpoch, LoopRef<Feeds> feeds) {
+    Branch(Link to, long brokerEpoch, LoopRef<ReplicationSenders> feeds) {
       owner = feeds.loop();
       feed =
-          new Feed(
+          new ReplicationSender(
               feeds, to.peerId(), brokerEpoch, delivery -> runOn(loop, () -> send(to, delivery)));
     }
 

@@ -3,8 +3,8 @@ package barnabas.replica.sender;
 /// A partition leader that serves its followers' streams. Used on the partition's loop.
 public interface StreamAcceptor {
   /// Whether a stream has this leader epoch and comes from the registered process of a replica.
-  boolean admits(FeedStream stream);
+  boolean admits(SenderStream stream);
 
   /// Serves an admitted stream if the logs agree, and otherwise ends it with a correction.
-  void serve(FeedStream stream);
+  void serve(SenderStream stream);
 }

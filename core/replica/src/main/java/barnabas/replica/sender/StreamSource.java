@@ -5,7 +5,7 @@ import barnabas.replica.common.LocalReplica;
 import barnabas.replica.schema.Delivery;
 import barnabas.wire.Payload;
 
-/// The leader's side of one [FeedStream]: provides the records and receives the follower's
+/// The leader's side of one [SenderStream]: provides the records and receives the follower's
 /// progress. Used on the partition's loop.
 public interface StreamSource {
   LocalReplica replica();

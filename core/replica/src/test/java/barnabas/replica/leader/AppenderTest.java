@@ -76,7 +76,8 @@ class AppenderTest {
 
   @Test
   void aSecondBatchWaitsForAFirstThatWentToABrokerWhichHasSinceBeenRemoved() {
-    Progress elected = new Progress(led.loop, led.log, LedLog.leadership(1), 1, () -> {}, () -> {});
+    CommitTracker elected =
+        new CommitTracker(led.loop, led.log, LedLog.leadership(1), 1, () -> {}, () -> {});
     Appender appender = appender(null, elected);
 
     led.on(() -> appender.append(idempotent(1)));
@@ -116,7 +117,7 @@ class AppenderTest {
     return appender(wanted, led.progress);
   }
 
-  private Appender appender(@Nullable CompressionChoice wanted, Progress progress) {
+  private Appender appender(@Nullable CompressionChoice wanted, CommitTracker progress) {
     return new Appender(
         led.leaderContext(work),
         led.log,

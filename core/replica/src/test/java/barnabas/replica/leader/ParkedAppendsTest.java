@@ -46,7 +46,7 @@ class ParkedAppendsTest {
     park(1, 10, 100);
     park(2, 20, 100);
 
-    parked.refuseBehind(10, AppendAnswer.refused(ErrorCode.KAFKA_STORAGE_ERROR, "full"));
+    parked.refuseAfter(10, AppendAnswer.refused(ErrorCode.KAFKA_STORAGE_ERROR, "full"));
     parked.release(10);
 
     assertThat(heard).containsExactly("2 KAFKA_STORAGE_ERROR", "1 NONE");

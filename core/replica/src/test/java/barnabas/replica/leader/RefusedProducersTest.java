@@ -16,11 +16,11 @@ class RefusedProducersTest {
     refused.add(bytes(7, 0, 4));
     refused.add(bytes(7, 0, 5));
 
-    assertThat(refused.isBehind(batch(7, 0, 5))).isTrue();
-    assertThat(refused.isBehind(batch(7, 0, 4))).isFalse();
-    assertThat(refused.isBehind(batch(7, 0, 3))).isFalse();
-    assertThat(refused.isBehind(batch(8, 0, 5))).isFalse();
-    assertThat(refused.isBehind(batch(7, 1, 5))).isFalse();
+    assertThat(refused.followsRefused(batch(7, 0, 5))).isTrue();
+    assertThat(refused.followsRefused(batch(7, 0, 4))).isFalse();
+    assertThat(refused.followsRefused(batch(7, 0, 3))).isFalse();
+    assertThat(refused.followsRefused(batch(8, 0, 5))).isFalse();
+    assertThat(refused.followsRefused(batch(7, 1, 5))).isFalse();
   }
 
   @Test
@@ -29,15 +29,15 @@ class RefusedProducersTest {
 
     refused.forget(7);
 
-    assertThat(refused.isBehind(batch(7, 0, 5))).isFalse();
+    assertThat(refused.followsRefused(batch(7, 0, 5))).isFalse();
   }
 
   @Test
   void sequencesAreComparedRoundTheirWrap() {
     refused.add(bytes(7, 0, Integer.MAX_VALUE));
 
-    assertThat(refused.isBehind(batch(7, 0, 0))).isTrue();
-    assertThat(refused.isBehind(batch(7, 0, Integer.MAX_VALUE - 1))).isFalse();
+    assertThat(refused.followsRefused(batch(7, 0, 0))).isTrue();
+    assertThat(refused.followsRefused(batch(7, 0, Integer.MAX_VALUE - 1))).isFalse();
   }
 
   @Test
@@ -46,8 +46,8 @@ class RefusedProducersTest {
     refused.add(bytes(7, 4, 0));
     refused.add(bytes(7, 3, 5));
 
-    assertThat(refused.isBehind(batch(7, 4, 1))).isTrue();
-    assertThat(refused.isBehind(batch(7, 3, 5))).isFalse();
+    assertThat(refused.followsRefused(batch(7, 4, 1))).isTrue();
+    assertThat(refused.followsRefused(batch(7, 3, 5))).isFalse();
   }
 
   @Test
@@ -56,8 +56,8 @@ class RefusedProducersTest {
       refused.add(bytes(producer, 0, 0));
     }
 
-    assertThat(refused.isBehind(batch(0, 0, 1))).isFalse();
-    assertThat(refused.isBehind(batch(1, 0, 1))).isTrue();
+    assertThat(refused.followsRefused(batch(0, 0, 1))).isFalse();
+    assertThat(refused.followsRefused(batch(1, 0, 1))).isTrue();
   }
 
   @Test
@@ -66,7 +66,7 @@ class RefusedProducersTest {
     refused.add(ByteBuffer.allocate(61));
     refused.add(ByteBuffer.wrap(new byte[10]));
 
-    assertThat(refused.isBehind(batch(0, 0, 1))).isFalse();
+    assertThat(refused.followsRefused(batch(0, 0, 1))).isFalse();
   }
 
   private static ByteBuffer bytes(long producer, int epoch, int sequence) {

@@ -17,8 +17,8 @@ class WatchesTest {
     watch(2);
     watch(3);
 
-    watches.tellAll();
-    watches.tellAll();
+    watches.fireAll();
+    watches.fireAll();
 
     assertThat(told).containsExactly(1, 2, 3);
     assertThat(watches.isEmpty()).isTrue();
@@ -36,7 +36,7 @@ class WatchesTest {
     middle.cancel();
     last.cancel();
     last.cancel();
-    watches.tellAll();
+    watches.fireAll();
 
     assertThat(told).containsExactly(2, 4);
   }
@@ -52,7 +52,7 @@ class WatchesTest {
     second[0] = watch(2);
     watch(3);
 
-    watches.tellAll();
+    watches.fireAll();
 
     assertThat(told).containsExactly(1, 3);
   }
@@ -65,9 +65,9 @@ class WatchesTest {
           watch(2);
         });
 
-    watches.tellAll();
+    watches.fireAll();
     assertThat(told).containsExactly(1);
-    watches.tellAll();
+    watches.fireAll();
 
     assertThat(told).containsExactly(1, 2);
   }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class ClusterSafeguards {
   private static final String ELECTION = "quorum.raft.Election";
   private static final String ELIGIBILITY = "metadata.command.Eligibility";
-  private static final String PROGRESS = "replica.leader.Progress";
+  private static final String PROGRESS = "replica.leader.CommitTracker";
 
   private static final List<Safeguard> QUORUM =
       List.of(
@@ -67,7 +67,7 @@ final class ClusterSafeguards {
               gives("replica.leader.IsrPolicy", "hasAllCommitted", 1)),
           late(
               "wait for a follower on its way in",
-              gives("replica.leader.FollowerState", "isOnItsWayIn", 0)),
+              gives("replica.leader.FollowerState", "isJoining", 0)),
           late("drop a follower that lags", gives("replica.leader.IsrPolicy", "keepsUp", 1)),
           late("step aside when cut off", gives("replica.leader.IsrPolicy", "isCutOff", 0)),
           late("step aside when the disk ails", gives("replica.ReplicaHealth", "trouble", null)),

@@ -14,7 +14,7 @@ final class OperationsSafeguards {
 
   private static final String MOVE = "metadata.image.Move";
   private static final String READS = "replica.follower.FollowerReads";
-  private static final String STREAM = "replica.sender.FeedStream";
+  private static final String STREAM = "replica.sender.SenderStream";
 
   private static final List<Safeguard> MOVES =
       List.of(
@@ -57,7 +57,7 @@ final class OperationsSafeguards {
               gives("log.directory.FutureLog", "discard", null)),
           late(
               "take appends again after the switch",
-              leavesOut("replica.LogEvents", "switchEnded", "resume", null)),
+              leavesOut("replica.ReplicaLogListener", "switchEnded", "resume", null)),
           late("copy a log's small files too", gives("log.MoveSite", "isCopiedAsItIs", 0)),
           late(
               "forget the checkpoint of a former folder",

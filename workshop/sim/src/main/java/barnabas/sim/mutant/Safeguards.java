@@ -78,13 +78,13 @@ public final class Safeguards {
       List.of(
           late(
               "refuse appends that were undone",
-              gives("replica.leader.ParkedAppends", "refuseBehind", null)),
+              gives("replica.leader.ParkedAppends", "refuseAfter", null)),
           late(
               "refuse appends while others are undone",
               leavesOut("replica.leader.Appender", "admit", "refusal", null)),
           late(
               "refuse what comes behind a refused batch",
-              gives("replica.leader.RefusedProducers", "isBehind", 0)),
+              gives("replica.leader.RefusedProducers", "followsRefused", 0)),
           soon("know a repeated batch", gives("log.producer.ProducerEntry", "duplicate", null)),
           soon(
               "remember producers across a restart",

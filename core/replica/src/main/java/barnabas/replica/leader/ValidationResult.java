@@ -14,19 +14,19 @@ import barnabas.wire.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /// The result of validating a batch's contents.
-sealed interface Judgement {
+sealed interface ValidationResult {
 
   /// A valid batch, recompressed if the topic requires that.
-  record Sound(RecordBatch batch, long maxTimestampMs) implements Judgement {}
+  record Valid(RecordBatch batch, long maxTimestampMs) implements ValidationResult {}
 
   /// An invalid batch.
-  record Refused(BatchVerdict.Refused why) implements Judgement {}
+  record Refused(BatchVerdict.Refused why) implements ValidationResult {}
 
   /// An unexpected exception. No state had changed, so only this batch fails.
-  record Failed(RuntimeException bug) implements Judgement {}
+  record Failed(RuntimeException bug) implements ValidationResult {}
 
   /// Whether the batch exceeded the size limit of the check.
-  default boolean isTooMuch() {
+  default boolean isTooLarge() {
     return this instanceof Refused(BatchVerdict.Refused why)
         && why.code() == ErrorCode.MESSAGE_TOO_LARGE;
   }
@@ -34,7 +34,7 @@ sealed interface Judgement {
   /// Validates a batch, and recompresses it if the topic requires that. Callable on any thread.
   ///
   /// @param madeBytesMax the size limit of the recompressed batch
-  static Judgement of(AppendRequest request, BatchRules rules, int madeBytesMax) {
+  static ValidationResult of(AppendRequest request, BatchRules rules, int madeBytesMax) {
     try {
       return check(request, rules, madeBytesMax);
     } catch (UnusableCodecException unusable) {
@@ -52,7 +52,7 @@ sealed interface Judgement {
     }
   }
 
-  private static Judgement check(AppendRequest request, BatchRules rules, int madeBytesMax) {
+  private static ValidationResult check(AppendRequest request, BatchRules rules, int madeBytesMax) {
     if (RecordBatch.compressionId(request.records()) == Compression.ZSTD.id() && !request.zstd()) {
       return new Refused(
           BatchVerdict.Refused.ofBytes(
@@ -66,7 +66,7 @@ sealed interface Judgement {
               @Nullable CompressionChoice wanted) -> {
         RecordBatch made =
             wanted == null ? batch : Recompression.recompressed(batch, wanted, madeBytesMax);
-        yield new Sound(made, maxTimestampMs);
+        yield new Valid(made, maxTimestampMs);
       }
     };
   }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// The services that the replicas of one loop share. Used on that loop.
 ///
 /// @param replicator returns null if this broker has no links to other brokers
-record Surroundings(
+record ReplicaContext(
     int brokerId,
     LeaderContext leaders,
-    OverdueCheck timeouts,
+    RequestTimeouts timeouts,
     Supplier<@Nullable Replicator> replicator) {}

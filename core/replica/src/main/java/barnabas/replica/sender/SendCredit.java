@@ -1,26 +1,26 @@
 package barnabas.replica.sender;
 
+import barnabas.replica.common.CopyPermit;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.common.Throttle;
-import barnabas.replica.common.Turn;
 import barnabas.replica.model.ThrottleSettings;
 import barnabas.replica.schema.Poll;
 import org.jspecify.annotations.Nullable;
 
 /// The bytes that a leader may send on one stream to a follower outside the ISR. Limited by the
 /// follower's grants (see `Intake`) and by the leader's throttle. Owned by the partition's loop.
-final class Allowance {
+final class SendCredit {
   private final ReplicationContext context;
   private final int followerId;
   private final Runnable grown;
   private boolean metered;
   private int grantedBytes;
   private long rate = ThrottleSettings.UNLIMITED;
-  private @Nullable Turn turn;
+  private @Nullable CopyPermit permit;
 
   /// @param grown called when the throttle lets a part through
-  Allowance(ReplicationContext context, int followerId, Runnable grown) {
+  SendCredit(ReplicationContext context, int followerId, Runnable grown) {
     this.context = context;
     this.followerId = followerId;
     this.grown = grown;
@@ -42,16 +42,16 @@ final class Allowance {
     if (bytes == 0 || rate == ThrottleSettings.UNLIMITED) {
       return bytes;
     }
-    if (turn == null) {
-      turn = Throttle.ask(context.loop(), context.leaderThrottle(), rate, _ -> grown.run());
+    if (permit == null) {
+      permit = Throttle.ask(context.loop(), context.leaderThrottle(), rate, _ -> grown.run());
     }
-    return turn.hasBegun() ? Math.min(bytes, turn.bytesMax()) : 0;
+    return permit.hasBegun() ? Math.min(bytes, permit.bytesMax()) : 0;
   }
 
   /// Uses up the grant and the permit for a part of this size.
   void spend(int sentBytes) {
     grantedBytes = 0;
-    endTurn(sentBytes);
+    endPermit(sentBytes);
   }
 
   private void adoptRate(LocalReplica leader) {
@@ -59,17 +59,17 @@ final class Allowance {
         Throttle.rateFor(leader.settings().leaderThrottle(), followerId, leader, context.image());
     if (next != rate) {
       rate = next;
-      endTurn(0);
+      endPermit(0);
       if (rate != ThrottleSettings.UNLIMITED) {
-        context.news().add("leader.replication.throttled.rate of " + rate + " applies", leader);
+        context.events().add("leader.replication.throttled.rate of " + rate + " applies", leader);
       }
     }
   }
 
-  private void endTurn(int sentBytes) {
-    if (turn != null) {
-      turn.end(sentBytes);
-      turn = null;
+  private void endPermit(int sentBytes) {
+    if (permit != null) {
+      permit.end(sentBytes);
+      permit = null;
     }
   }
 }

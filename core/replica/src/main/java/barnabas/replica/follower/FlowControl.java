@@ -2,10 +2,10 @@ package barnabas.replica.follower;
 
 import barnabas.log.PartitionLog;
 import barnabas.metadata.image.PartitionState;
+import barnabas.replica.common.CopyPermit;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.common.Throttle;
-import barnabas.replica.common.Turn;
 import barnabas.replica.model.ThrottleSettings;
 import barnabas.replica.schema.Delivery;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Flow control for a follower outside the ISR: decides how fast it copies one stream. Owned by the
 /// partition's loop.
 ///
-/// A *metered* stream gets one part for each *grant*. The follower sends a grant when its [Turn]
-/// begins, and ends the permit when the part is durable.
-final class Intake {
+/// A *metered* stream gets one part for each *grant*. The follower sends a grant when its
+/// [CopyPermit] begins, and ends the permit when the part is durable.
+final class FlowControl {
   /// A paced replica copies at least this many times as fast as its leader's log grows.
   private static final int LEAD_FACTOR = 2;
 
@@ -25,12 +25,12 @@ final class Intake {
   private final LocalReplica replica;
   private final PartitionLog log;
   private final ReplicationContext context;
-  private final Pace pace;
+  private final CopyPacer pace;
   private final Runnable changed;
   private final long firstOffset;
   private Mode mode = Mode.FREE;
   private long rate = ThrottleSettings.UNLIMITED;
-  private @Nullable Turn turn;
+  private @Nullable CopyPermit permit;
   private int grantBytes;
   private int copiedBytes;
   private int hurriedTurns;
@@ -44,11 +44,11 @@ final class Intake {
   private boolean caughtUp;
 
   /// @param changed called when there is something to report to the leader
-  Intake(
+  FlowControl(
       LocalReplica replica,
       PartitionLog log,
       ReplicationContext context,
-      Pace pace,
+      CopyPacer pace,
       Runnable changed) {
     this.pace = pace;
     this.replica = replica;
@@ -80,7 +80,7 @@ final class Intake {
     if (part.records().size() > 0 && isInSync()) {
       context.noteProduced();
     }
-    if (turn != null && turn.hasBegun() && copiedBytes == 0) {
+    if (permit != null && permit.hasBegun() && copiedBytes == 0) {
       copiedBytes = part.records().size();
     }
   }
@@ -95,27 +95,27 @@ final class Intake {
     if (next != mode
         || nextRate != rate
         || (copiedBytes > 0 && log.safeOffset() == log.endOffset())) {
-      endTurn();
+      endPermit();
     }
     if ((next == Mode.FREE) != (mode == Mode.FREE)) {
       changed.run();
     }
     if (next == Mode.THROTTLED && (next != mode || nextRate != rate)) {
       context
-          .news()
+          .events()
           .add("follower.replication.throttled.rate of " + nextRate + " applies", replica);
     }
     mode = next;
     rate = nextRate;
-    if (turn == null && log.endOffset() < leaderEndOffset) {
+    if (permit == null && log.endOffset() < leaderEndOffset) {
       ask();
     }
   }
 
-  void endTurn() {
-    if (turn != null) {
-      turn.end(copiedBytes);
-      turn = null;
+  void endPermit() {
+    if (permit != null) {
+      permit.end(copiedBytes);
+      permit = null;
       grantBytes = 0;
       copiedBytes = 0;
     }
@@ -157,14 +157,14 @@ final class Intake {
     switch (mode) {
       case FREE -> {}
       case THROTTLED ->
-          turn = Throttle.ask(context.loop(), context.followerThrottle(), rate, this::grant);
+          permit = Throttle.ask(context.loop(), context.followerThrottle(), rate, this::grant);
       case PACED -> {
         hurriedTurns = 0;
-        turn = pace.ask(this::grant);
+        permit = pace.ask(this::grant);
       }
       case HURRIED -> {
         hurriedTurns++;
-        turn = pace.hurry(this::grant);
+        permit = pace.hurry(this::grant);
       }
     }
   }
@@ -179,7 +179,7 @@ final class Intake {
     FREE,
     /// At the operator's rate.
     THROTTLED,
-    /// In the background, see [Pace].
+    /// In the background, see [CopyPacer].
     PACED,
     /// One part after the other, without a pause.
     HURRIED

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// What waits for a partition to come further hears of it as soon as that is true, and not before.
 /// Appends have their acks for a slot.
-class ProgressTest {
+class CommitTrackerTest {
   private static final Leadership TWO_IN_SYNC =
       new Leadership(1, 0, 1, List.of(1, 2), 2, List.of(1, 2), List.of(), false);
 

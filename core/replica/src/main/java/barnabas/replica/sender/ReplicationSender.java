@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 ///
 /// Streams are served round-robin, one part each. Streams that the high watermark waits for get
 /// every second part, so that replicas that are catching up do not delay producers.
-final class Feed {
+final class ReplicationSender {
   /// A delivery is sent once it reaches this size.
   private static final int DELIVERY_BYTES = 768 << 10;
 
@@ -32,18 +32,18 @@ final class Feed {
   /// How long a new high watermark waits for records to travel with.
   private static final long LINGER_MS = 100;
 
-  private final LoopRef<Feeds> owner;
+  private final LoopRef<ReplicationSenders> owner;
   private final int brokerId;
   private final long brokerEpoch;
   private final Consumer<Delivery> out;
-  private final Map<Long, FeedStream> streams = new LinkedHashMap<>();
+  private final Map<Long, SenderStream> streams = new LinkedHashMap<>();
 
   /// Streams that wait until the metadata of both brokers and this broker's log are ready.
-  private final Map<PartitionId, FeedStream> held = new LinkedHashMap<>();
+  private final Map<PartitionId, SenderStream> held = new LinkedHashMap<>();
 
-  private final SequencedSet<FeedStream> inSync = new LinkedHashSet<>();
-  private final SequencedSet<FeedStream> catchingUp = new LinkedHashSet<>();
-  private final SequencedSet<FeedStream> lingering = new LinkedHashSet<>();
+  private final SequencedSet<SenderStream> inSync = new LinkedHashSet<>();
+  private final SequencedSet<SenderStream> catchingUp = new LinkedHashSet<>();
+  private final SequencedSet<SenderStream> lingering = new LinkedHashSet<>();
   private final List<Delivery.Part> parts = new ArrayList<>();
   private final List<Delivery.Correction> corrections = new ArrayList<>();
 
@@ -61,7 +61,8 @@ final class Feed {
   private boolean lingerDue;
 
   /// Callable anywhere.
-  Feed(LoopRef<Feeds> owner, int brokerId, long brokerEpoch, Consumer<Delivery> out) {
+  ReplicationSender(
+      LoopRef<ReplicationSenders> owner, int brokerId, long brokerEpoch, Consumer<Delivery> out) {
     this.owner = owner;
     this.brokerId = brokerId;
     this.brokerEpoch = brokerEpoch;
@@ -83,7 +84,7 @@ final class Feed {
     }
     Invariant.ordered(0, usedBytes, "only sent bytes are confirmed", this);
     for (Long number : poll.closes()) {
-      FeedStream stream = Objects.requireNonNull(streams.remove(number));
+      SenderStream stream = Objects.requireNonNull(streams.remove(number));
       held.remove(stream.partition(), stream);
       stream.end();
     }
@@ -98,14 +99,14 @@ final class Feed {
 
   /// Ends all streams because the link is lost.
   void close(int silentTicks) {
-    feeds().remove(this);
+    senders().remove(this);
     streams.values().forEach(stream -> stream.lost(silentTicks));
   }
 
   /// Serves the stream that is held for a partition, if that can be done now.
   void offer(PartitionId id) {
-    FeedStream stream = held.get(id);
-    StreamAcceptor leader = feeds().leader(id);
+    SenderStream stream = held.get(id);
+    StreamAcceptor leader = senders().leader(id);
     if (stream != null && leader != null && leader.admits(stream)) {
       held.remove(id);
       leader.serve(stream);
@@ -117,13 +118,13 @@ final class Feed {
   }
 
   /// Schedules a stream's next part.
-  void ready(FeedStream stream, boolean awaited) {
+  void ready(SenderStream stream, boolean awaited) {
     (awaited ? inSync : catchingUp).add(stream);
     sendSoon();
   }
 
   /// Schedules a stream's next part after the linger time.
-  void linger(FeedStream stream) {
+  void linger(SenderStream stream) {
     lingering.add(stream);
     if (!lingerDue) {
       lingerDue = true;
@@ -132,7 +133,7 @@ final class Feed {
   }
 
   /// Removes an ended stream from the schedule.
-  void forget(FeedStream stream) {
+  void forget(SenderStream stream) {
     inSync.remove(stream);
     catchingUp.remove(stream);
     lingering.remove(stream);
@@ -156,13 +157,13 @@ final class Feed {
     sendSoon();
   }
 
-  private Feeds feeds() {
+  private ReplicationSenders senders() {
     return owner.value().get();
   }
 
   private void open(Poll.Open open) {
-    feeds().add(this);
-    FeedStream stream = new FeedStream(this, open, feeds().context());
+    senders().add(this);
+    SenderStream stream = new SenderStream(this, open, senders().context());
     streams.put(open.stream(), stream);
     held.put(stream.partition(), stream);
     offer(stream.partition());
@@ -171,7 +172,7 @@ final class Feed {
   private void endLinger() {
     lingerDue = false;
     while (!lingering.isEmpty()) {
-      lingering.removeFirst().tell();
+      lingering.removeFirst().schedule();
     }
   }
 
@@ -189,7 +190,7 @@ final class Feed {
   private void send() {
     while (usedBytes < windowBytes && hasReady()) {
       inSyncsTurn = catchingUp.isEmpty() || (!inSyncsTurn && !inSync.isEmpty());
-      FeedStream stream = (inSyncsTurn ? inSync : catchingUp).removeFirst();
+      SenderStream stream = (inSyncsTurn ? inSync : catchingUp).removeFirst();
       lingering.remove(stream);
       int bytesMax = Math.clamp(stream.position().partBytesMax(), 1, windowBytes);
       usedBytes += bytesMax;

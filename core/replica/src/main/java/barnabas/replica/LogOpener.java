@@ -17,7 +17,7 @@ import java.util.Set;
 ///
 /// After a failure on a full disk, one waiting log is retried each second. Once one succeeds, all
 /// are retried.
-final class Openings {
+final class LogOpener {
   private static final long TRY_AGAIN_MS = 1_000;
 
   private final Loop loop;
@@ -27,11 +27,11 @@ final class Openings {
   /// assigned again waits until its predecessor's log has been opened and deleted.
   private final Map<LogId, Partition> underWay = new HashMap<>();
 
-  private final Set<Partition> withoutRoom = new LinkedHashSet<>();
+  private final Set<Partition> awaitingSpace = new LinkedHashSet<>();
   private boolean tryingAgain;
   private long endedCount;
 
-  Openings(Loop loop, Logs logs) {
+  LogOpener(Loop loop, Logs logs) {
     this.loop = loop;
     this.logs = logs;
   }
@@ -39,14 +39,14 @@ final class Openings {
   /// Opens a partition's log. If the partition is deleted meanwhile, so is the log.
   void open(Partition partition) {
     Replica replica = partition.replica();
-    replica.watch();
+    replica.requestHealthCheck();
     if (underWay.put(partition.id(), partition) != null) {
       return;
     }
     logs.open(
         partition.id(),
         replica.settings().log(),
-        new LogEvents(loop, replica),
+        new ReplicaLogListener(loop, replica),
         Outcome.of(
             log -> {
               replica.opened(log);
@@ -61,14 +61,14 @@ final class Openings {
 
   /// Deletes a partition's log, now or as soon as it is open.
   void delete(Partition partition) {
-    if (!underWay.containsKey(partition.id()) && !withoutRoom.remove(partition)) {
+    if (!underWay.containsKey(partition.id()) && !awaitingSpace.remove(partition)) {
       logs.delete(partition.id());
     }
   }
 
   /// Cancels the retries.
   void stop() {
-    withoutRoom.clear();
+    awaitingSpace.clear();
   }
 
   /// The number of finished attempts.
@@ -89,7 +89,7 @@ final class Openings {
     boolean again = OutOfRoom.causedBy(cause) && partition.replica().isWanted();
     partition.replica().openFailed(cause, again);
     if (again) {
-      withoutRoom.add(partition);
+      awaitingSpace.add(partition);
       tryAgainSoon();
     }
   }
@@ -103,7 +103,7 @@ final class Openings {
 
   private void tryAgain() {
     tryingAgain = false;
-    Iterator<Partition> waiting = withoutRoom.iterator();
+    Iterator<Partition> waiting = awaitingSpace.iterator();
     if (waiting.hasNext()) {
       Partition first = waiting.next();
       waiting.remove();
@@ -112,8 +112,8 @@ final class Openings {
   }
 
   private void openAll() {
-    List<Partition> waiting = List.copyOf(withoutRoom);
-    withoutRoom.clear();
+    List<Partition> waiting = List.copyOf(awaitingSpace);
+    awaitingSpace.clear();
     waiting.forEach(this::open);
   }
 }

@@ -10,16 +10,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The replication senders of one loop, one per follower link. Owned by that loop.
-public final class Feeds {
+public final class ReplicationSenders {
   private final ReplicationContext context;
   private final Function<PartitionId, @Nullable StreamAcceptor> leaders;
-  private final Set<Feed> feeds = new LinkedHashSet<>();
+  private final Set<ReplicationSender> feeds = new LinkedHashSet<>();
 
   /// The follower of each link to this broker, on any loop.
   private final List<Integer> linked = new ArrayList<>();
 
   /// @param leaders finds a partition of this loop that has followers
-  public Feeds(
+  public ReplicationSenders(
       ReplicationContext context, Function<PartitionId, @Nullable StreamAcceptor> leaders) {
     this.context = context;
     this.leaders = leaders;
@@ -33,11 +33,11 @@ public final class Feeds {
     return leaders.apply(id);
   }
 
-  void add(Feed feed) {
+  void add(ReplicationSender feed) {
     feeds.add(feed);
   }
 
-  void remove(Feed feed) {
+  void remove(ReplicationSender feed) {
     feeds.remove(feed);
   }
 
@@ -61,6 +61,6 @@ public final class Feeds {
 
   /// The same for all partitions.
   public void offerAll() {
-    feeds.forEach(Feed::offerAll);
+    feeds.forEach(ReplicationSender::offerAll);
   }
 }

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /// Times out the waiting requests of one loop's replicas. Visits only replicas with such requests,
 /// and has no timer while there are none. Owned by that loop.
-final class OverdueCheck {
+final class RequestTimeouts {
   private static final long INTERVAL_MS = 500;
 
   private final Loop loop;
@@ -19,7 +19,7 @@ final class OverdueCheck {
     boolean refuseOverdue(long nowNanos);
   }
 
-  OverdueCheck(Loop loop) {
+  RequestTimeouts(Loop loop) {
     this.loop = loop;
   }
 

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// Forwards a log's events to its replica's current role. Owned by the partition's loop.
-final class LogEvents implements LogListener {
-  private static final Logger LOG = LoggerFactory.getLogger(LogEvents.class);
+final class ReplicaLogListener implements LogListener {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaLogListener.class);
 
   private final Loop loop;
   private final Replica replica;
@@ -24,7 +24,7 @@ final class LogEvents implements LogListener {
   /// is a warning.
   private boolean undoing;
 
-  LogEvents(Loop loop, Replica replica) {
+  ReplicaLogListener(Loop loop, Replica replica) {
     this.loop = loop;
     this.replica = replica;
   }
@@ -70,7 +70,7 @@ final class LogEvents implements LogListener {
     LOG.atLevel(undoing ? Level.DEBUG : Level.WARN)
         .log("{}: appends from offset {} rolled back: {}", replica.name(), from, refusal.reason());
     undoing = true;
-    replica.troubled(refusal.reason());
+    replica.degrade(refusal.reason());
     if (replica.role() instanceof Role.Leading(Leader leader)) {
       leader.undone(from, refusal);
       replica.listeners().forEach(listener -> listener.undone(refusal));

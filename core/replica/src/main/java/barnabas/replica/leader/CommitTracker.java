@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// wait for it; appends with `acks=1` wait for the leader's safe offset. It does not advance while
 /// the ISR is below `min.insync.replicas`, so the replicas that left last have all committed
 /// records (KIP-966).
-public final class Progress {
+public final class CommitTracker {
   private static final AppendAnswer TIMED_OUT =
       AppendAnswer.unsettled(ErrorCode.REQUEST_TIMED_OUT, "not committed in time");
 
@@ -55,7 +55,7 @@ public final class Progress {
 
   /// @param waited called when an append begins to wait, so that its timeout is checked
   /// @param committed called when the high watermark has advanced
-  public Progress(
+  public CommitTracker(
       Loop loop,
       PartitionLog log,
       Leadership leadership,
@@ -169,23 +169,23 @@ public final class Progress {
     untilSafe.release(log.safeOffset());
     if (moveHighWatermark()) {
       untilCommitted.release(highWatermark);
-      watches.tellAll();
+      watches.fireAll();
       committed.run();
     }
     if (untilDeleted != null) {
       untilDeleted.release(lowWatermark());
     }
     if (followers != null) {
-      refuseHopeless();
+      refuseIfBlocked();
       followers.highWatermarkChecked();
     }
   }
 
   /// Passes the appends that end after `keptEnd` to `refuse`.
-  void refuseBehind(long keptEnd, Consumer<AppendRequest> refuse) {
+  void refuseAfter(long keptEnd, Consumer<AppendRequest> refuse) {
     epochStartOffset = Math.min(epochStartOffset, log.endOffset());
-    untilCommitted.refuseBehind(keptEnd, refuse);
-    untilSafe.refuseBehind(keptEnd, refuse);
+    untilCommitted.refuseAfter(keptEnd, refuse);
+    untilSafe.refuseAfter(keptEnd, refuse);
   }
 
   /// Fails the appends that have timed out, and returns whether others still wait.
@@ -229,10 +229,10 @@ public final class Progress {
     Invariant.check(stopped == null, "a leader stops once", log.id());
     stopped = answer;
     if (untilDeleted != null) {
-      untilDeleted.refuseBehind(-1, answer);
+      untilDeleted.refuseAfter(-1, answer);
     }
-    refuseBehind(-1, request -> request.answer(answer));
-    watches.tellAll();
+    refuseAfter(-1, request -> request.answer(answer));
+    watches.fireAll();
   }
 
   private void park(ParkedAppends among, AppendRequest request, long end, AppendAnswer answer) {
@@ -242,19 +242,19 @@ public final class Progress {
     }
     among.park(request, end, answer, loop.nanos() + request.timeoutMs() * NANOS_PER_MS);
     waited.run();
-    refuseHopeless();
+    refuseIfBlocked();
   }
 
   /// Fails the waiting appends at once if the high watermark can't advance. Their records stay in
   /// the log.
-  private void refuseHopeless() {
+  private void refuseIfBlocked() {
     Refusal refusal = refusal(AppendRequest.ACKS_ALL);
     if (refusal != null && !untilCommitted.isEmpty()) {
       ErrorCode code =
           refusal.code() == ErrorCode.NOT_ENOUGH_REPLICAS
               ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
               : refusal.code();
-      untilCommitted.refuseBehind(highWatermark, AppendAnswer.unsettled(code, refusal.reason()));
+      untilCommitted.refuseAfter(highWatermark, AppendAnswer.unsettled(code, refusal.reason()));
       untilCommitted.release(highWatermark);
     }
   }
@@ -295,11 +295,11 @@ public final class Progress {
   private static final class Waiter implements AppendListener {
     private static final AppendAnswer DONE = AppendAnswer.refused(ErrorCode.NONE, null);
 
-    private final Consumer<ErrorCode> hearing;
+    private final Consumer<ErrorCode> callback;
     private boolean answered;
 
     private Waiter(Consumer<ErrorCode> hearing) {
-      this.hearing = hearing;
+      this.callback = hearing;
     }
 
     static AppendRequest request(int timeoutMs, Consumer<ErrorCode> hearing) {
@@ -310,7 +310,7 @@ public final class Progress {
     @Override
     public void appended(int slot, AppendAnswer answer) {
       answered = true;
-      hearing.accept(answer.error());
+      callback.accept(answer.error());
     }
 
     @Override

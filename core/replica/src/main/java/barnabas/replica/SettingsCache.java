@@ -14,7 +14,7 @@ import java.util.function.BiFunction;
 
 /// Caches each topic's settings until its configs change, so that a fail-over parses none. Owned by
 /// the partitions' loop.
-final class KeptSettings {
+final class SettingsCache {
   /// The shared key of all topics that are not internal and have no configs of their own.
   private static final String PLAIN = "";
 
@@ -22,7 +22,7 @@ final class KeptSettings {
   private final BiFunction<ClusterImage, String, PartitionSettings> reader;
   private final Map<String, PartitionSettings> kept = new HashMap<>();
 
-  KeptSettings(int brokerId, BiFunction<ClusterImage, String, PartitionSettings> reader) {
+  SettingsCache(int brokerId, BiFunction<ClusterImage, String, PartitionSettings> reader) {
     this.brokerName = ConfigResource.broker(brokerId).name();
     this.reader = reader;
   }

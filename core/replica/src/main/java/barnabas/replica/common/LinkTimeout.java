@@ -4,7 +4,7 @@ import barnabas.link.Link;
 import barnabas.world.Loop;
 
 /// Closes a link on which nothing arrives for several ticks. Owned by the link's loop.
-public final class Silence {
+public final class LinkTimeout {
   /// After this many ticks without data, the peer counts as unreachable.
   public static final int TICKS_MAX = 3;
 

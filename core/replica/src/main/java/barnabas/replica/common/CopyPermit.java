@@ -6,17 +6,17 @@ import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
 
 /// A permit to copy one part of a stream, from its request to its end. Owned by the stream's loop.
-public final class Turn {
+public final class CopyPermit {
   private final Loop loop;
   private final int bytesMax;
   private final IntConsumer begins;
-  private final ObjIntConsumer<Turn> ends;
+  private final ObjIntConsumer<CopyPermit> ends;
   private boolean begun;
   private boolean ended;
 
   /// @param begins receives the part's maximum size when the permit is granted
   /// @param ends receives the part's actual size
-  public Turn(Loop loop, int bytesMax, IntConsumer begins, ObjIntConsumer<Turn> ends) {
+  public CopyPermit(Loop loop, int bytesMax, IntConsumer begins, ObjIntConsumer<CopyPermit> ends) {
     this.loop = loop;
     this.bytesMax = bytesMax;
     this.begins = begins;

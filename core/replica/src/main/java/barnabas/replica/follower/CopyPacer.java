@@ -1,6 +1,6 @@
 package barnabas.replica.follower;
 
-import barnabas.replica.common.Turn;
+import barnabas.replica.common.CopyPermit;
 import barnabas.world.Loop;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A producer's batch therefore queues behind at most one such part, on the link or at a disk. The
 /// pause grows with the time from request to sync, so the copy adapts to any bottleneck without a
 /// configured rate.
-final class Pace {
+final class CopyPacer {
   private static final int PART_BYTES = 1 << 20;
   private static final int RESTS_PER_TURN = 1;
   private static final long REST_MS_MAX = 50;
@@ -22,19 +22,19 @@ final class Pace {
   private static final long TURN_MS_MAX = 250;
 
   private final Loop loop;
-  private final SequencedSet<Turn> waiting = new LinkedHashSet<>();
-  private @Nullable Turn current;
+  private final SequencedSet<CopyPermit> waiting = new LinkedHashSet<>();
+  private @Nullable CopyPermit current;
   private long beganNanos;
 
   /// Grants the next permit; null if one can be granted at once.
   private Loop.@Nullable Timer timer;
 
-  Pace(Loop loop) {
+  CopyPacer(Loop loop) {
     this.loop = loop;
   }
 
-  Turn ask(IntConsumer begins) {
-    Turn turn = new Turn(loop, PART_BYTES, begins, this::end);
+  CopyPermit ask(IntConsumer begins) {
+    CopyPermit turn = new CopyPermit(loop, PART_BYTES, begins, this::end);
     waiting.add(turn);
     if (timer == null) {
       next();
@@ -43,13 +43,13 @@ final class Pace {
   }
 
   /// Grants a permit at once, outside the queue.
-  Turn hurry(IntConsumer begins) {
-    Turn turn = new Turn(loop, PART_BYTES, begins, this::end);
+  CopyPermit hurry(IntConsumer begins) {
+    CopyPermit turn = new CopyPermit(loop, PART_BYTES, begins, this::end);
     turn.begin();
     return turn;
   }
 
-  private void end(Turn turn, int copiedBytes) {
+  private void end(CopyPermit turn, int copiedBytes) {
     waiting.remove(turn);
     if (turn == current && timer != null) {
       long restMs = Math.ceilDiv(RESTS_PER_TURN * (loop.nanos() - beganNanos), 1_000_000);

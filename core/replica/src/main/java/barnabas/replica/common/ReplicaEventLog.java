@@ -10,15 +10,15 @@ import org.slf4j.LoggerFactory;
 
 /// Logs an event that affects many replicas at about the same time in one line. Owned by their
 /// loop.
-public final class ReplicaNews {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaNews.class);
+public final class ReplicaEventLog {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaEventLog.class);
   private static final long GATHER_MS = 50;
   private static final int NAMES_MAX = 8;
 
   private final Loop loop;
   private final Map<String, Line> lines = new LinkedHashMap<>();
 
-  public ReplicaNews(Loop loop) {
+  public ReplicaEventLog(Loop loop) {
     this.loop = loop;
   }
 

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// Owned by the partition's loop.
 ///
 /// A stream is held at first, served once the logs are known to agree, and finally ended.
-public final class FeedStream {
-  private final Feed feed;
+public final class SenderStream {
+  private final ReplicationSender sender;
   private final Poll.Open position;
-  private final Allowance allowance;
+  private final SendCredit credit;
   private Poll.Report reported;
   private long nextOffset;
   private @Nullable StreamSource source;
@@ -27,10 +27,10 @@ public final class FeedStream {
   /// Whether the last read failed. The next one waits for a tick.
   private boolean failed;
 
-  FeedStream(Feed feed, Poll.Open position, ReplicationContext context) {
-    this.feed = feed;
+  SenderStream(ReplicationSender feed, Poll.Open position, ReplicationContext context) {
+    this.sender = feed;
     this.position = position;
-    this.allowance = new Allowance(context, feed.brokerId(), this::resume);
+    this.credit = new SendCredit(context, feed.brokerId(), this::resume);
     this.reported =
         Poll.Report.DEFAULT
             .withStartOffset(position.startOffset())
@@ -39,12 +39,12 @@ public final class FeedStream {
   }
 
   public int followerId() {
-    return feed.brokerId();
+    return sender.brokerId();
   }
 
   /// The broker epoch of the follower's process.
   public long followerEpoch() {
-    return feed.brokerEpoch();
+    return sender.brokerEpoch();
   }
 
   /// The follower's log when the stream began.
@@ -67,16 +67,16 @@ public final class FeedStream {
   public void serve(StreamSource leader) {
     Invariant.check(source == null, "a stream is served once", position);
     source = leader;
-    tell();
+    schedule();
     count();
   }
 
   void take(Poll.Report report) {
     if (report.watched() && !reported.watched()) {
-      tell();
+      schedule();
     }
     reported = report;
-    if (allowance.take(report)) {
+    if (credit.take(report)) {
       resume();
     }
     count();
@@ -86,32 +86,32 @@ public final class FeedStream {
   /// time.
   public void wake() {
     if (source != null && allowedBytes(source) == 0) {
-      feed.linger(this);
+      sender.linger(this);
     } else {
-      tell();
+      schedule();
     }
   }
 
   /// Schedules throttled records if there is credit now.
   public void resume() {
     if (source != null && hasBacklog(source) && allowedBytes(source) > 0) {
-      tell();
+      schedule();
     }
   }
 
   /// Sends a part soon, with or without records.
-  void tell() {
+  void schedule() {
     if (source != null && !reading && !failed) {
-      feed.ready(this, source.isAwaited());
+      sender.ready(this, source.isAwaited());
     }
   }
 
   /// Schedules new offsets: at once if consumers wait at the follower, else after the linger time.
   public void offsetsMoved() {
     if (reported.watched()) {
-      tell();
+      schedule();
     } else {
-      feed.linger(this);
+      sender.linger(this);
     }
   }
 
@@ -126,8 +126,8 @@ public final class FeedStream {
   public void end() {
     StreamSource served = source;
     source = null;
-    feed.forget(this);
-    allowance.spend(0);
+    sender.forget(this);
+    credit.spend(0);
     if (served != null) {
       served.ended();
     }
@@ -136,7 +136,7 @@ public final class FeedStream {
   /// Ends the stream with a correction for the follower's log.
   public void end(Delivery.Correction correction) {
     end();
-    feed.deliver(correction.withStream(position.stream()));
+    sender.deliver(correction.withStream(position.stream()));
   }
 
   /// Ends the stream because its link is lost.
@@ -182,7 +182,7 @@ public final class FeedStream {
   private int allowedBytes(StreamSource served) {
     return isExempt(served) || !hasBacklog(served)
         ? Integer.MAX_VALUE
-        : allowance.claim(served.replica());
+        : credit.claim(served.replica());
   }
 
   /// A follower that producers wait for is never throttled.
@@ -201,9 +201,9 @@ public final class FeedStream {
         Invariant.ordered(nextOffset, next, "a stream moves forward", position);
         nextOffset = next;
         if (records.size() > 0) {
-          allowance.spend(records.size());
+          credit.spend(records.size());
         }
-        feed.deliver(served.part(position.stream(), epoch, records));
+        sender.deliver(served.part(position.stream(), epoch, records));
         resume();
       }
       case ReadResult.OutOfRange _ -> end(Delivery.Correction.DEFAULT);
