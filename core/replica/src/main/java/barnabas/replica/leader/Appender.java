@@ -335,7 +335,11 @@ final class Appender {
     AppendResult result = log.append(batch.bytes());
     if (result instanceof AppendResult.Appended(long baseOffset, long endOffset)) {
       Invariant.equal(baseOffset, batch.baseOffset(), "a batch gets the assigned offset", log.id());
-      Invariant.equal(endOffset, log.endOffset(), "a batch is appended at the end", log.id());
+      // A write that fails at once is already rolled back. The log reports that later.
+      Invariant.check(
+          endOffset == log.endOffset() || !log.takesAppends(),
+          "a batch is appended at the end",
+          log.id());
       counts.appended(batch.recordCount(), batch.sizeInBytes());
     }
     return result;
