@@ -4,6 +4,7 @@ import barnabas.log.file.LogId;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatches;
 import barnabas.world.DiskFile;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import barnabas.world.OutOfRoom;
 import barnabas.world.Outcome;
@@ -238,6 +239,7 @@ final class AppendQueue {
 
   /// Resumes at the log's end after a cut. Everything before it is written and synced.
   void restart() {
+    Invariant.equal(offsets.synced(), offsets.end(), "a truncated log is synced", log());
     dropWaiting();
     notedOffset = Math.min(notedOffset, offsets.synced());
     writing.clear();
@@ -300,6 +302,8 @@ final class AppendQueue {
     }
     while (!writing.isEmpty() && writing.getFirst().written) {
       Append next = writing.removeFirst();
+      Invariant.ordered(
+          next.baseOffset, offsets.written(), "appends are written without gaps", log());
       offsets.written(next.endOffset);
       if (next.relaxed) {
         countUnsynced(next);
@@ -363,6 +367,8 @@ final class AppendQueue {
 
   private void ended(Append append) {
     underWay--;
+    Invariant.ordered(0, underWay, "each operation ends once", log());
+    Invariant.ordered(1, append.holders, "an append is released once", log());
     if (--append.holders == 0) {
       release(append);
     }

@@ -1,5 +1,7 @@
 package barnabas.log;
 
+import barnabas.world.Invariant;
+
 /// The offsets of a log: start ≤ safe ≤ written ≤ end, and synced ≤ written. They change only here,
 /// and move back only on a rollback or truncation. Owned by the log's loop.
 final class LogOffsets {
@@ -13,7 +15,7 @@ final class LogOffsets {
 
   /// The offsets of a log whose files were synced.
   LogOffsets(long start, long end) {
-    require(start <= end);
+    ordered(start, end, "start <= end");
     this.start = start;
     this.safe = end;
     this.synced = end;
@@ -54,23 +56,26 @@ final class LogOffsets {
   /// Advances the committed offset to `to`, but not beyond the safe offset.
   void committed(long to) {
     committed = Math.max(committed, Math.min(to, safe));
+    ordered(committed, safe, "committed <= safe");
   }
 
   /// Advances the end offset.
   void appended(long to) {
-    require(to > end);
+    ordered(end + 1, to, "an append raises the end offset");
     end = to;
   }
 
   /// Advances the written offset.
   void written(long to) {
-    require(to >= written && to <= end);
+    ordered(written, to, "the written offset rises");
+    ordered(to, end, "written <= end");
     written = to;
   }
 
   /// Advances the synced offset.
   void synced(long to) {
-    require(to >= synced && to <= written);
+    ordered(synced, to, "the synced offset rises");
+    ordered(to, written, "synced <= written");
     synced = to;
   }
 
@@ -78,7 +83,7 @@ final class LogOffsets {
   ///
   /// @return whether it changed
   boolean safe(long to) {
-    require(to <= written);
+    ordered(to, written, "safe <= written");
     boolean forward = to > safe;
     safe = Math.max(safe, to);
     return forward;
@@ -86,20 +91,21 @@ final class LogOffsets {
 
   /// Rolls back the records from `from` on, none of which was written.
   void undone(long from) {
-    require(from >= written && from <= end);
+    ordered(written, from, "written records are not rolled back");
+    ordered(from, end, "a rollback lowers the end offset");
     end = from;
   }
 
   /// Advances the start offset.
   void startsAt(long offset) {
-    require(offset <= safe);
+    ordered(offset, safe, "start <= safe");
     start = Math.max(start, offset);
   }
 
   /// Resets the offsets after a cut. The remaining records are synced; the caller still has to mark
   /// them safe.
   void cut(long from, long to) {
-    require(from <= to);
+    ordered(from, to, "start <= end");
     start = from;
     committed = Math.min(committed, to);
     safe = Math.min(safe, to);
@@ -108,10 +114,8 @@ final class LogOffsets {
     end = to;
   }
 
-  private void require(boolean holds) {
-    if (!holds) {
-      throw new IllegalStateException("log offsets are out of order: " + this);
-    }
+  private void ordered(long low, long high, String rule) {
+    Invariant.ordered(low, high, rule, this);
   }
 
   @Override

@@ -8,6 +8,7 @@ import barnabas.log.file.SegmentFacts;
 import barnabas.log.file.SegmentTimes;
 import barnabas.world.Disk;
 import barnabas.world.Folder;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import barnabas.world.OutOfRoom;
 import barnabas.world.Outcome;
@@ -250,6 +251,7 @@ public final class Segments {
   /// created.
   Segment roll(Consumer<@Nullable IOException> then) {
     long base = active().nextOffset();
+    Invariant.equal(base, state.offsets().end(), "a new segment begins at the end", log);
     Segment added = new Segment(new SegmentFacts(base, 0, base), environment.readBlocks());
     all.add(added);
     Opening first = new Opening(environment.segmentFiles(), then);
@@ -308,6 +310,7 @@ public final class Segments {
 
   /// Replaces adjacent segments with a new one. The caller must close the old ones.
   public Segment swap(List<Segment> old, SegmentFacts facts) {
+    Invariant.check(hasInOrder(old), "only adjacent segments are replaced", log);
     int index = all.indexOf(old.getFirst());
     all.removeAll(old);
     rewritten(old);
@@ -354,11 +357,13 @@ public final class Segments {
 
   /// Takes the first segment out of the list.
   Segment removeFirst() {
+    Invariant.check(all.size() > 1, "the active segment is not deleted", log);
     return all.removeFirst();
   }
 
   /// Replaces all segments. The caller must close the old ones.
   void replace(List<SegmentFacts> facts) {
+    Invariant.check(!facts.isEmpty(), "a log has an active segment", log);
     all.clear();
     opening.clear();
     if (copying != null) {

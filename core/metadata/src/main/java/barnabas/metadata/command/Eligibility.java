@@ -5,8 +5,10 @@ import static barnabas.metadata.image.PartitionState.NO_LEADER;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.Move;
 import barnabas.metadata.image.PartitionState;
+import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -325,13 +327,26 @@ final class Eligibility {
     if (move != null) {
       advance(move);
     }
-    if (leader == NO_LEADER ? !isr.isEmpty() : !isr.contains(leader)) {
-      throw new IllegalStateException("leader " + leader + " with ISR " + isr + " after " + before);
-    }
+    checkInvariants();
     // The first comparison of two records takes milliseconds to link; a fail-over needs none.
     boolean moved = altered || deposed || isr.size() != before.isr().size();
     boolean same = !moved && state(before.partitionEpoch()).equals(before);
     return same ? null : state(Math.addExact(before.partitionEpoch(), 1));
+  }
+
+  private void checkInvariants() {
+    Invariant.check(
+        leader == NO_LEADER ? isr.isEmpty() : isr.contains(leader),
+        "the leader is in the ISR, and there is no ISR without a leader",
+        before);
+    Invariant.check(replicas.containsAll(isr), "the ISR consists of replicas", before);
+    Invariant.check(replicas.containsAll(elr), "the ELR consists of replicas", before);
+    Invariant.check(Collections.disjoint(isr, elr), "ISR and ELR are disjoint", before);
+    if (leader != NO_LEADER && leader != before.leader()) {
+      boolean complete = altered || before.isr().contains(leader) || before.elr().contains(leader);
+      Invariant.check(complete || mayLose, "a clean election chooses from ISR or ELR", before);
+      Invariant.check(active.test(leader), "a new leader is not fenced", before);
+    }
   }
 
   private boolean needsNewLeaderEpoch() {

@@ -25,6 +25,7 @@ import barnabas.quorum.Consensus;
 import barnabas.quorum.Consensus.Proposal;
 import barnabas.quorum.Consensus.Rejection;
 import barnabas.wire.ErrorCode;
+import barnabas.world.Invariant;
 import barnabas.world.Randomness;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -243,6 +244,7 @@ public final class Controller {
 
   private static List<Step> steps(ClusterImage newest, List<Event> events, boolean divisible) {
     Features.requireReadable(newest, events);
+    checkEpochs(newest, events);
     int most = divisible ? ENTRY_EVENTS_MAX : events.size();
     List<Step> steps = new ArrayList<>();
     ClusterImage image = newest;
@@ -252,6 +254,19 @@ public final class Controller {
       steps.add(new Step(Entries.encode(some), image));
     }
     return steps;
+  }
+
+  /// Brokers and clients discard a partition state whose epochs are not the newest.
+  private static void checkEpochs(ClusterImage image, List<Event> events) {
+    for (Event event : events) {
+      if (event instanceof PartitionSet next
+          && image.partition(new PartitionId(next.topicId(), next.index()))
+              instanceof PartitionState last) {
+        Invariant.ordered(
+            last.partitionEpoch() + 1L, next.partitionEpoch(), "partition epochs rise", next);
+        Invariant.ordered(last.leaderEpoch(), next.leaderEpoch(), "leader epochs rise", next);
+      }
+    }
   }
 
   /// Answers in the order of the commands, up to one that still waits.
@@ -328,6 +343,7 @@ public final class Controller {
 
     private void arrived(int outcomes) {
       awaited -= outcomes;
+      Invariant.ordered(0, awaited, "each proposal has one outcome", command);
       answerWhatIsCommitted();
     }
 

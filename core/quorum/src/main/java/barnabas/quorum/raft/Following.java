@@ -2,6 +2,7 @@ package barnabas.quorum.raft;
 
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,6 +106,8 @@ final class Following {
   /// there.
   private void accept(long index, long commitIndex) {
     matchIndex = Math.max(matchIndex, index);
+    Invariant.ordered(matchIndex, log.lastIndex(), "match index <= last index", state.self);
+    Invariant.ordered(log.lastTerm(), state.term(), "no entry is of a future term", state.self);
     state.commitUpTo(Math.min(commitIndex, matchIndex));
     answer(true, matchIndex);
   }
@@ -166,7 +169,8 @@ final class Following {
 
   private void requirePossible(long index, int term) {
     if (index < 0 || term < 0 || term > state.term()) {
-      throw new MalformedMessageException("impossible log position: entry " + index + " of term " + term);
+      throw new MalformedMessageException(
+          "impossible log position: entry " + index + " of term " + term);
     }
   }
 }

@@ -1,6 +1,7 @@
 package barnabas.quorum.raft;
 
 import barnabas.wire.MalformedMessageException;
+import barnabas.world.Invariant;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,6 +35,9 @@ final class Leading {
   Leading(RaftState state) {
     this.state = state;
     this.log = state.log;
+    Invariant.check(
+        state.self.equals(state.ballot().vote()), "a leader has voted for itself", state.self);
+    Invariant.ordered(log.lastTerm(), state.term() - 1L, "a term has one leader", state.self);
     state.peers.keySet().forEach(this::connected);
     firstIndex = appendBarrier();
     recentIndex = firstIndex;
@@ -113,6 +117,10 @@ final class Leading {
     if (log.commitIndex() < log.lastIndex()) {
       long synced = log.voters().reached(this::storedIndex, this::isOutdated);
       if (isOfThisTerm(synced)) {
+        Invariant.check(
+            synced <= log.commitIndex() || log.termAt(synced) == state.term(),
+            "a leader commits by an entry of its own term",
+            state.self);
         state.commitUpTo(synced);
       }
     }

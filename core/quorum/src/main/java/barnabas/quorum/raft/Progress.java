@@ -1,5 +1,6 @@
 package barnabas.quorum.raft;
 
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,6 +128,8 @@ public final class Progress {
     } else if (answer.round() >= dataRound) {
       nextIndex = Math.max(matchIndex, answer.index()) + 1;
     }
+    Invariant.ordered(matchIndex + 1, nextIndex, "match index < next index", peer);
+    Invariant.ordered(nextIndex, log.lastIndex() + 1, "next index <= last index + 1", peer);
   }
 
   /// Sends what is due: data, a new commit index, or a heartbeat.

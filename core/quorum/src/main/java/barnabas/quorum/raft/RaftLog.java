@@ -1,5 +1,6 @@
 package barnabas.quorum.raft;
 
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,10 +112,12 @@ final class RaftLog {
     require(index >= commitIndex, "committed entries must not be truncated");
     entries.subList(countUpTo(index), entries.size()).clear();
     voterSets.removeIf(voters -> voters.index() > index);
+    require(!voterSets.isEmpty(), "a truncation must leave a voter set");
     forgetStoredBehind(index);
   }
 
   LogEntry commitNext() {
+    require(commitIndex < lastIndex(), "only existing entries are committed");
     return entry(++commitIndex);
   }
 
@@ -134,9 +137,11 @@ final class RaftLog {
   /// Installs a snapshot of this node's own state.
   ///
   /// @param keepsTail whether the entries since the previous snapshot stay in memory, for slightly
-  /// lagging nodes
+  ///   lagging nodes
   void compact(long index, List<ByteBuffer> pieces, boolean keepsTail) {
-    require(index > snapshot.index() && index <= commitIndex, "a snapshot must be committed and newer than the previous one");
+    require(
+        index > snapshot.index() && index <= commitIndex,
+        "a snapshot must be committed and newer than the previous one");
     long newBase = Math.max(snapshot.index(), keepsTail ? 0 : Math.min(index, storedIndex));
     snapshot = new LogSnapshot(index, termAt(index), votersAt(index), pieces);
     voterSets.removeIf(voters -> voters.index() < snapshot.voters().index());
@@ -150,6 +155,8 @@ final class RaftLog {
   }
 
   void endWrite() {
+    require(storedIndex <= writingIndex, "a write must not lower the stored index");
+    require(writingIndex <= lastIndex(), "only existing entries are stored");
     storedIndex = writingIndex;
   }
 
@@ -164,10 +171,12 @@ final class RaftLog {
   }
 
   private void require(boolean holds, String invariant) {
-    if (!holds) {
-      throw new IllegalStateException(
-          "%s: base %d, committed %d, last %d"
-              .formatted(invariant, baseIndex, commitIndex, lastIndex()));
-    }
+    Invariant.check(holds, invariant, this);
+  }
+
+  @Override
+  public String toString() {
+    return "Raft log (base %d, committed %d, last %d)"
+        .formatted(baseIndex, commitIndex, lastIndex());
   }
 }

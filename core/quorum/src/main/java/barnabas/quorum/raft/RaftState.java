@@ -1,5 +1,6 @@
 package barnabas.quorum.raft;
 
+import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,13 +44,15 @@ final class RaftState {
   }
 
   void enter(int term) {
-    if (term <= term()) {
-      throw new IllegalStateException("term " + term + " follows term " + term());
-    }
+    Invariant.ordered(term() + 1L, term, "terms rise", self);
     ballot = new Ballot(term, null, isOutdated());
   }
 
   void voteFor(NodeKey candidate) {
+    Invariant.check(
+        ballot.vote() == null || candidate.equals(ballot.vote()),
+        "a node votes once per term",
+        self);
     ballot = new Ballot(term(), candidate, isOutdated());
   }
 
@@ -72,7 +75,10 @@ final class RaftState {
   void readmit(NodeKey leader) {
     if (isOutdated()) {
       ballot = new Ballot(term(), leader, false);
-      LOG.info("node {} has recovered all metadata that it may have lost, in term {}", self.nodeId(), term());
+      LOG.info(
+          "node {} has recovered all metadata that it may have lost, in term {}",
+          self.nodeId(),
+          term());
     }
   }
 
