@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// The test speaks for broker 3, whose own link to the leader is cut, while a record waits for it.
+/// Tests the replication protocol by impersonating broker 3, whose own link to the leader is cut,
+/// while a record waits for its acknowledgement.
 class ReplicationLinkTest {
   private final ThreeReplicas three = new ThreeReplicas();
   private final SimNode machine = three.world.node("follower");
