@@ -96,41 +96,44 @@ without_progress() {
   grep --line-buffered -vE '^\[INFO\] *($|-|Building |Skipping |skip |Scanning |Reactor |Regist|Recompiling |Nothing |Copying |Results:|Finished |Not compiling|No tests|Using |T E S T S|Running |.* SUCCESS \[|.*\[(jar|pom)\]$)' || true
 }
 
+# Compiles modules and their dependencies, and runs the tests that standard input lists.
+#   test_modules MODULES [MAVEN OPTION...]
+test_modules() {
+  local projects=${1/core\/replica/core/replica core/broker} phase=test
+  if tr ' ' '\n' <<<"$projects" | grep -qE "$needs_build"; then
+    step build ./barnabas build -DskipTests "${@:2}" verify </dev/null && run_tests tests 0
+    return
+  fi
+  # The launcher compiles against jars. Maven would recompile everything if the class path changed to folders.
+  if ! tr ' ' '\n' <<<"$projects" | grep -qv '^core/'; then phase=package; fi
+  cat >"$logs/tests.tests"
+  step tests maven -pl "${projects// /,}" -am -Dsurefire.includesFile="$logs/tests.tests" \
+    ${SEEDS:+-Dbarnabas.seeds="$SEEDS"} "${@:2}" "$phase" </dev/null | without_progress
+}
+
 check_module() {
-  local module=$1 class=${2%%#*} projects=$1 tests
+  local module=$1 class=${2%%#*} tests
   tests=$(tests_for "$module")
   if [ -n "$class" ]; then
     tests=$(grep -E "/$class(Test)?\.java\$" <<<"$tests") || { echo "$module has no test class $class" >&2; exit 2; }
     [[ $2 != *'#'* ]] || tests=$(sed "s/\$/#${2#*#}/" <<<"$tests")
   fi
   [ -n "$tests" ] || { echo "$module has no tests of its own" >&2; exit 2; }
-  [ "$module" != core/replica ] || projects+=,core/broker
   [[ $module != core/* ]] || : "${SEEDS:=$few_seeds}"
   begin
-  if [[ $module =~ $needs_build ]]; then
-    step build ./barnabas build -Dlint.skip -DskipTests verify
-    run_tests tests 0 <<<"$tests"
-  else
-    echo "$tests" >"$logs/tests.tests"
-    step tests maven -Dlint.skip -pl "$projects" -am -Dsurefire.includesFile="$logs/tests.tests" \
-      ${SEEDS:+-Dbarnabas.seeds="$SEEDS"} test | without_progress
-  fi
-  require_tests
-}
-
-# Surefire passes if a method name matches nothing.
-require_tests() {
+  test_modules "$module" -Dlint.skip <<<"$tests"
+  # Surefire passes if a method name matches nothing.
   grep -q 'Tests run: [1-9]' "$logs/tests.log" || { echo "no test has run" >&2; exit 2; }
 }
 
-# Prints the modules with files that differ from a commit. The rules check all Java files and pages, and compat the scripts.
+# Prints the modules with files that differ from a commit. `rules` checks the pages, and `compat` the scripts.
 changed_modules() {
   local file
   { git diff --name-only --no-renames "$1" -- && git ls-files --others --exclude-standard; } | while read -r file; do
     case $file in
       pom.xml | .mvn/*) modules_like -v "$needs_build" ;;
       barnabas | packaging/* | Dockerfile) echo workshop/compat ;;
-      *.java | *.md) echo workshop/rules ;;
+      *.md) echo workshop/rules ;;
     esac
     while [[ $file = */* ]]; do
       file=${file%/*}
@@ -140,21 +143,27 @@ changed_modules() {
 }
 
 check_changed() {
-  local changed compile=compile_all
-  changed=$(changed_modules "$1")
+  local module
+  changed=$(changed_modules "$1" | paste -sd ' ')
   [ -n "$changed" ] || { echo "no module differs from $1"; return; }
-  # shellcheck disable=SC2086
-  set -- $changed
-  echo "testing $*"
-  if grep -qE "$needs_build" <<<"$changed"; then compile=build_all; fi
+  echo "testing $changed"
+  # Error Prone sees only what is compiled.
+  for module in $changed; do rm -rf "$module"/target/{classes,test-classes}; done
   begin
-  both check_format "$compile"
-  tests_for "$@" | run_tests tests 0
+  both check_format changed_tests
+}
+
+# The last pattern matches no test: Surefire would take an empty list for all tests.
+# shellcheck disable=SC2086
+changed_tests() { { tests_for $changed; echo none.java; } | test_modules "$changed"; }
+
+check_lint() {
+  begin
+  both check_format compile_all
 }
 
 check_quick() {
-  begin
-  both check_format compile_all
+  check_lint
   # shellcheck disable=SC2046
   tests_of $(modules_like -v "$needs_build") | run_tests tests 0 -DexcludedGroups=simulator
 }
