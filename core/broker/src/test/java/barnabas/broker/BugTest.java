@@ -4,6 +4,7 @@ import static barnabas.broker.OneNode.batch;
 import static barnabas.broker.OneNode.only;
 import static barnabas.broker.OneNode.produce;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.broker.session.SessionLimits;
 import barnabas.sim.ports.SimTuning;
@@ -50,6 +51,7 @@ class BugTest {
             SessionLimits.DEFAULT,
             Map.of("offsets.topic.num.partitions", "1"),
             real -> disk = new BuggyDisk(real));
+    node.expectsBugs = true;
     node.createTopic("flights", 1);
     node.createTopic("bystander", 1);
     caller = node.caller();
@@ -75,6 +77,16 @@ class BugTest {
 
     assertThat(ErrorCode.of(answer.errorCode())).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
     assertThat(caller.awaitClosed()).isTrue();
+  }
+
+  @Test
+  void aBugFailsATestThatDoesNotExpectIt() {
+    node.expectsBugs = false;
+    disk.buggy = true;
+
+    caller.send(DescribeLogDirsRequest.DEFAULT, 5);
+
+    assertThatThrownBy(() -> node.world.runFor(1_000)).hasStackTraceContaining("caught a bug");
   }
 
   @Test

@@ -75,7 +75,10 @@ class NodeTest {
       node.createTopic("flights", 2 * loops);
       node.machine.kill();
       node.start();
-      node.caller().call(produce("flights", 0, batch("x")), 12, ProduceResponse.class);
+
+      var answer = node.caller().call(produce("flights", 0, batch("x")), 12, ProduceResponse.class);
+
+      assertThat(only(answer).errorCode()).as("seed %d", seed).isZero();
     }
   }
 

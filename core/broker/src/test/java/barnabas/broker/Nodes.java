@@ -129,7 +129,7 @@ public final class Nodes {
             machine.network(),
             machine.work(),
             machine.randomness(),
-            machine.meter());
+            new BugFailingMeter(machine.meter(), world, () -> false));
     Node node =
         new Node(
             ports, settings(id), interception, reason -> failures.put(id, reason.getMessage()));

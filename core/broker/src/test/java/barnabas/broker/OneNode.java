@@ -62,6 +62,9 @@ public final class OneNode {
   private boolean up;
   String failure;
 
+  /// Unless this is set, a bug that the broker contains fails the test.
+  boolean expectsBugs;
+
   OneNode(SimWorld world) {
     this(world, 2, SessionLimits.DEFAULT, Map.of());
   }
@@ -136,7 +139,7 @@ public final class OneNode {
             machine.network(),
             machine.work(),
             machine.randomness(),
-            machine.meter());
+            new BugFailingMeter(machine.meter(), world, () -> expectsBugs));
     NodeSettings settings =
         new NodeSettings(
             new Configs(CATALOGUE, 1, fixed),
@@ -169,7 +172,7 @@ public final class OneNode {
 
   /// Bugs that were met and contained in this life.
   long bugs() {
-    return machine.meter().value("broker_bugs");
+    return machine.meter().value(BugFailingMeter.BUGS);
   }
 
   /// The loop's part of the broker that owns a partition.

@@ -55,7 +55,7 @@ class CommitFaultsTest {
 
   @Test
   void aCommitWhoseAnswersAreLostHasHappened() throws Exception {
-    try (var producer = open("once")) {
+    try (var producer = open("once", 3_000)) {
       Fault fault = broker.onCommit().always().loseAnswer();
 
       Thread committing = Thread.ofPlatform().start(producer::commitTransaction);
@@ -110,7 +110,19 @@ class CommitFaultsTest {
   }
 
   private KafkaProducer<String, String> open(String value) throws Exception {
-    var producer = producer(broker, "transactional.id", "id", "retry.backoff.ms", "5");
+    return open(value, 30_000);
+  }
+
+  private KafkaProducer<String, String> open(String value, int requestTimeoutMs) throws Exception {
+    var producer =
+        producer(
+            broker,
+            "transactional.id",
+            "id",
+            "retry.backoff.ms",
+            "5",
+            "request.timeout.ms",
+            String.valueOf(requestTimeoutMs));
     producer.initTransactions();
     producer.beginTransaction();
     send(producer, "orders", value);

@@ -322,7 +322,7 @@ public final class Campaign {
       StoredFolder.unpack(plan.home(), machines.ground(1).data());
       machines.add(1, Machines.Role.ALONE);
     } else if (kind.upgrades() && plan.earlier().isEmpty()) {
-      throw new IllegalArgumentException(kind + " needs -Druin.earlier=LAUNCHER");
+      throw new IllegalArgumentException(kind + " needs -Dchaos.earlier=LAUNCHER");
     } else {
       machines.form(nodes, kind.upgrades() ? plan.earlier() : plan.launcher());
     }

@@ -3,6 +3,7 @@ package barnabas.releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
@@ -119,7 +120,11 @@ final class FolderMaker {
 
   /// Waits until both partitions of the compacted topic were compacted.
   private static void awaitCompaction(List<Path> directories) throws IOException {
+    long deadline = System.nanoTime() + Duration.ofMinutes(5).toNanos();
     for (int compacted = 0; compacted < 2; LockSupport.parkNanos(LOOK_NANOS)) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("the topic was not compacted within five minutes");
+      }
       compacted = 0;
       for (Path directory : directories) {
         try (Stream<Path> logs = Files.list(directory)) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Proves that nothing in the sources is marked as unfinished, switched off or timed by sleeping.
@@ -19,6 +21,32 @@ class UnfinishedTest {
           "Thread.sl" + "eep",
           "UnsupportedOperation" + "Exception(\"not",
           "System.err.print" + "ln(\"DEBUG");
+
+  private static final Pattern SLEEPS_OR_SKIPS =
+      Pattern.compile("parkNanos\\(|parkUntil\\(|\\.sleep\\(|api\\.Assumptions");
+
+  /// The only test classes that may sleep or skip, each with its reason.
+  private static final Map<String, String> EXCEPTIONS =
+      Map.of(
+          "ActivityReader", "plays a slow consumer",
+          "ScriptedSql", "plays a query that has no rows within the caller's timeout",
+          "WritePlaceBench", "is a benchmark",
+          "Story", "lets a segment of an earlier release age by the machine's clock",
+          "FolderMaker", "is a release tool, which polls with a deadline",
+          "Release", "skips in a clone without history, and fails instead in CI");
+
+  /// A test that has to wait for another process uses `Scenarios.poll`, which has a timeout.
+  @Test
+  void testsNeitherSleepNorSkipThemselves() {
+    List<String> found =
+        Sources.java().stream()
+            .filter(file -> Sources.ROOT.relativize(file).toString().contains("/src/test/"))
+            .filter(file -> SLEEPS_OR_SKIPS.matcher(Sources.read(file)).find())
+            .map(file -> file.getFileName().toString().replace(".java", ""))
+            .toList();
+
+    assertThat(found).containsExactlyInAnyOrderElementsOf(EXCEPTIONS.keySet());
+  }
 
   @Test
   void sourcesHoldNoMarkOfUnfinishedWork() {

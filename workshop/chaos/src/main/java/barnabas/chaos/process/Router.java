@@ -11,8 +11,8 @@ import java.util.TreeMap;
 /// The namespaces are anonymous. Each exists as long as a holder process that waits for the end of
 /// its input, so nothing is left behind however this process ends.
 public final class Router implements AutoCloseable {
-  /// `./check ruin` sets it where it could give this process a network namespace of its own.
-  private static final String PERMITTED = "ruin.namespace";
+  /// `./check chaos` sets it where it could give this process a network namespace of its own.
+  private static final String PERMITTED = "chaos.namespace";
 
   /// Those before the rule of the main routing table.
   private static final int PRIORITIES = 32_765;

@@ -1,6 +1,7 @@
 package barnabas.compat.harness;
 
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -15,7 +16,7 @@ public final class Scenarios {
   /// For what takes new processes, and the timeouts of those that were killed.
   public static final long RECOVERY_S = 180;
 
-  private static final long PAUSE_NANOS = 20_000_000;
+  private static final Duration PAUSE = Duration.ofMillis(20);
 
   /// One thing that a user does.
   public interface Scenario {
@@ -100,10 +101,18 @@ public final class Scenarios {
   }
 
   public static void await(String what, long deadlineS, BooleanSupplier holds) {
-    long deadline = System.nanoTime() + deadlineS * 1_000_000_000L;
+    check(poll(Duration.ofSeconds(deadlineS), PAUSE, holds), "timed out waiting for " + what);
+  }
+
+  /// Polls until a condition holds or the timeout has passed, and returns whether it holds.
+  public static boolean poll(Duration timeout, Duration pause, BooleanSupplier holds) {
+    long startNanos = System.nanoTime();
     while (!holds.getAsBoolean()) {
-      check(System.nanoTime() < deadline, "waited in vain for " + what);
-      LockSupport.parkNanos(PAUSE_NANOS);
+      if (System.nanoTime() - startNanos > timeout.toNanos()) {
+        return false;
+      }
+      LockSupport.parkNanos(pause.toNanos());
     }
+    return true;
   }
 }

@@ -1,37 +1,42 @@
 package barnabas.compat.answers;
 
 import barnabas.wire.ApiKey;
-import java.util.ArrayList;
+import java.io.IOException;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
-/// What came of scripts that were played at both brokers at once.
+/// The result of running the same scripts against Apache Kafka and Barnabas.
 ///
-/// @param differences between the answers, each with the versions that have it
-/// @param unasked the APIs that both serve and no question was about
+/// @param differences between the responses, each with the versions that show it
+/// @param unasked the APIs that both brokers serve and no script uses
 record Interview(Map<Difference, List<Short>> differences, Set<ApiKey> unasked) {
-  /// Plays scripts.
+  /// Runs scripts against Apache Kafka, in the versions that Barnabas also serves.
   ///
-  /// @param kafka the address of an Apache Kafka
-  /// @param barnabas that of a Barnabas
-  /// @param user who asks at the start of each script; empty for no login
-  static Interview play(List<Script> scripts, String kafka, String barnabas, String user)
-      throws Exception {
+  /// @param user the user at the start of each script; empty for no authentication
+  static KafkaAnswers askKafka(List<Script> scripts, String kafka, String barnabas, String user)
+      throws IOException {
     try (var theirs = new Requester(kafka, user);
-        var ours = new Requester(barnabas, user);
-        ExecutorService threads = Executors.newFixedThreadPool(2)) {
+        var ours = new Requester(barnabas, user)) {
+      var served = new EnumMap<>(theirs.served());
       theirs.agree(ours.served());
-      ours.agree(theirs.served());
-      var both = new ArrayList<CompletableFuture<Void>>();
-      for (Requester asker : List.of(theirs, ours)) {
-        both.add(CompletableFuture.runAsync(() -> play(scripts, asker, user), threads));
-      }
-      both.forEach(CompletableFuture::join);
-      return new Interview(Difference.between(theirs.answers(), ours.answers()), ours.unasked());
+      play(scripts, theirs, user);
+      return new KafkaAnswers(
+          served,
+          theirs.answers().entrySet().stream()
+              .map(each -> new KafkaAnswers.Answer(each.getKey(), each.getValue()))
+              .toList());
+    }
+  }
+
+  /// Runs scripts against Barnabas, and compares its responses with those of Apache Kafka.
+  static Interview play(List<Script> scripts, KafkaAnswers kafka, String barnabas, String user)
+      throws IOException {
+    try (var ours = new Requester(barnabas, user)) {
+      ours.agree(kafka.served());
+      play(scripts, ours, user);
+      return new Interview(Difference.between(kafka.byQuestion(), ours.answers()), ours.unasked());
     }
   }
 

@@ -5,12 +5,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Why answers differ: the reasons of [ReasonTable], and whether each is needed.
 final class Reasons {
+  private static final Map<String, Pattern> COMPILED = new ConcurrentHashMap<>();
 
   /// What differs for a reason. In each part `*` stands for anything, and ` or ` stands between
   /// alternatives.
@@ -30,15 +32,14 @@ final class Reasons {
     }
 
     private static boolean matches(String patterns, String text) {
-      return Stream.of(patterns.split(" or "))
-          .anyMatch(
-              pattern ->
-                  Stream.of(pattern.split("\\*", -1))
-                      .map(Pattern::quote)
-                      .collect(
-                          Collectors.collectingAndThen(Collectors.joining(".*"), Pattern::compile))
-                      .matcher(text)
-                      .matches());
+      return COMPILED.computeIfAbsent(patterns, Expected::compile).matcher(text).matches();
+    }
+
+    private static Pattern compile(String patterns) {
+      return Pattern.compile(
+          Stream.of(patterns.split(" or "))
+              .map(pattern -> Pattern.quote(pattern).replace("*", "\\E.*\\Q"))
+              .collect(Collectors.joining("|")));
     }
   }
 

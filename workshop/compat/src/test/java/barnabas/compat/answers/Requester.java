@@ -1,5 +1,6 @@
 package barnabas.compat.answers;
 
+import barnabas.compat.harness.Scenarios;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsRequest;
 import barnabas.wire.ApiVersionsResponse;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -24,7 +26,8 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// Asks one broker, and keeps what it answers.
 final class Requester implements AutoCloseable {
   /// How long a broker may take until what it was told is in force.
-  private static final long SETTLING_NANOS = 20_000_000_000L;
+  private static final Duration SETTLING = Duration.ofSeconds(20);
 
-  private static final long PAUSE_NANOS = 5_000_000;
+  private static final Duration PAUSE = Duration.ofMillis(5);
   private static final String TOO_NEW = "a version too new";
 
   /// A question in one version.
@@ -341,19 +344,22 @@ final class Requester implements AutoCloseable {
       int asked, String text, Class<T> type, Predicate<T> settled) {
     RequestMessage request = request(text, asked);
     short version = (short) asked;
-    long deadline = System.nanoTime() + SETTLING_NANOS;
+    var last = new AtomicReference<T>();
+    BooleanSupplier isSettled =
+        () -> {
+          last.set(type.cast(call(version, request)));
+          return settled.test(last.get());
+        };
+    if (!Scenarios.poll(SETTLING, PAUSE, isSettled)) {
+      throw new NoAnswerException("timed out; the last answer was " + last.get());
+    }
+    return last.get();
+  }
+
+  private ResponseMessage call(short version, RequestMessage request) {
     try {
-      while (true) {
-        link.send(version, request);
-        T answer = type.cast(link.receive(request.apiKey(), version));
-        if (settled.test(answer)) {
-          return answer;
-        }
-        if (System.nanoTime() > deadline) {
-          throw new NoAnswerException("waited in vain; the last answer was " + answer);
-        }
-        LockSupport.parkNanos(PAUSE_NANOS);
-      }
+      link.send(version, request);
+      return link.receive(request.apiKey(), version);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

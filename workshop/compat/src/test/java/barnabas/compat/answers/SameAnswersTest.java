@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.compat.harness.ApacheKafka;
 import barnabas.compat.harness.BuiltBroker;
 import barnabas.compat.harness.Setup;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,8 +14,17 @@ import org.junit.jupiter.api.Test;
 /// Proves that Barnabas answers as Apache Kafka does, wherever [ReasonTable] and
 /// [SecurityReasonTable] give no reason for another answer. With `-Danswers.words=true` the words
 /// of error messages are compared, too.
+///
+/// Apache Kafka's responses are recorded. `./check clients answers` asks a running Apache Kafka
+/// instead and records them again, which is needed after a change of the scripts or of the served
+/// versions.
 class SameAnswersTest {
+  /// The recordings do not have the text of error messages.
+  private static final boolean COMPARES_TEXT = Boolean.getBoolean("answers.words");
+
+  private static final boolean ASKS_KAFKA = COMPARES_TEXT || Boolean.getBoolean("answers.record");
   private static final String SECURED = "SECURED";
+  private static final String HINT = "If Kafka was 'not asked', run ./check clients answers";
 
   static final List<Script> SCRIPTS =
       Stream.of(
@@ -36,13 +46,19 @@ class SameAnswersTest {
 
   @Test
   void bothBrokersAnswerTheSameWhereNoReasonIsGiven() throws Exception {
-    Interview interview;
-    try (ApacheKafka kafka = ApacheKafka.start();
-        BuiltBroker barnabas = BuiltBroker.start()) {
-      interview = Interview.play(SCRIPTS, kafka.address(), barnabas.address(), "");
-    }
+    try (BuiltBroker barnabas = BuiltBroker.start()) {
+      KafkaAnswers theirs;
+      if (ASKS_KAFKA) {
+        try (ApacheKafka kafka = ApacheKafka.start()) {
+          theirs = Interview.askKafka(SCRIPTS, kafka.address(), barnabas.address(), "");
+        }
+      } else {
+        theirs = KafkaAnswers.read("plain");
+      }
 
-    isExplained(interview, new Reasons(ReasonTable.TEXT));
+      isExplained(Interview.play(SCRIPTS, theirs, barnabas.address(), ""), ReasonTable.TEXT);
+      record(theirs, "plain");
+    }
   }
 
   @Test
@@ -51,16 +67,28 @@ class SameAnswersTest {
         Stream.of(LoginQuestions.all(), AclQuestions.all(), RightsQuestions.all())
             .flatMap(List::stream)
             .toList();
-    Setup theirs = secured();
-    Setup ours = secured();
+    Setup setup = secured();
+    try (var _ = BuiltBroker.start(setup)) {
+      String barnabas = setup.address(SECURED);
+      KafkaAnswers theirs;
+      if (ASKS_KAFKA) {
+        Setup kafka = secured();
+        try (var _ = ApacheKafka.start(kafka)) {
+          theirs = Interview.askKafka(scripts, kafka.address(SECURED), barnabas, "admin");
+        }
+      } else {
+        theirs = KafkaAnswers.read("secured");
+      }
 
-    Interview interview;
-    try (var _ = ApacheKafka.start(theirs);
-        var _ = BuiltBroker.start(ours)) {
-      interview = Interview.play(scripts, theirs.address(SECURED), ours.address(SECURED), "admin");
+      isExplained(Interview.play(scripts, theirs, barnabas, "admin"), SecurityReasonTable.TEXT);
+      record(theirs, "secured");
     }
+  }
 
-    isExplained(interview, new Reasons(SecurityReasonTable.TEXT));
+  private static void record(KafkaAnswers answers, String name) throws IOException {
+    if (ASKS_KAFKA && !COMPARES_TEXT) {
+      answers.write(name);
+    }
   }
 
   static Setup secured() {
@@ -85,9 +113,10 @@ class SameAnswersTest {
     return Setup.of(List.of(SECURED), settings.formatted(users), List.of());
   }
 
-  private static void isExplained(Interview interview, Reasons reasons) {
+  private static void isExplained(Interview interview, String table) {
+    var reasons = new Reasons(table);
     assertThat(reasons.unexplained(interview.differences()))
-        .as("API versions | question | field | Kafka | Barnabas")
+        .as("API versions | question | field | Kafka | Barnabas%n%s", HINT)
         .isEmpty();
     assertThat(reasons.idle()).as("reasons that nothing needs").isEmpty();
     assertThat(interview.unasked()).as("APIs that no question is about").isEmpty();

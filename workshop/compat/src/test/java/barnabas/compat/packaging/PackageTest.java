@@ -23,7 +23,7 @@ class PackageTest {
       """
       set -euo pipefail
       root=$1 address=127.0.0.1:$2
-      "$root"/barnabas package archive >packaging.log 2>&1
+      BARNABAS_PACKAGE_QUICK=1 "$root"/barnabas package archive >packaging.log 2>&1
       mkdir 'Größe 1'
       tar -xzf "$root"/target/package/barnabas-*.tar.gz -C 'Größe 1' --strip-components 1
       barnabas() { env -i "$PWD/Größe 1/bin/barnabas" "$@"; }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Scenarios;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +17,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -97,19 +97,19 @@ final class SqlUser implements AutoCloseable {
         () -> assertThat(rows(query).stream().sorted().toList()).as(query).isEqualTo(sorted));
   }
 
-  /// Repeats assertions until they hold, and else fails as they last did.
+  /// Repeats assertions until they hold, and else fails with their error.
   void eventually(Runnable assertions) {
-    long startNanos = System.nanoTime();
-    while (true) {
-      try {
-        assertions.run();
-        return;
-      } catch (AssertionError e) {
-        if (System.nanoTime() - startNanos > PATIENCE.toNanos()) {
-          throw e;
-        }
-      }
-      LockSupport.parkNanos(PAUSE.toNanos());
+    if (!Scenarios.poll(PATIENCE, PAUSE, () -> hold(assertions))) {
+      assertions.run();
+    }
+  }
+
+  private static boolean hold(Runnable assertions) {
+    try {
+      assertions.run();
+      return true;
+    } catch (AssertionError notYet) {
+      return false;
     }
   }
 
