@@ -59,7 +59,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <errorprone.version>2.50.0</errorprone.version>
-    <errorprone.options>-XepDisableAllWarnings</errorprone.options>
+    <!-- A warning fails nothing, so the useful warnings are errors and the others are off. Keep this on one line. -->
+    <errorprone.options>-XepDisableAllWarnings -Xep:BadComparable:ERROR -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:EqualsIncompatibleType:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR -Xep:IntFloatConversion:ERROR -Xep:InvalidParam:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:LockNotBeforeTry:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:ModifyCollectionInEnhancedForLoop:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ObjectToString:ERROR -Xep:OrphanedFormatString:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedNestedClass:ERROR -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</errorprone.options>
     <nullaway.version>0.14.3</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>

@@ -80,7 +80,15 @@ linted() {
 
 check_format() { step format nice mvn -B -ntp -q "$spotless:check"; }
 compile_all() { step compile linted maven -q process-test-classes; }
-build_all() { step build linted ./barnabas build -DskipTests install; }
+build_all() { step build linted ./barnabas build -DskipTests verify; }
+
+# Installs the jars that build_all made. Inside a parallel build, install-file would disturb the other modules.
+install_artifacts() {
+  local module
+  for module in application testkit; do
+    mvn -B -ntp -q -pl ":$module" install:install-file@artifact install:install-file@artifact-as-snapshot || return
+  done
+}
 
 # Runs the compiled tests that standard input lists. The compile phase only tells Maven where the modules' classes are.
 #   run_tests NAME PRIORITY [MAVEN OPTION...]
@@ -182,6 +190,7 @@ computing_tests() { tests_of $(modules_like "$computes_only") | run_tests comput
 waiting_tests() {
   local example status=0
   # The examples are separate projects, which find the client and the testkit in the local Maven repository.
+  step install install_artifacts || return
   for example in examples/*/; do
     step "$(basename "$example")" maven -f "$example" verify | without_progress || status=1
   done
