@@ -1,6 +1,5 @@
-# How the JVM is started: sourced by the launcher of the checkout (barnabas) and by that of the packages
-# (packaging/files/barnabas). They set `java`, the program, `lib`, the folder of the jars, and `command`, what a user
-# types to call them.
+# Starts the JVM. Sourced by the launchers of the checkout (barnabas) and of the packages (packaging/files/barnabas),
+# which set `java` (the executable), `lib` (the folder of the jars) and `command` (the launcher's name in help texts).
 
 # Java reads arguments, variables and file names in the encoding of the locale; cron and containers often have none.
 # Where the locale is not UTF-8, bash counts two letters here.
@@ -15,11 +14,11 @@ common_flags=(-XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=error:st
 compiler_flags=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
   -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01')
 # A small young generation leaves the heap to the partitions.
-# The C library keeps what the JVM's compiler has freed, unless it is told to trim.
+# Without trimming, the C library keeps the memory that the JIT compiler has freed.
 broker_flags=("${common_flags[@]}" "${compiler_flags[@]}" -Xms48m -Xmx128m -XX:MaxNewSize=20m -XX:MaxDirectMemorySize=512m
   -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=60000 -Djdk.nio.maxCachedBufferSize=262144)
 
-# Jars in the order of their bytes, whatever the locale: the start-up cache is good for one order only.
+# Sorts the jars by byte order in any locale: the start-up cache is valid for one order only.
 class_path() {
   local LC_ALL=C jar path=
   for jar in "${1:-$lib}"/*.jar; do path=$path${path:+:}$jar; done
@@ -49,8 +48,8 @@ report_missing_cache() {
   printf 'barnabas:   going on without the start-up cache %s: %s; see %s. Starts will take longer.\n' "$@" >&2
 }
 
-# Classes parsed and linked once at build time, so that a start takes a fraction of it. Without the methods' profiles:
-# the JVM would compile all of those during a start, which takes a quarter of its CPU time.
+# Makes the broker's start-up cache: classes parsed and linked at build time. It has no method profiles, because
+# the JVM would compile all those methods during a start, which takes a quarter of its CPU time.
 make_cache() {
   local scratch status=0
   scratch=$(mktemp -d)
@@ -63,7 +62,7 @@ make_cache() {
   return "$status"
 }
 
-# The same for the SQL server and for Flink, which rehearse side by side with a broker of their own.
+# The same for the SQL server and for Flink, whose training runs share a temporary broker.
 make_sql_caches() (
   local scratch address='' begun=$SECONDS status=0 broker server flink cache=()
   scratch=$(mktemp -d)
@@ -109,7 +108,7 @@ make_caches() {
   make_sql_caches "$2" || true
 }
 
-# What the checkout and the packages can do.
+# The commands that the checkout and the packages have in common.
 usage() {
   cat <<USAGE
 Barnabas: an event streaming platform that speaks the Apache Kafka protocol.
@@ -121,9 +120,9 @@ $(usage_of 'start --nodes 3' 'run a cluster on this machine, for trying out')
                                     work with a broker (each has --help with examples)
 USAGE
   usage_of 'connect ...' 'move data between topics and databases, with Kafka Connect'
-  usage_of 'sql ...' 'ask and transform topics with SQL'
-  usage_of secure 'run a broker with TLS, logins and ACLs'
-  usage_of 'users|acls ...' 'who may log in, and who may do what'
+  usage_of 'sql ...' 'query and transform topics with SQL'
+  usage_of secure 'run a broker with TLS, authentication and ACLs'
+  usage_of 'users|acls ...' 'manage users and their permissions'
   usage_of 'log ...' 'read and check the files of a stopped broker'
   usage_of completion 'print the completion script for bash and zsh'
   usage_of 'help COMMAND' 'show the options and examples of a command'
@@ -132,8 +131,8 @@ USAGE
 
 usage_of() { printf '  %-33s %s\n' "$command $1" "$2"; }
 
-# Puts the user's options for the JVM behind `flags`, and takes those of ours out that contradict them: the JVM refuses
-# two collectors, and a heap that begins above its limit. Files of variables leave quotes and carriage returns in values.
+# Appends the user's JVM options to `flags`, and removes the defaults that conflict with them: the JVM refuses
+# two collectors, or an initial heap above the maximum. Environment files leave quotes and carriage returns in values.
 add_options() {
   local value words given=() flag kept=()
   for value; do
@@ -175,15 +174,15 @@ add_security_options() {
   done
 }
 
-# Becomes the JVM that does what the command line says.
+# Replaces this process with the JVM that runs the command.
 launch() {
   local flags=(-Dbarnabas.command="$command") screens='' stream release launcher=$0
   [ -r "$lib/release" ] && read -r release <"$lib/release" && flags+=(-Dbarnabas.release="$release")
   [ -e "$lib/broker.aot" ] && flags+=(-XX:AOTCache="$lib/broker.aot" -XX:AOTMode=auto)
-  # Packages have the codecs' native parts as files, since /tmp may be barred from holding programs.
+  # Packages have the codecs' native libraries as files, since /tmp may be mounted noexec.
   [ -d "$lib/native" ] && flags+=(-Djava.library.path="$lib/native" -Dorg.xerial.snappy.lib.path="$lib/native"
     -DZstdNativePath="$lib/native/libzstd-jni.so")
-  # Which of standard input, output and error a person sits at: Java can't tell of each.
+  # Which of standard input, output and error are terminals: Java cannot test them separately.
   for stream in 0 1 2; do [ -t $stream ] && screens+=$stream; done
   flags+=(-Dbarnabas.screens="$screens")
   add_security_options
