@@ -27,6 +27,9 @@ public record KillTable(
   private static final long APART = 1_000;
   private static final int SEEDS_MAX = 200;
 
+  /// In `known-seeds.txt`, marks a mutant that no checker detects yet.
+  static final long UNDETECTED = -1;
+
   /// The table of the defences that have these words in them.
   public static KillTable of(String words) {
     return new KillTable(
@@ -53,7 +56,7 @@ public record KillTable(
     }
   }
 
-  /// Whether every missing defence was noticed, from every start.
+  /// Runs the mutants, and returns whether exactly those that are listed as undetected survived.
   public boolean print(PrintStream out) {
     out.printf(
         "broken builds, seeds from %s on, at most %d each%n%n%-54s %-44s %6s %6s %10s%n",
@@ -71,7 +74,20 @@ public record KillTable(
             .toList();
     long noticed = rows.stream().filter(Row::noticed).count();
     out.printf("%n%d of %d noticed from every start%n", noticed, rows.size());
-    return noticed == rows.size();
+    for (Row row : rows) {
+      if (isListedAsUndetected(row.defence())) {
+        out.printf(
+            row.noticed()
+                ? "detected now, enter its seed in known-seeds.txt: %s%n"
+                : "still needs a checker: %s%n",
+            row.defence().words());
+      }
+    }
+    return rows.stream().allMatch(row -> row.noticed() != isListedAsUndetected(row.defence()));
+  }
+
+  private boolean isListedAsUndetected(Safeguard safeguard) {
+    return Objects.equals(known.get(safeguard.words()), UNDETECTED);
   }
 
   private Row play(Safeguard defence) {
@@ -83,7 +99,10 @@ public record KillTable(
   }
 
   private long[] seeds(Safeguard defence, long start) {
-    LongStream first = Stream.ofNullable(known.get(defence.words())).mapToLong(Long::longValue);
+    LongStream first =
+        Stream.ofNullable(known.get(defence.words()))
+            .mapToLong(Long::longValue)
+            .filter(seed -> seed != UNDETECTED);
     long from = defence.firstSeed() + start;
     return LongStream.concat(first, LongStream.range(from, from + seedsMax))
         .distinct()

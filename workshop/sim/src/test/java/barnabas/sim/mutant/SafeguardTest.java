@@ -3,6 +3,7 @@ package barnabas.sim.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +18,16 @@ final class SafeguardTest {
     KillTable few = new KillTable(Safeguard::few, List.of(0L), FEW, KillTable.knownSeeds());
 
     assertThat(few.print(System.out)).isTrue();
+  }
+
+  @Test
+  void aMutantThatSurvivesFailsUnlessItIsListedAsUndetected() {
+    Safeguard first = Safeguards.all().getFirst();
+    Map<String, Long> listed = Map.of(first.words(), KillTable.UNDETECTED);
+
+    // Without seeds, every mutant survives.
+    assertThat(new KillTable(first::equals, List.of(0L), 0, Map.of()).print(System.out)).isFalse();
+    assertThat(new KillTable(first::equals, List.of(0L), 0, listed).print(System.out)).isTrue();
   }
 
   @Test
