@@ -101,7 +101,7 @@ run_tests() {
 
 # Drops Maven's lines about steps that did nothing.
 without_progress() {
-  grep --line-buffered -vE '^\[INFO\] *($|-|Building |Skipping |skip |Scanning |Reactor |Regist|Recompiling |Nothing |Copying |Results:|Finished |Not compiling|No tests|Using |T E S T S|Running |.* SUCCESS \[|.*\[(jar|pom)\]$)' || true
+  grep --line-buffered -vE '\[INFO\] *($|-|Building |[Ss]kip|Scanning |Reactor |Regist|Recompiling |Nothing |Copying |Results:|Finished |Not compiling|No tests|Using |T E S T S|Running |.* SUCCESS \[|.*\[(jar|pom)\]$)' || true
 }
 
 # Compiles modules and their dependencies, and runs the tests that standard input lists.

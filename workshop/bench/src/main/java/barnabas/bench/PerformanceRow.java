@@ -1,5 +1,6 @@
 package barnabas.bench;
 
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +63,7 @@ record PerformanceRow(String name, int partitions, String compression) implement
             "--command-property",
             "compression.type=" + compression);
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes());
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     process.waitFor();
     return output;
   }
