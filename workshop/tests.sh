@@ -90,13 +90,24 @@ install_artifacts() {
   done
 }
 
-# Runs the compiled tests that standard input lists. The compile phase only tells Maven where the modules' classes are.
-#   run_tests NAME PRIORITY [MAVEN OPTION...]
+# Runs the compiled tests that standard input lists.
+#   run_tests NAME NICENESS [MAVEN OPTION...]
 run_tests() {
   cat >"$logs/$1.tests"
-  step "$1" nice -n "$2" mvn -B -ntp -T2 --fail-at-end -Dmaven.main.skip -Dmaven.resources.skip -Dexec.skip \
-    -Dsurefire.includesFile="$logs/$1.tests" ${SEEDS:+-Dbarnabas.seeds="$SEEDS"} "${@:3}" compile surefire:test </dev/null |
-    without_progress
+  step "$1" surefire "$@" </dev/null | without_progress
+}
+
+# The compile phase only tells Maven where the modules' classes are. With --fail-never, a failed test does not skip the
+# modules that depend on its own, but Maven's exit code is then 0.
+surefire() {
+  nice -n "$2" mvn -B -ntp -T2 --fail-never -Dstyle.color=never -Dmaven.main.skip -Dmaven.resources.skip -Dexec.skip \
+    -Dsurefire.includesFile="$logs/$1.tests" ${SEEDS:+-Dbarnabas.seeds="$SEEDS"} "${@:3}" compile surefire:test |
+    { passed=1
+      while IFS= read -r line; do
+        printf '%s\n' "$line"
+        [ "$line" != '[INFO] BUILD SUCCESS' ] || passed=0
+      done
+      exit "$passed"; }
 }
 
 # Drops Maven's lines about steps that did nothing.
