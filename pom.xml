@@ -189,6 +189,14 @@
             </compilerArgs>
             <proc>none</proc>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs combine.self="override"><arg>-parameters</arg></compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -420,7 +428,6 @@
                     <!-- Without NullAway: tests may pass null on purpose. -->
                     <compilerArgs combine.self="override">
                       <arg>-parameters</arg>
-                      <arg>-XDstringConcat=inline</arg>
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
                       <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
