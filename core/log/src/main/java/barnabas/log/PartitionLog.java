@@ -3,9 +3,6 @@ package barnabas.log;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogId;
-import barnabas.log.file.LogMetadata;
-import barnabas.log.file.SegmentFacts;
-import barnabas.log.file.SegmentTimes;
 import barnabas.log.producer.AbortedTransaction;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.recovery.RecoveredLog;
@@ -185,7 +182,7 @@ public final class PartitionLog {
   /// end offset; any other batch that does is rejected with OFFSET_OUT_OF_RANGE.
   ///
   /// @param released always runs once, when the bytes are no longer used; possibly before this call
-  /// returns
+  ///   returns
   public AppendResult appendCopied(ByteBuffer batches, Runnable released) {
     environment.loop().requireCurrent();
     return appends.appendCopied(batches, released);
@@ -321,7 +318,7 @@ public final class PartitionLog {
   ///
   /// @param highWatermark records at or after it are kept
   /// @param everywhereOffset all replicas have the log up to this offset; later tombstones and
-  /// markers are kept
+  ///   markers are kept
   public void sweep(long highWatermark, long everywhereOffset) {
     environment.loop().requireCurrent();
     if (!state.isClosed()) {
@@ -396,66 +393,15 @@ public final class PartitionLog {
     return state.isClosed();
   }
 
-  /// The log's interface for checkpoints.
-  public CheckpointSnapshots captures() {
-    return captures;
-  }
-
-  /// Starts a scrub of the log's closed blocks.
-  public LogScrub scrub() {
-    environment.loop().requireCurrent();
-    return new LogScrub(state, segments, closer, environment);
-  }
-
-  /// The log's interface for one repair attempt.
-  public RepairSite repairSite() {
-    return new RepairSite(state, segments, roller, changes, environment);
-  }
-
-  /// Begins a move to another directory.
-  public MoveSite moveSite() {
-    return new MoveSite(state, segments, queue, roller, captures, changes, sweep, environment);
-  }
-
   /// Whether appends are refused for the short time in which a move switches to its copy.
   public boolean isSwitching() {
     return state.isSwitching();
   }
 
-  /// The log's persistent metadata.
-  public LogMetadata facts() {
-    return state.facts();
-  }
-
-  /// Its files, for compaction.
-  public Segments segments() {
-    return segments;
-  }
-
-  /// The last stable offset at the last sweep.
-  public long sweptStableOffset() {
-    return sweep.stableOffset();
-  }
-
-  /// The offset that all replicas had reached at the last sweep.
-  public long everywhereOffset() {
-    return sweep.everywhereOffset();
-  }
-
-  /// Durably allows the segments that start before an offset to be rewritten; see
-  /// [LogChanges#freeBefore].
-  public void freeBefore(long offset, Outcome<Boolean> freed) {
-    changes.freeBefore(offset, freed);
-  }
-
-  /// Prepares the replacement of adjacent segments with their compacted copy.
-  public Replacement replacement(List<Segment> old, SegmentFacts copy, SegmentTimes times) {
-    return new Replacement(state, segments, closer, environment, old, copy, times);
-  }
-
-  /// Takes the directory offline, unless the log was closed meanwhile.
-  public void diskFailed(IOException cause) {
-    environment.failed(state, cause);
+  /// The operations for this module's background tasks. Not for use outside of `barnabas.log`.
+  public LogInternals internals() {
+    return new LogInternals(
+        environment, state, segments, queue, roller, captures, closer, changes, sweep);
   }
 
   private void release(Segment segment, Runnable ended) {

@@ -62,7 +62,8 @@ final class StableRead {
       return;
     }
     LogId id = log.id();
-    log.segments()
+    log.internals()
+        .segments()
         .look(
             id.lane(),
             () -> folder -> index.find(folder, id, offset, batches.nextOffset()),

@@ -49,7 +49,9 @@ final class ReplicatedLogTest {
     w.until(() -> releases == 1);
     w.restart();
 
-    assertThat(w.log.segments().list()).extracting(Segment::baseOffset).containsExactly(0L, 2L, 3L);
+    assertThat(w.log.internals().segments().list())
+        .extracting(Segment::baseOffset)
+        .containsExactly(0L, 2L, 3L);
     assertThat(w.records(0, 1)).hasSize(4);
   }
 

@@ -75,7 +75,7 @@ public final class CompactionPass {
     this.compactedTo = compactedTo;
     this.aborted = new AbortedBatches(log.id(), log.producers().ended().aborted());
     this.ended = ended;
-    this.generation = log.facts().generation();
+    this.generation = log.internals().facts().generation();
     this.beganNanos = environment.loop().nanos();
     this.tasks =
         new PacedTasks(log.id(), environment, settings, this::isVoid, this::giveUp, this::failed);
@@ -107,18 +107,19 @@ public final class CompactionPass {
   }
 
   void start() {
-    log.freeBefore(
-        scope.to(),
-        Outcome.of(
-            freed -> {
-              if (freed) {
-                tasks.rested(this::prepareSnapshots);
-              } else {
-                environment.directory().checkpointSoon();
-                end(End.Kind.GIVEN_UP);
-              }
-            },
-            this::failed));
+    log.internals()
+        .freeBefore(
+            scope.to(),
+            Outcome.of(
+                freed -> {
+                  if (freed) {
+                    tasks.rested(this::prepareSnapshots);
+                  } else {
+                    environment.directory().checkpointSoon();
+                    end(End.Kind.GIVEN_UP);
+                  }
+                },
+                this::failed));
   }
 
   private void prepareSnapshots() {
@@ -149,7 +150,7 @@ public final class CompactionPass {
             deleteRetentionMs,
             remembered,
             compactedTo,
-            log.everywhereOffset());
+            log.internals().everywhereOffset());
     superseded = found;
     compaction = made;
     copyNext(made);
@@ -214,7 +215,8 @@ public final class CompactionPass {
   }
 
   private void replace(List<Segment> group, SegmentCopy copy, BatchCompaction by) {
-    log.replacement(group, copy.facts(), copy.times())
+    log.internals()
+        .replacement(group, copy.facts(), copy.times())
         .run(
             outcome -> {
               switch (outcome) {
@@ -225,7 +227,7 @@ public final class CompactionPass {
             },
             cause -> {
               copying = null;
-              log.diskFailed(cause);
+              log.internals().diskFailed(cause);
               end(End.Kind.GIVEN_UP);
             });
   }
@@ -287,7 +289,7 @@ public final class CompactionPass {
 
   /// If so, its files may be missing without a disk failure.
   private boolean wasCut() {
-    return !log.takesAppends() || log.facts().generation() != generation;
+    return !log.takesAppends() || log.internals().facts().generation() != generation;
   }
 
   private void failed(IOException cause) {
@@ -305,7 +307,8 @@ public final class CompactionPass {
     } else if (cause instanceof SegmentDamaged || cause instanceof AbortedPageDamaged) {
       LOG.warn("{} can't be compacted: {}", log.name(), cause.getMessage());
       if (cause instanceof SegmentDamaged damaged && damaged.offset >= 0) {
-        log.repairSite()
+        log.internals()
+            .repairSite()
             .found(new Damage(damaged.offset, damaged.offset + 1, "compaction cannot read them"));
       }
       giveUp(End.Kind.DAMAGED);
@@ -313,7 +316,7 @@ public final class CompactionPass {
       LOG.info("{}: compaction postponed: {}", log.name(), cause.getMessage());
       giveUp(log.isClosed() ? End.Kind.GIVEN_UP : End.Kind.NO_ROOM);
     } else {
-      log.diskFailed(cause);
+      log.internals().diskFailed(cause);
       end(End.Kind.GIVEN_UP);
     }
   }
@@ -342,7 +345,7 @@ public final class CompactionPass {
         Outcome.of(
             _ -> end(kind),
             cause -> {
-              log.diskFailed(cause);
+              log.internals().diskFailed(cause);
               end(kind);
             }));
   }

@@ -58,7 +58,7 @@ public final class LogCompaction {
   public LogCompaction(PartitionLog log, LogEnvironment environment) {
     this.log = log;
     this.environment = environment;
-    this.segments = log.segments();
+    this.segments = log.internals().segments();
     this.pausedToNanos = environment.loop().nanos();
   }
 
@@ -81,7 +81,7 @@ public final class LogCompaction {
   /// How far the log is compacted; null while that is not known, as after each cut.
   private CompactedFile.@Nullable Content known() {
     CompactedFile.Content last = state;
-    return last == null || last.generation() != log.facts().generation() ? null : last;
+    return last == null || last.generation() != log.internals().facts().generation() ? null : last;
   }
 
   /// The range that is due for compaction; null if there is none, or if its state must be loaded
@@ -91,7 +91,7 @@ public final class LogCompaction {
     Compaction settings = log.settings().compaction();
     boolean able =
         settings.enabled()
-            && damagedGeneration != log.facts().generation()
+            && damagedGeneration != log.internals().facts().generation()
             && !(log.isReplicated() && !log.damages().isEmpty())
             && underWay == null
             && !suspended
@@ -106,7 +106,7 @@ public final class LogCompaction {
       learnState();
       return null;
     }
-    if (remembered != null && remembered.generation() != log.facts().generation()) {
+    if (remembered != null && remembered.generation() != log.internals().facts().generation()) {
       remembered = null;
     }
     Scope scope = scope(settings, known.compactedTo());
@@ -126,7 +126,7 @@ public final class LogCompaction {
 
   private boolean tombstonesMayGo(CompactedFile.Content known) {
     return known.tombstonesGoMs() <= environment.trustedWallMs()
-        || heldOffset < log.everywhereOffset();
+        || heldOffset < log.internals().everywhereOffset();
   }
 
   /// How far records were compacted, -1 while that is not known.
@@ -162,9 +162,9 @@ public final class LogCompaction {
   /// Whether a segment is closed, stable, and known by the checkpoint to be synced.
   private boolean isSettled(Segment segment) {
     return segment != segments.active()
-        && segment.nextOffset() <= log.sweptStableOffset()
+        && segment.nextOffset() <= log.internals().sweptStableOffset()
         && (remembered == null || segment.nextOffset() <= remembered.logEnd())
-        && segment.baseOffset() < log.captures().checkpointed().point().segmentBase();
+        && segment.baseOffset() < log.internals().captures().checkpointed().point().segmentBase();
   }
 
   private boolean isYoung(Segment segment, Compaction settings) {
@@ -191,7 +191,7 @@ public final class LogCompaction {
   private void learnState() {
     if (!learning) {
       learning = true;
-      int generation = log.facts().generation();
+      int generation = log.internals().facts().generation();
       environment
           .disk()
           .run(
@@ -201,7 +201,7 @@ public final class LogCompaction {
               Outcome.of(
                   found -> {
                     learned();
-                    if (log.facts().generation() == generation) {
+                    if (log.internals().facts().generation() == generation) {
                       state = found;
                     }
                   },
@@ -219,7 +219,7 @@ public final class LogCompaction {
     if (OutOfRoom.causedBy(cause)) {
       pausedToNanos = environment.loop().nanos() + NO_ROOM_PAUSE_NANOS;
     } else if (!log.isClosed()) {
-      damagedGeneration = log.facts().generation();
+      damagedGeneration = log.internals().facts().generation();
       LOG.warn("{} can't be compacted", log.name(), cause);
     }
   }
@@ -231,9 +231,9 @@ public final class LogCompaction {
       ended.accept(CompactionPass.End.NOTHING);
       return;
     }
-    int generation = log.facts().generation();
+    int generation = log.internals().facts().generation();
     long compactedTo = Math.min(compactedTo(), scope.from());
-    log.captures().forgetAbortedBefore(compactedTo);
+    log.internals().captures().forgetAbortedBefore(compactedTo);
     RememberedBatches kept = remembered != null ? remembered : RememberedBatches.of(log);
     remembered = null;
     underWay =
@@ -286,7 +286,7 @@ public final class LogCompaction {
   private void note(CompactionPass.End end, int generation) {
     switch (end.kind()) {
       case DONE -> {
-        if (log.facts().generation() == generation) {
+        if (log.internals().facts().generation() == generation) {
           state = end.state();
         }
       }

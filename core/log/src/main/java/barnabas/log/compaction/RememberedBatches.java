@@ -23,7 +23,7 @@ record RememberedBatches(int generation, long logEnd, List<Long> offsets) {
       }
     }
     Collections.sort(offsets);
-    return new RememberedBatches(log.facts().generation(), log.endOffset(), offsets);
+    return new RememberedBatches(log.internals().facts().generation(), log.endOffset(), offsets);
   }
 
   boolean areCommitted(PartitionLog log) {

@@ -61,7 +61,7 @@ public final class LogMove {
     this.future = future;
     this.pace = pace;
     this.ended = ended;
-    this.site = log.moveSite();
+    this.site = log.internals().moveSite();
     this.compaction = source.compactionOf(log.id());
     this.loop = source.loop();
   }
@@ -102,7 +102,8 @@ public final class LogMove {
   /// Leaves the log where it is.
   public void cancel() {
     if (isDecided()) {
-      throw new IllegalStateException("the move of log " + log.id() + " can no longer be cancelled");
+      throw new IllegalStateException(
+          "the move of log " + log.id() + " can no longer be cancelled");
     }
     release();
   }
@@ -113,7 +114,8 @@ public final class LogMove {
     if (space.totalBytes() > 0 && space.freeBytes() < left) {
       end(
           new End.Stayed(
-              "%d bytes are left to copy, but only %d are free".formatted(left, space.freeBytes())));
+              "%d bytes are left to copy, but only %d are free"
+                  .formatted(left, space.freeBytes())));
       return;
     }
     pace.ask(Math.clamp(left, 1, ROUND_BYTES), granted -> step(() -> copyRound(granted, left)));

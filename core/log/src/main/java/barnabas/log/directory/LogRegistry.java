@@ -149,7 +149,8 @@ public final class LogRegistry {
                 outcome.done(log);
               } else {
                 // Running tasks open files by name, and those names may next belong to a new log.
-                compaction.suspend(() -> open.segments().afterLooks(() -> outcome.done(log)));
+                compaction.suspend(
+                    () -> open.internals().segments().afterLooks(() -> outcome.done(log)));
               }
               clear(log, retired);
             },
@@ -277,7 +278,7 @@ public final class LogRegistry {
   private ArrayDeque<PartitionLog> dirtyLogs() {
     ArrayDeque<PartitionLog> dirty = new ArrayDeque<>();
     for (PartitionLog log : logs.values()) {
-      if (log.captures().isDirty()) {
+      if (log.internals().captures().isDirty()) {
         dirty.add(log);
       }
     }

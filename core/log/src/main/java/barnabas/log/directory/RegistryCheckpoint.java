@@ -43,7 +43,7 @@ final class RegistryCheckpoint {
       PartitionLog log = left.removeFirst();
       if (shelf.find(log.id()) == log) {
         underWay++;
-        log.captures().capture(Outcome.of(_ -> took(log), shelf::failed));
+        log.internals().captures().capture(Outcome.of(_ -> took(log), shelf::failed));
       }
     }
     advancing = false;
@@ -64,9 +64,9 @@ final class RegistryCheckpoint {
     Map<LogId, Checkpoint.Entry> entries = new TreeMap<>();
     for (PartitionLog log : shelf.logs()) {
       if (log.isReplicated()) {
-        entries.put(log.id(), log.captures().withCommitted());
+        entries.put(log.id(), log.internals().captures().withCommitted());
       } else if (taken.contains(log.id())) {
-        entries.put(log.id(), log.captures().checkpointed());
+        entries.put(log.id(), log.internals().captures().checkpointed());
       }
     }
     return entries;

@@ -78,7 +78,7 @@ final class Scrubber {
         return;
       }
       last = behind.id();
-      scrub = behind.scrub();
+      scrub = behind.internals().scrub();
       log = scrub;
     }
     pace.begins();
@@ -103,7 +103,12 @@ final class Scrubber {
     long tookMs = (shelf.loop().nanos() - beganNanos) / NANOS_PER_MS;
     if (passBytes > 0) {
       String path = shelf.disk().path();
-      LOG.info("{}: {} bytes scrubbed in {} ms, {} damaged ranges found", path, passBytes, tookMs, passDamages);
+      LOG.info(
+          "{}: {} bytes scrubbed in {} ms, {} damaged ranges found",
+          path,
+          passBytes,
+          tookMs,
+          passDamages);
     }
     shelf.loop().after(Math.max(1, settings.intervalMs() - tookMs), this::begin);
   }

@@ -59,7 +59,7 @@ public final class LogRepair {
   /// @param ended receives why the repair failed; null if it succeeded
   public LogRepair(PartitionLog log, List<Donor> donors, Consumer<@Nullable String> ended) {
     this.log = log;
-    this.site = log.repairSite();
+    this.site = log.internals().repairSite();
     this.environment = site.environment();
     this.damage = log.damages().getFirst();
     this.donors = new ArrayList<>(donors);
@@ -104,7 +104,10 @@ public final class LogRepair {
     helpers.clear();
     next(
         new RepairedSegments(
-            log.id(), bounds, log.startOffset(), from < log.segments().first().baseOffset()));
+            log.id(),
+            bounds,
+            log.startOffset(),
+            from < log.internals().segments().first().baseOffset()));
   }
 
   private void next(RepairedSegments output) {
@@ -127,7 +130,7 @@ public final class LogRepair {
       fetch(donors, output);
       return;
     }
-    EpochHistory epochs = log.segments().epochs();
+    EpochHistory epochs = log.internals().segments().epochs();
     run(
         folder -> output.add(folder, bytesOf(slice), Long.MAX_VALUE, epochs),
         Outcome.of(
@@ -188,7 +191,9 @@ public final class LogRepair {
       long limit = log.committedHint();
       // Epochs that started in batches that recovery could not read are unknown here.
       EpochHistory epochs =
-          donor.isInSync() && wasMissed() ? new EpochHistory(List.of()) : log.segments().epochs();
+          donor.isInSync() && wasMissed()
+              ? new EpochHistory(List.of())
+              : log.internals().segments().epochs();
       run(
           folder -> output.add(folder, copy.batches(), limit, epochs),
           Outcome.of(
@@ -227,7 +232,7 @@ public final class LogRepair {
   private boolean wasMissed() {
     Damage missed = log.producers().missed();
     return (missed != null && missed.toOffset() > bounds.getFirst())
-        || bounds.getFirst() < log.segments().first().baseOffset();
+        || bounds.getFirst() < log.internals().segments().first().baseOffset();
   }
 
   /// A log that was copied from a compacted one has never seen some aborted records that a donor
@@ -276,7 +281,7 @@ public final class LogRepair {
 
   private void failDisk(IOException cause) {
     if (!OutOfRoom.causedBy(cause)) {
-      log.diskFailed(cause);
+      log.internals().diskFailed(cause);
     }
   }
 

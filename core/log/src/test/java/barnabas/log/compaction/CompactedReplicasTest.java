@@ -161,7 +161,11 @@ final class CompactedReplicasTest {
     rig.stop();
     rig.node.kill();
     Segment segment =
-        rig.log.segments().list().get(rig.chance.nextInt(Math.min(3, rig.log.segmentCount() - 1)));
+        rig.log
+            .internals()
+            .segments()
+            .list()
+            .get(rig.chance.nextInt(Math.min(3, rig.log.segmentCount() - 1)));
     rig.node
         .medium(CompactionRig.DISK)
         .flipBit(
