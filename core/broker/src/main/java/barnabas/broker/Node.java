@@ -194,7 +194,7 @@ public final class Node {
     ShardLogs shardLogs = new ShardLogs(loop);
     logs.add(shardLogs);
     Bugs bugs = new Bugs(loop, world.meter());
-    HeapShares heap = HeapShares.of(settings.heapBytes(), world.loops().size());
+    HeapShares heap = new HeapShares(settings.heapBytes(), world.loops().size());
     Partitions partitions =
         new Partitions(
             id,
@@ -202,7 +202,7 @@ public final class Node {
             loop,
             placement,
             world.work(),
-            heap.batchBytes(),
+            heap.bytes(HeapShares.Share.BATCHES),
             shardLogs,
             (image, topic) -> PartitionConfigs.of(settings.configs(), image, topic),
             bugs::met);

@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.metadata.config.InternalTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.measure.Lag;
@@ -42,7 +43,7 @@ class ClusterGroupsTest {
       nodes.kill(former);
       nodes.start(former);
       nodes.await(
-          "all in sync", () -> nodes.state(TopicNames.CONSUMER_OFFSETS, 0).isr().size() == 3);
+          "all in sync", () -> nodes.state(InternalTopic.CONSUMER_OFFSETS.topicName(), 0).isr().size() == 3);
 
       assertThat(committed()).isEqualTo(offset);
       assertThat(commit(former, 0)).isEqualTo(ErrorCode.NOT_COORDINATOR);
@@ -165,7 +166,7 @@ class ClusterGroupsTest {
   }
 
   private int coordinator() {
-    return nodes.state(TopicNames.CONSUMER_OFFSETS, 0).leader();
+    return nodes.state(InternalTopic.CONSUMER_OFFSETS.topicName(), 0).leader();
   }
 
   private ErrorCode commit(int broker, long offset) {

@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.metadata.config.InternalTopic;
 import static barnabas.broker.TwoDisks.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -189,7 +190,7 @@ final class DirectoryMovesTest {
     producer.send(0, 0);
 
     for (String path : TwoDisks.PATHS) {
-      disks.ask(TwoDisks.request(TopicNames.TRANSACTION_STATE, path, 0));
+      disks.ask(TwoDisks.request(InternalTopic.TRANSACTION_STATE.topicName(), path, 0));
       disks.awaitOnlyIn(disks.beginMove());
     }
     cutPower();

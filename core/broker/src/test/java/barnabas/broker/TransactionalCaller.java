@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.TopicNames;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.SimNode;
@@ -63,7 +64,7 @@ public final class TransactionalCaller {
 
   /// Goes to the broker that is its coordinator now.
   public void reconnect() {
-    caller = leaders.apply(TopicNames.TRANSACTION_STATE, 0);
+    caller = leaders.apply(InternalTopic.TRANSACTION_STATE.topicName(), 0);
   }
 
   private void find(int keyType, String key) {
@@ -132,7 +133,7 @@ public final class TransactionalCaller {
                 List.of(TxnOffsetCommitRequestPartition.DEFAULT.withCommittedOffset(offset)));
     var answer =
         leaders
-            .apply(TopicNames.CONSUMER_OFFSETS, 0)
+            .apply(InternalTopic.CONSUMER_OFFSETS.topicName(), 0)
             .call(
                 new TxnOffsetCommitRequest(
                     id,

@@ -1,5 +1,6 @@
 package barnabas.broker.coordination;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.assignment.Assignor;
 import barnabas.coordinator.membership.ConsumerGroupSettings;
@@ -26,7 +27,7 @@ record CoordinatorConfigs(Shard shard, Configs configs) {
 
   GroupSettings groups() {
     ClusterImage image = shard.image();
-    TopicSettings topic = TopicSettings.of(configs, image, TopicNames.CONSUMER_OFFSETS);
+    TopicSettings topic = TopicSettings.of(configs, image, InternalTopic.CONSUMER_OFFSETS.topicName());
     return new GroupSettings(
         number("group.min.session.timeout.ms"),
         number("group.max.session.timeout.ms"),

@@ -1,5 +1,11 @@
 package barnabas.broker.coordination;
 
+import barnabas.broker.shard.HeapShares.Share;
+import java.util.EnumMap;
+import java.util.Objects;
+import java.util.function.Function;
+import barnabas.coordinator.engine.Coordinator;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.shard.Control;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupCoordinator;
@@ -45,6 +51,7 @@ public final class Coordinators {
   private final ClusterTopics topics;
   private final TopicCoordinators<GroupCoordinator> groups;
   private final TopicCoordinators<TransactionCoordinator> transactions;
+  private final Map<InternalTopic, TopicCoordinators<?>> byTopic = new EnumMap<>(InternalTopic.class);
   private final MarkerInbox markers;
   private TransactionLink link;
   private VerificationSender verifications;
@@ -63,20 +70,16 @@ public final class Coordinators {
     this.configs = new CoordinatorConfigs(shard, configs);
     this.randomness = randomness;
     producerIds = new ProducerIdBlocks(shard, configs.nodeId(), control);
-    groupMemory = new GroupMemory(shard.heap().memberBytes(), shard.heap().storedBytes());
-    transactionMemory = new TransactionMemory(shard.heap().transactionBytes());
+    groupMemory = new GroupMemory(shard.heap().bytes(Share.GROUP_MEMBERS), shard.heap().bytes(Share.GROUP_STATE));
+    transactionMemory = new TransactionMemory(shard.heap().bytes(Share.TRANSACTIONS));
     clock = new TrustedClock(shard.loop().wallMs(), shard.loop().nanos());
     topics = new ClusterTopics(shard.image(), AccessPolicy.of(configs.fixed()));
     groups =
-        new TopicCoordinators<>(
-            shard,
-            TopicNames.CONSUMER_OFFSETS,
+        host(InternalTopic.CONSUMER_OFFSETS,
             this::groupCoordinator,
             other -> all.get(other.number()).groups());
     transactions =
-        new TopicCoordinators<>(
-            shard,
-            TopicNames.TRANSACTION_STATE,
+        host(InternalTopic.TRANSACTION_STATE,
             this::transactionCoordinator,
             other -> all.get(other.number()).transactions());
     markers = new MarkerInbox(shard);
@@ -85,6 +88,20 @@ public final class Coordinators {
     link = shard.interBrokerListener() == null ? local : new ClusterTransactionLink(local, control);
     verifications = new VerificationSender(shard.loop(), link);
     shard.onChange(this::changed);
+  }
+
+  private <T extends Coordinator> TopicCoordinators<T> host(
+      InternalTopic topic,
+      BiFunction<Partition, Loop, T> make,
+      Function<Shard, TopicCoordinators<T>> peers) {
+    var hosted = new TopicCoordinators<>(shard, topic.topicName(), make, peers);
+    byTopic.put(topic, hosted);
+    return hosted;
+  }
+
+  /// The coordinators of an internal topic that has a [InternalTopic#coordinator].
+  public TopicCoordinators<?> of(InternalTopic topic) {
+    return Objects.requireNonNull(byTopic.get(topic), topic.topicName());
   }
 
   public TopicCoordinators<GroupCoordinator> groups() {

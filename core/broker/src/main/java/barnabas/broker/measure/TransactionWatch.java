@@ -1,5 +1,6 @@
 package barnabas.broker.measure;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.measure.BlockingTransaction.Hold;
 import barnabas.broker.measure.BlockingTransaction.Start;
@@ -41,7 +42,7 @@ public final class TransactionWatch {
 
   /// Looks now.
   public void look(Consumer<TransactionReport> report) {
-    Topic state = asking.image().topic(TopicNames.TRANSACTION_STATE);
+    Topic state = asking.image().topic(InternalTopic.TRANSACTION_STATE.topicName());
     if (state == null) {
       report.accept(TransactionReport.NONE);
       return;

@@ -1,5 +1,6 @@
 package barnabas.broker.session;
 
+import java.util.stream.Stream;
 import barnabas.auth.Audit;
 import barnabas.auth.Principal;
 import barnabas.auth.PrincipalRules;
@@ -38,7 +39,7 @@ public final class Session implements ConnectionHandler {
   private final Pace pace;
   private final InFlight inFlight;
   private @Nullable Connection connection;
-  private @Nullable Attachment attachment;
+  private List<Attachment> attachments = List.of();
   private @Nullable Login login;
   private Principal principal = Principal.ANONYMOUS;
   private boolean pumping;
@@ -172,7 +173,7 @@ public final class Session implements ConnectionHandler {
     }
     frames.close();
     inFlight.abandon();
-    attach(null);
+    attachments.forEach(each -> detach(each.getClass()));
   }
 
   /// Notes whether the client was told to find another leader, of which this broker knows none.
@@ -195,16 +196,27 @@ public final class Session implements ConnectionHandler {
     return fetchRefused;
   }
 
-  /// What an API keeps with the connection, or null.
-  public @Nullable Attachment attachment() {
-    return attachment;
+  /// The connection's attachment of this class, or null.
+  public <T extends Attachment> @Nullable T attachment(Class<T> kind) {
+    for (int i = 0; i < attachments.size(); i++) {
+      if (attachments.get(i).getClass() == kind) {
+        return kind.cast(attachments.get(i));
+      }
+    }
+    return null;
   }
 
-  /// Keeps something with the connection, in place of what was kept before.
-  public void attach(@Nullable Attachment next) {
-    Attachment before = attachment;
-    attachment = next;
-    if (before != null && !before.equals(next)) {
+  /// Keeps an attachment with the connection, in place of an earlier one of its class.
+  public void attach(Attachment next) {
+    detach(next.getClass());
+    attachments = Stream.concat(attachments.stream(), Stream.of(next)).toList();
+  }
+
+  /// Removes and notifies the attachment of this class, if there is one.
+  public void detach(Class<? extends Attachment> kind) {
+    Attachment before = attachment(kind);
+    if (before != null) {
+      attachments = attachments.stream().filter(each -> each.getClass() != kind).toList();
       before.detached();
     }
   }

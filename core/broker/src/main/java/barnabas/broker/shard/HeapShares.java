@@ -1,52 +1,77 @@
 package barnabas.broker.shard;
 
-/// How much of the heap each thing may take on one loop that clients can make more and more of.
-///
-/// Without transactions they leave a third of the heap to the partitions and to what a request is
-/// made of. The bytes of each were measured in a real process; see the memory budget in
-/// docs/deploy/sizing.md.
-///
-/// @param memberBytes members of groups
-/// @param storedBytes committed offsets and what else is stored of groups
-/// @param transactionBytes transactional ids and their open transactions
-/// @param sessionPartitions partitions in fetch sessions
-/// @param waitingPartitions partitions of fetches that wait
-/// @param fetchRequestBytes requests to fetch many partitions, while they are read
-/// @param fetchPartitions partitions of one request to fetch; the same however many loops there are
-/// @param batchBytes batches that are compressed anew, until they are written
-public record HeapShares(
-    long memberBytes,
-    long storedBytes,
-    long transactionBytes,
-    int sessionPartitions,
-    int waitingPartitions,
-    long fetchRequestBytes,
-    int fetchPartitions,
-    long batchBytes) {
+import java.util.stream.Stream;
 
-  private static final int MEMBERS = 12;
-  private static final int STORED = 6;
-  private static final int TRANSACTIONS = 4;
-  private static final int FETCHES = 12;
-  private static final int BATCHES = 12;
+/// The heap budget of one loop for state that clients can make grow without limit.
+///
+/// Each [Share] has a weight in twelfths of the heap. The weights are checked to leave a reserve for
+/// partitions and decoded requests. The sizes of entries were measured in a real process.
+///
+/// @param heapBytes the heap of the whole process
+/// @param loops the number of loops that divide it
+public record HeapShares(long heapBytes, int loops) {
+  private static final int WHOLE = 12;
+  private static final int RESERVE = 2;
+
   private static final int SESSION_PARTITION_BYTES = 250;
   private static final int WAITING_PARTITION_BYTES = 500;
 
-  /// What is made of a byte of a request to fetch.
+  /// The heap that one byte of a fetch request takes once it is decoded.
   private static final int FETCH_GROWTH = 25;
 
-  /// The shares of one of so many loops.
-  public static HeapShares of(long heapBytes, int loops) {
-    long each = heapBytes / loops;
-    return new HeapShares(
-        each / MEMBERS,
-        each / STORED,
-        each / TRANSACTIONS,
-        count(each / FETCHES, SESSION_PARTITION_BYTES),
-        count(each / FETCHES, WAITING_PARTITION_BYTES),
-        each / FETCHES / FETCH_GROWTH,
-        count(heapBytes / FETCHES * 2, WAITING_PARTITION_BYTES),
-        each / BATCHES);
+  /// The consumers of the budget. To add one, lower the weight of another.
+  public enum Share {
+    GROUP_MEMBERS(1),
+    /// Committed offsets and the other stored state of groups.
+    GROUP_STATE(2),
+    /// Transactional ids and their open transactions.
+    TRANSACTIONS(3),
+    FETCH_SESSIONS(1),
+    WAITING_FETCHES(1),
+    /// Fetch requests for many partitions, while they are decoded.
+    FETCH_REQUESTS(1),
+    /// Recompressed batches, until they are written.
+    BATCHES(1);
+
+    private final int weight;
+
+    Share(int weight) {
+      this.weight = weight;
+    }
+  }
+
+  static {
+    int sum = Stream.of(Share.values()).mapToInt(share -> share.weight).sum();
+    if (sum > WHOLE - RESERVE) {
+      throw new IllegalStateException(
+          "the heap shares weigh %d; at most %d fit".formatted(sum, WHOLE - RESERVE));
+    }
+  }
+
+  /// This loop's part of a share.
+  public long bytes(Share share) {
+    return heapBytes / loops * share.weight / WHOLE;
+  }
+
+  /// The most partitions in this loop's fetch sessions.
+  public int sessionPartitions() {
+    return count(bytes(Share.FETCH_SESSIONS), SESSION_PARTITION_BYTES);
+  }
+
+  /// The most partitions in this loop's waiting fetches.
+  public int waitingPartitions() {
+    return count(bytes(Share.WAITING_FETCHES), WAITING_PARTITION_BYTES);
+  }
+
+  /// The most bytes of wide fetch requests that this loop decodes at a time.
+  public long fetchRequestBytes() {
+    return bytes(Share.FETCH_REQUESTS) / FETCH_GROWTH;
+  }
+
+  /// The most partitions in one fetch request. It does not depend on the number of loops.
+  public int fetchPartitions() {
+    int weight = Share.WAITING_FETCHES.weight + Share.FETCH_REQUESTS.weight;
+    return count(heapBytes / WHOLE * weight, WAITING_PARTITION_BYTES);
   }
 
   private static int count(long bytes, int bytesOfOne) {

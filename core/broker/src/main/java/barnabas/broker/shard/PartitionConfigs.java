@@ -1,5 +1,6 @@
 package barnabas.broker.shard;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.log.Compaction;
 import barnabas.log.LogSettings;
 import barnabas.metadata.command.TopicSettings;
@@ -22,8 +23,7 @@ public final class PartitionConfigs {
 
   public static PartitionSettings of(Configs configs, ClusterImage image, String topic) {
     TopicSettings settings = TopicSettings.of(configs, image, topic);
-    // Markers must not outlast the outcome that they tell, whatever the topic's configs say.
-    long flushMessages = topic.equals(TopicNames.TRANSACTION_STATE) ? 1 : settings.flushMessages();
+    long flushMessages = InternalTopic.protectionOf(topic).alwaysSynced() ? 1 : settings.flushMessages();
     return new PartitionSettings(
         leader(settings),
         log(settings, flushMessages, configs.brokerNumber(image, "producer.id.expiration.ms")),

@@ -1,5 +1,6 @@
 package barnabas.broker.coordination;
 
+import barnabas.metadata.config.InternalTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.Nodes;
@@ -238,7 +239,7 @@ class ClusterTransactionsTest {
   }
 
   private int coordinator() {
-    return nodes.state(TopicNames.TRANSACTION_STATE, 0).leader();
+    return nodes.state(InternalTopic.TRANSACTION_STATE.topicName(), 0).leader();
   }
 
   private int leader(int partition) {

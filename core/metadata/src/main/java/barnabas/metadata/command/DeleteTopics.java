@@ -1,5 +1,6 @@
 package barnabas.metadata.command;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.TopicNames;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
@@ -109,9 +110,9 @@ public record DeleteTopics(List<Wanted> topics) implements Command<DeleteTopics.
           : Verdict.of(
               ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "This server does not host this topic.");
     }
-    if (topic.name().equals(TopicNames.TRANSACTION_STATE) && !deletesAll) {
-      return Verdict.of(
-          ErrorCode.POLICY_VIOLATION, "Without this topic, open transactions would never end.");
+    String whyUndeletable = InternalTopic.protectionOf(topic.name()).whyUndeletable();
+    if (whyUndeletable != null && !deletesAll) {
+      return new Verdict(ErrorCode.POLICY_VIOLATION, whyUndeletable);
     }
     return timesNamed.getOrDefault(topic.id(), 0) == 1
         ? Verdict.NONE

@@ -1,5 +1,6 @@
 package barnabas.metadata.command;
 
+import barnabas.metadata.config.InternalTopic;
 import static barnabas.wire.ErrorCode.INVALID_CONFIG;
 
 import barnabas.metadata.config.ConfigResource;
@@ -24,49 +25,25 @@ import org.jspecify.annotations.Nullable;
 /// whoever creates them: a client's Metadata request, an administrator or the broker itself.
 public final class InternalTopics {
 
-  private static final Form OFFSETS =
-      new Form("offsets.topic", Map.of("cleanup.policy", "compact"));
-  private static final Form TRANSACTIONS =
-      new Form("transaction.state.log", Map.of("cleanup.policy", "compact"));
-
-  /// KIP-932: the share coordinator deletes by itself what it no longer needs.
-  private static final Form SHARE_GROUPS =
-      new Form(
-          "share.coordinator.state.topic",
-          Map.of("cleanup.policy", "delete", "retention.ms", "-1"));
-
   private InternalTopics() {}
-
-  /// @param prefix of the broker's keys that say partitions, replicas and segment size
-  /// @param kept configs that the topic always has, since its records would be lost without them
-  private record Form(String prefix, Map<String, String> kept) {}
-
-  private static @Nullable Form form(String topic) {
-    return switch (topic) {
-      case TopicNames.CONSUMER_OFFSETS -> OFFSETS;
-      case TopicNames.TRANSACTION_STATE -> TRANSACTIONS;
-      case TopicNames.SHARE_GROUP_STATE -> SHARE_GROUPS;
-      default -> null;
-    };
-  }
 
   /// What is set on a topic. An internal topic always has the configs that keep its records.
   public static Map<String, String> configs(ClusterImage image, String topic) {
     Map<String, String> set = image.configs(ConfigResource.topic(topic));
-    Form form = form(topic);
-    if (form == null || set.entrySet().containsAll(form.kept.entrySet())) {
+    InternalTopic internal = InternalTopic.named(topic);
+    if (internal == null || set.entrySet().containsAll(internal.requiredConfigs().entrySet())) {
       return set;
     }
     SortedMap<String, String> kept = new TreeMap<>(set);
-    kept.putAll(form.kept);
+    kept.putAll(internal.requiredConfigs());
     return Collections.unmodifiableSortedMap(kept);
   }
 
   /// Whether a topic may have these configs, as far as it is an internal one.
   static Verdict configs(String topic, Map<String, String> set) {
-    Form form = form(topic);
-    if (form != null) {
-      for (Map.Entry<String, String> each : form.kept.entrySet()) {
+    InternalTopic internal = InternalTopic.named(topic);
+    if (internal != null) {
+      for (Map.Entry<String, String> each : internal.requiredConfigs().entrySet()) {
         String value = set.get(each.getKey());
         if (value != null && !value.trim().equals(each.getValue())) {
           return Verdict.of(
@@ -84,12 +61,12 @@ public final class InternalTopics {
   /// Fills in what a request leaves open, if it asks for an internal topic.
   static CreateTopics.Wanted formed(
       Configs configs, ClusterImage image, CreateTopics.Wanted wanted) {
-    Form form = form(wanted.name());
-    if (form == null) {
+    InternalTopic internal = InternalTopic.named(wanted.name());
+    if (internal == null) {
       return wanted;
     }
-    SortedMap<String, String> missing = new TreeMap<>(form.kept);
-    missing.put("segment.bytes", configs.broker(image, form.prefix + ".segment.bytes"));
+    SortedMap<String, String> missing = new TreeMap<>(internal.requiredConfigs());
+    missing.put("segment.bytes", configs.broker(image, internal.segmentBytesKey()));
     wanted.configs().forEach(config -> missing.remove(config.key()));
     List<CreateTopics.Config> all = new ArrayList<>(wanted.configs());
     missing.forEach((key, value) -> all.add(new CreateTopics.Config(key, value)));
@@ -98,11 +75,11 @@ public final class InternalTopics {
         wanted.name(),
         assigned || wanted.partitions() != -1
             ? wanted.partitions()
-            : (int) configs.brokerNumber(image, form.prefix + ".num.partitions"),
+            : (int) configs.brokerNumber(image, internal.partitionsKey()),
         assigned || wanted.replicationFactor() != -1
             ? wanted.replicationFactor()
             : Math.clamp(
-                Cordons.uncordoned(image).size(), 1, replicasWanted(configs, image, wanted.name())),
+                Cordons.uncordoned(image).size(), 1, replicasWanted(configs, image, internal)),
         wanted.assignments(),
         all);
   }
@@ -114,9 +91,9 @@ public final class InternalTopics {
     if (Cordons.covers(image, Objects.requireNonNull(image.brokers().get(brokerId)))) {
       return;
     }
-    for (String name : TopicNames.INTERNAL) {
-      Topic topic = image.topic(name);
-      int wanted = replicasWanted(configs, image, name);
+    for (InternalTopic internal : InternalTopic.values()) {
+      Topic topic = image.topic(internal.topicName());
+      int wanted = replicasWanted(configs, image, internal);
       for (int index = 0; topic != null && index < topic.partitions().size(); index++) {
         PartitionId id = new PartitionId(topic.id(), index);
         PartitionState partition = Objects.requireNonNull(elections.partition(id));
@@ -130,12 +107,9 @@ public final class InternalTopics {
     }
   }
 
-  /// The replicas that a topic grows to as brokers join; 0 unless it is an internal one.
-  private static int replicasWanted(Configs configs, ClusterImage image, String topic) {
-    Form form = form(topic);
-    return form == null
-        ? 0
-        : (int) configs.brokerNumber(image, form.prefix + ".replication.factor");
+  /// The replication factor that an internal topic grows to as brokers join.
+  private static int replicasWanted(Configs configs, ClusterImage image, InternalTopic topic) {
+    return (int) configs.brokerNumber(image, topic.replicationFactorKey());
   }
 
   /// Stores the configs that internal topics were created without.

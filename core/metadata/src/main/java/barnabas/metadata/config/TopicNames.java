@@ -5,21 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Kafka's rules for the names of topics.
 public final class TopicNames {
-  /// Where the offsets of consumer groups are kept.
-  public static final String CONSUMER_OFFSETS = "__consumer_offsets";
-
-  /// Where the state of transactions is kept.
-  public static final String TRANSACTION_STATE = "__transaction_state";
-
-  /// Where the state of share groups is kept.
-  public static final String SHARE_GROUP_STATE = "__share_group_state";
-
   /// What clients call the log of the cluster's metadata, which is no topic.
   public static final String CLUSTER_METADATA = "__cluster_metadata";
-
-  /// The internal topics.
-  public static final List<String> INTERNAL =
-      List.of(CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE);
 
   /// The longest name.
   public static final int LENGTH_MAX = 249;
@@ -28,7 +15,7 @@ public final class TopicNames {
 
   /// Whether it is one of Kafka's own topics.
   public static boolean internal(String name) {
-    return INTERNAL.contains(name);
+    return InternalTopic.named(name) != null;
   }
 
   /// What is wrong with a name, or null if nothing is.

@@ -1,5 +1,6 @@
 package barnabas.metadata.image;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.TopicNames;
 import barnabas.metadata.schema.BrokerRegistered;
@@ -168,7 +169,8 @@ public record ClusterDelta(
       if (MinIsr.ofBrokers(before) != MinIsr.ofBrokers(after)) {
         configs.add(ConfigResource.ALL_BROKERS);
       }
-      for (String name : TopicNames.INTERNAL) {
+      for (InternalTopic internal : InternalTopic.values()) {
+String name = internal.topicName();
         if (before.topic(name) != null && MinIsr.of(before, name) != MinIsr.of(after, name)) {
           configs.add(ConfigResource.topic(name));
         }

@@ -1,5 +1,6 @@
 package barnabas.metadata.image;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.ConfigEntry.Source;
 import barnabas.metadata.config.ConfigEntry.Synonym;
 import barnabas.metadata.config.ConfigResource;
@@ -61,8 +62,9 @@ public final class MinIsr {
       ClusterImage image, String topic, Map<String, String> own) {
     List<Synonym> synonyms = new ArrayList<>(2);
     add(synonyms, set(own, KEY, Source.TOPIC));
-    if (topic.equals(TopicNames.TRANSACTION_STATE)) {
-      add(synonyms, largest(image, TRANSACTIONS_KEY));
+    String ownKey = InternalTopic.protectionOf(topic).minIsrKey();
+    if (ownKey != null) {
+      add(synonyms, largest(image, ownKey));
     }
     add(synonyms, largest(image, KEY));
     return synonyms;

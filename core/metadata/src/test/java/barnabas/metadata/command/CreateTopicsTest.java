@@ -1,5 +1,6 @@
 package barnabas.metadata.command;
 
+import barnabas.metadata.config.InternalTopic;
 import static barnabas.wire.ErrorCode.INVALID_CONFIG;
 import static barnabas.wire.ErrorCode.INVALID_PARTITIONS;
 import static barnabas.wire.ErrorCode.INVALID_REPLICATION_FACTOR;
@@ -242,7 +243,7 @@ class CreateTopicsTest {
     racks.set(Broker.State.FENCED, 3, 4, 5, 6);
 
     racks.decide(new CreatePartitions(List.of(new CreatePartitions.Wanted("t", 9, null)), false));
-    racks.created(TopicNames.CONSUMER_OFFSETS, 9, -1);
+    racks.created(InternalTopic.CONSUMER_OFFSETS.topicName(), 9, -1);
 
     assertThat(racks.image.topics().values())
         .flatMap(Topic::partitions)

@@ -1,5 +1,6 @@
 package barnabas.metadata.command;
 
+import barnabas.metadata.config.InternalTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
@@ -118,7 +119,7 @@ class InternalTopicsTest {
   void anInternalTopicGainsReplicasAsBrokersJoinAndNeverHasTooFewInSync() {
     Rulings growing =
         new Rulings(1, new TreeMap<>(Map.of(MinIsr.TRANSACTIONS_KEY, "2"))).brokers(1);
-    String name = TopicNames.TRANSACTION_STATE;
+    String name = InternalTopic.TRANSACTION_STATE.topicName();
     Uuid id = growing.create(House.topic(name, 2, -1)).topicId();
 
     for (int broker = 2; broker <= 4; broker++) {

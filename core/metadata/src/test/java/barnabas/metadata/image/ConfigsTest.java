@@ -1,5 +1,6 @@
 package barnabas.metadata.image;
 
+import barnabas.metadata.config.InternalTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
@@ -314,7 +315,7 @@ class ConfigsTest {
   @Test
   void whatIsSetAndDoesNothingYetIsWarnedOf() {
     rulings.created("t", 1, 1, "cleanup.policy", "compact,delete", "preallocate", "true");
-    rulings.created(TopicNames.CONSUMER_OFFSETS, 1, 1, "cleanup.policy", "compact");
+    rulings.created(InternalTopic.CONSUMER_OFFSETS.topicName(), 1, 1, "cleanup.policy", "compact");
     rulings.created("plain", 1, 1, "retention.ms", "5");
 
     List<String> warnings = ConfigWarnings.of(CATALOGUE, rulings.image);

@@ -1,5 +1,6 @@
 package barnabas.metadata.image;
 
+import barnabas.metadata.config.InternalTopic;
 import static barnabas.metadata.command.AlterConfigs.Deed.DELETE;
 import static barnabas.metadata.command.AlterConfigs.Deed.SET;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,28 +44,28 @@ class CordonsTest {
   @Test
   void internalTopicsGrowOntoABrokerOnlyWhenItsCordonEnds() {
     cordon(3);
-    rulings.created(TopicNames.CONSUMER_OFFSETS, 2, -1);
+    rulings.created(InternalTopic.CONSUMER_OFFSETS.topicName(), 2, -1);
 
     rulings.decide(House.broker(rulings.image, 3, true));
-    assertAllOn(TopicNames.CONSUMER_OFFSETS, 1, 2);
+    assertAllOn(InternalTopic.CONSUMER_OFFSETS.topicName(), 1, 2);
 
     rulings.alter(ConfigResource.broker(3), Cordons.KEY, DELETE, null);
-    assertAllOn(TopicNames.CONSUMER_OFFSETS, 1, 2, 3);
+    assertAllOn(InternalTopic.CONSUMER_OFFSETS.topicName(), 1, 2, 3);
   }
 
   @Test
   void anInternalPartitionGrowsWhileItMoves() {
     cordon(3);
-    PartitionId id = rulings.assigned(TopicNames.CONSUMER_OFFSETS, 1);
-    rulings.decide(Rulings.move(TopicNames.CONSUMER_OFFSETS, List.of(2)));
+    PartitionId id = rulings.assigned(InternalTopic.CONSUMER_OFFSETS.topicName(), 1);
+    rulings.decide(Rulings.move(InternalTopic.CONSUMER_OFFSETS.topicName(), List.of(2)));
 
     rulings.alter(ConfigResource.broker(3), Cordons.KEY, DELETE, null);
 
     assertThat(rulings.image.partition(id).original()).containsExactly(1, 3);
     assertThat(rulings.image.partition(id).replicas()).containsExactly(2, 3, 1);
-    assertThat(rulings.minIsr(TopicNames.CONSUMER_OFFSETS, 0)).isOne();
+    assertThat(rulings.minIsr(InternalTopic.CONSUMER_OFFSETS.topicName(), 0)).isOne();
     rulings.decide(rulings.alterIsr(id, 1, 2, 3));
-    assertAllOn(TopicNames.CONSUMER_OFFSETS, 2, 3);
+    assertAllOn(InternalTopic.CONSUMER_OFFSETS.topicName(), 2, 3);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package barnabas.broker.api.common;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.coordination.TopicCoordinators;
 import barnabas.broker.session.RequestContext;
@@ -79,6 +80,11 @@ public record ApiContext(
   /// The way from this loop to the coordinators of transactions.
   public TopicCoordinators<TransactionCoordinator> transactions() {
     return coordinators.get(shard.number()).transactions();
+  }
+
+  /// The way from this loop to the coordinators of an internal topic.
+  public TopicCoordinators<?> coordinatorsOf(InternalTopic topic) {
+    return coordinators.get(shard.number()).of(topic);
   }
 
   public ProducerIds producerIds() {

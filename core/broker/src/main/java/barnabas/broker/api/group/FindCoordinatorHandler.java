@@ -1,5 +1,9 @@
 package barnabas.broker.api.group;
 
+import java.util.Map;
+import java.util.TreeMap;
+import barnabas.metadata.config.CoordinatorKind;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.Handler;
@@ -31,30 +35,28 @@ import org.jspecify.annotations.Nullable;
 /// The first request creates `__consumer_offsets` or `__transaction_state`.
 public final class FindCoordinatorHandler implements Handler {
   private static final int FIRST_WITH_MANY = 4;
-  private static final byte GROUP = 0;
-  private static final byte TRANSACTION = 1;
 
   private final ApiContext parts;
-  private final Kind groups;
-  private final Kind transactions;
+  private final Map<Byte, Kind> byKeyType = new TreeMap<>();
 
   public FindCoordinatorHandler(ApiContext parts) {
     this.parts = parts;
-    this.groups = new Kind(parts, parts.groups(), Resource::group);
-    this.transactions = new Kind(parts, parts.transactions(), Resource::transactionalId);
+    for (InternalTopic topic : InternalTopic.values()) {
+      CoordinatorKind kind = topic.coordinator();
+      if (kind != null) {
+        var creation = new InternalTopicCreation(parts, topic.topicName());
+        byKeyType.put(kind.keyType(), new Kind(parts.coordinatorsOf(topic), creation, kind::resource));
+      }
+    }
   }
 
   /// A kind of coordinator.
   ///
-  /// @param resource what a key is to the authorizer
+  /// @param resource maps a key to the resource that the authorizer checks
   private record Kind(
       TopicCoordinators<?> coordinators,
       InternalTopicCreation topic,
       Function<String, Resource> resource) {
-    Kind(ApiContext parts, TopicCoordinators<?> coordinators, Function<String, Resource> resource) {
-      this(coordinators, new InternalTopicCreation(parts, coordinators.topic()), resource);
-    }
-
     boolean allows(RequestContext context, String key) {
       return context.may(Operation.DESCRIBE, resource.apply(key));
     }
@@ -67,7 +69,7 @@ public final class FindCoordinatorHandler implements Handler {
       // The coordinator may just have failed over.
       context.hurryEarlier();
     }
-    Kind kind = kind(request.keyType());
+    Kind kind = byKeyType.get(request.keyType());
     if (kind == null
         || kind.topic.exists()
         || keys(context, request).stream().noneMatch(key -> kind.allows(context, key))) {
@@ -84,14 +86,6 @@ public final class FindCoordinatorHandler implements Handler {
         ? FindCoordinatorResponse.DEFAULT.withCoordinators(
             request.coordinatorKeys().stream().map(key -> refused(key, error, message)).toList())
         : single(refused(request.key(), error, message));
-  }
-
-  private @Nullable Kind kind(byte keyType) {
-    return switch (keyType) {
-      case GROUP -> groups;
-      case TRANSACTION -> transactions;
-      default -> null;
-    };
   }
 
   private static List<String> keys(RequestContext context, FindCoordinatorRequest request) {
@@ -122,7 +116,7 @@ public final class FindCoordinatorHandler implements Handler {
   }
 
   private Coordinator coordinator(RequestContext context, byte keyType, String key) {
-    Kind kind = kind(keyType);
+    Kind kind = byKeyType.get(keyType);
     if (kind == null) {
       return refused(
           key, ErrorCode.INVALID_REQUEST, "There are no coordinators of type " + keyType + ".");

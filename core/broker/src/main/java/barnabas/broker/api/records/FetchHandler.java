@@ -92,16 +92,13 @@ public final class FetchHandler implements Handler {
       return null;
     }
     boolean byTopicId = context.version() >= TOPIC_IDS_SINCE;
-    FetchSession current =
-        context.session().attachment() instanceof FetchSession session
-                && session.id() == request.sessionId()
-            ? session
-            : null;
+    FetchSession attached = context.session().attachment(FetchSession.class);
+ FetchSession current = attached != null && attached.id() == request.sessionId() ? attached : null;
     if (request.sessionEpoch() != EPOCH_FINAL && request.sessionEpoch() != EPOCH_INITIAL) {
       return proceed(context, request, current, byTopicId);
     }
     if (current != null) {
-      context.session().attach(null);
+      context.session().detach(FetchSession.class);
     }
     FetchSession begun =
         request.sessionEpoch() == EPOCH_INITIAL && !request.topics().isEmpty()
@@ -122,14 +119,14 @@ public final class FetchHandler implements Handler {
 
   private @Nullable FetchSession begin(
       RequestContext context, FetchRequest request, boolean byTopicId) {
-    context.session().attach(null);
+    context.session().detach(FetchSession.class);
     FetchSession begun = sessions.begin(byTopicId);
     if (begun == null) {
       return null;
     }
     context.session().attach(begun);
     if (!begun.take(request)) {
-      context.session().attach(null);
+      context.session().detach(FetchSession.class);
       return null;
     }
     return begun;
@@ -148,7 +145,7 @@ public final class FetchHandler implements Handler {
     if (error != ErrorCode.NONE) {
       refuse(context, error);
     } else if (!current.proceed(request)) {
-      context.session().attach(null);
+      context.session().detach(FetchSession.class);
       refuse(context, ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
     } else {
       List<FetchSession.Entry> entries = current.entries();

@@ -1,5 +1,6 @@
 package barnabas.broker.api.transaction;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.InternalTopicCreation;
@@ -34,7 +35,7 @@ public final class AddOffsetsToTxnHandler implements Handler {
   public AddOffsetsToTxnHandler(ApiContext parts) {
     this.parts = parts;
     this.transactions = new TransactionCalls(parts);
-    this.offsetsTopic = new InternalTopicCreation(parts, TopicNames.CONSUMER_OFFSETS);
+    this.offsetsTopic = new InternalTopicCreation(parts, InternalTopic.CONSUMER_OFFSETS.topicName());
   }
 
   @Override
@@ -64,7 +65,7 @@ public final class AddOffsetsToTxnHandler implements Handler {
             request.transactionalId(),
             new ProducerIdentity(request.producerId(), request.producerEpoch()),
             Verification.Kind.ADD,
-            List.of(new PartitionName(TopicNames.CONSUMER_OFFSETS, partition.index()))),
+            List.of(new PartitionName(InternalTopic.CONSUMER_OFFSETS.topicName(), partition.index()))),
         error -> context.answer(response(TransactionCalls.told(context, error, FENCED_SINCE))));
   }
 
