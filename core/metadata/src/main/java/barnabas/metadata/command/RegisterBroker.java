@@ -60,11 +60,10 @@ public record RegisterBroker(
   public static final String HEARTBEAT_INTERVAL_KEY = "broker.heartbeat.interval.ms";
   public static final String SESSION_TIMEOUT_KEY = "broker.session.timeout.ms";
 
-  /// The static keys that are registered, since later controllers decide by them.
+  /// The static keys that are registered, since later controllers decide by them. So are the
+  /// keys of [MinIsr].
   private static final List<String> SHARED_KEYS =
       List.of(
-          MinIsr.KEY,
-          MinIsr.TRANSACTIONS_KEY,
           Elections.UNCLEAN_KEY,
           Cordons.KEY,
           HEARTBEAT_INTERVAL_KEY,
@@ -156,7 +155,7 @@ public record RegisterBroker(
 
   private Broker registered(Situation situation, @Nullable Broker known) {
     SortedMap<String, String> settings = new TreeMap<>(situation.asker().settings());
-    settings.keySet().retainAll(SHARED_KEYS);
+    settings.keySet().removeIf(key -> !SHARED_KEYS.contains(key) && !MinIsr.isKey(key));
     return new Broker(
         brokerId,
         situation.image().nextBrokerEpoch(),

@@ -1,5 +1,6 @@
 package barnabas.metadata.image;
 
+import java.util.stream.Stream;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.ConfigEntry.Source;
 import barnabas.metadata.config.ConfigEntry.Synonym;
@@ -22,9 +23,15 @@ public final class MinIsr {
   private static final int UNSET = 0;
 
   public static final String KEY = "min.insync.replicas";
-  public static final String TRANSACTIONS_KEY = "transaction.state.log.min.isr";
 
   private MinIsr() {}
+
+  /// Whether a broker config sets the value, for all topics or for an internal one.
+  public static boolean isKey(String key) {
+    return key.equals(KEY)
+        || Stream.of(InternalTopic.values())
+            .anyMatch(topic -> key.equals(InternalTopic.protectionOf(topic.topicName()).minIsrKey()));
+  }
 
   /// The value in force for a partition: never more than its replicas.
   ///

@@ -118,7 +118,7 @@ class InternalTopicsTest {
   @Test
   void anInternalTopicGainsReplicasAsBrokersJoinAndNeverHasTooFewInSync() {
     Rulings growing =
-        new Rulings(1, new TreeMap<>(Map.of(MinIsr.TRANSACTIONS_KEY, "2"))).brokers(1);
+        new Rulings(1, new TreeMap<>(Map.of("transaction.state.log.min.isr", "2"))).brokers(1);
     String name = InternalTopic.TRANSACTION_STATE.topicName();
     Uuid id = growing.create(House.topic(name, 2, -1)).topicId();
 
