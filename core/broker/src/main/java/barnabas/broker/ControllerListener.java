@@ -1,9 +1,9 @@
 package barnabas.broker;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.auth.SecurityProtocol;
 import barnabas.broker.api.ApiTable;
 import barnabas.broker.api.common.AdminContext;
-import barnabas.broker.api.common.QuorumCalls;
 import barnabas.broker.counters.RequestCounts;
 import barnabas.broker.session.BufferPool;
 import barnabas.broker.session.Cost;
@@ -17,7 +17,6 @@ import barnabas.broker.session.Throttle;
 import barnabas.broker.session.WriterPool;
 import barnabas.broker.shard.AclAuthorizer;
 import barnabas.broker.shard.Bugs;
-import barnabas.broker.shard.Control;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;
@@ -99,7 +98,7 @@ final class ControllerListener {
         new AdminContext(
             node.settings().configs(),
             node::image,
-            new QuorumCalls(loop, new Control(loop, node.metadata(), List.of())),
+            new ControllerClient(loop, loop, node.metadata(), List.of()),
             world.directories().stream().map(Ports.Directory::disk).toList(),
             world.logLevels(),
             world.process(),

@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.auth.Audit;
 import barnabas.auth.ScramUsers;
 import barnabas.broker.api.ApiTable;
@@ -17,7 +18,6 @@ import barnabas.broker.session.Requests;
 import barnabas.broker.session.WriterPool;
 import barnabas.broker.shard.AclAuthorizer;
 import barnabas.broker.shard.Bugs;
-import barnabas.broker.shard.Control;
 import barnabas.broker.shard.HeapShares;
 import barnabas.broker.shard.PartitionConfigs;
 import barnabas.broker.shard.ReplicaSelector;
@@ -81,7 +81,6 @@ public final class Node {
   private final Watches watches;
   private final NodeStart start;
   private final Readiness readiness = new Readiness(this);
-  private final Control control;
   private final Interception interception;
   private SecurityUpdates securityUpdates = new SecurityUpdates.None();
   private final Consumer<NodeFailure> failed;
@@ -124,7 +123,6 @@ public final class Node {
             new ShardLeaders(world.quorumLoop(), shards),
             feed);
     Placement placement = new Placement(world.loops().size());
-    this.control = new Control(world.quorumLoop(), metadata, world.loops());
     for (int number = 0; number < world.loops().size(); number++) {
       shards.add(shard(number, placement));
     }
@@ -135,14 +133,14 @@ public final class Node {
     ReplicaSelector.warnIfUnknown(settings.configs());
     for (Shard shard : shards) {
       if (settings.cluster().interBrokerListener() != null) {
-        replications.add(new Replication(shard, control));
+        replications.add(new Replication(shard, controllerClient(shard.loop())));
       }
       coordinators.add(
           new Coordinators(
               shard,
               settings.configs(),
               new SeededRandom(chance.nextLong()),
-              control,
+              controllerClient(shard.loop()),
               coordinators));
     }
     List<Quotas> quotas = shards.stream().map(shard -> new Quotas(shard, rateWindows())).toList();
@@ -151,6 +149,10 @@ public final class Node {
     for (Shard shard : shards) {
       desks.add(desks(shard, quotas.get(shard.number())));
     }
+  }
+
+  private ControllerClient controllerClient(Loop loop) {
+    return new ControllerClient(loop, world.quorumLoop(), metadata, world.loops());
   }
 
   private ScramUsers currentUsers() {
@@ -226,7 +228,7 @@ public final class Node {
         new ApiContext(
             shard,
             id,
-            control,
+            controllerClient(shard.loop()),
             settings.configs(),
             List.copyOf(coordinators),
             world.directories().stream().map(Ports.Directory::disk).toList(),
@@ -338,7 +340,7 @@ public final class Node {
   ///
   /// @param answer called on the quorum's loop, once every loop knows of the change
   public <A> void submit(Command<A> command, int timeoutMs, Consumer<A> answer) {
-    control.submit(world.quorumLoop(), command, timeoutMs, answer);
+    controllerClient(world.quorumLoop()).submit(command, timeoutMs, answer);
   }
 
   /// What is seen of the node's logs when it starts. On the quorum's loop, once it has started.

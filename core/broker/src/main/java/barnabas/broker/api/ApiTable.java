@@ -1,5 +1,6 @@
 package barnabas.broker.api;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.api.access.AdminAudit;
 import barnabas.broker.api.access.AlterUserScramCredentialsHandler;
 import barnabas.broker.api.access.CreateAclsHandler;
@@ -25,7 +26,6 @@ import barnabas.broker.api.cluster.UpdateFeaturesHandler;
 import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
-import barnabas.broker.api.common.QuorumCalls;
 import barnabas.broker.api.config.AlterClientQuotasHandler;
 import barnabas.broker.api.config.AlterConfigsHandler;
 import barnabas.broker.api.config.DescribeClientQuotasHandler;
@@ -87,7 +87,7 @@ public final class ApiTable implements Requests {
   private static final String MESSAGE =
       "The server met an unexpected error when it served the request.";
 
-  /// Without a quorum, a controller then answers with the metadata that it has.
+  /// Without a controller, a controller then answers with the metadata that it has.
   private static final int CATCH_UP_MS_MAX = 1_000;
 
   /// These answer from the metadata, and first catch up with it: a client finds here what it has
@@ -109,7 +109,7 @@ public final class ApiTable implements Requests {
   private final ApiVersionsHandler versions;
   private final Bugs bugs;
   private final ConfigCatalogue catalogue;
-  private final QuorumCalls quorum;
+  private final ControllerClient controller;
 
   /// Null on a controller listener.
   private final @Nullable CatchUp catchUp;
@@ -118,8 +118,8 @@ public final class ApiTable implements Requests {
   public ApiTable(ApiContext parts) {
     bugs = parts.shard().bugs();
     catalogue = parts.configs().catalogue();
-    quorum = parts.quorum();
-    catchUp = new CatchUp(parts.shard(), parts.control());
+    controller = parts.controller();
+    catchUp = new CatchUp(parts.shard(), parts.controller());
     versions =
         new ApiVersionsHandler(
             parts.configs(), parts.shard()::image, parts.shard()::imageIndex, handlers.keySet());
@@ -155,7 +155,7 @@ public final class ApiTable implements Requests {
     handlers.put(
         ApiKey.DESCRIBE_NODE,
         new DescribeNodeHandler(
-            parts.brokerId(), parts.process(), parts.quorum(), new PeerCheck(parts.shard())));
+            parts.brokerId(), parts.process(), parts.controller(), new PeerCheck(parts.shard())));
     handlers.put(ApiKey.DESCRIBE_PRODUCERS, new DescribeProducersHandler(parts));
     handlers.put(ApiKey.ADD_PARTITIONS_TO_TXN, new AddPartitionsToTxnHandler(parts));
     handlers.put(ApiKey.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnHandler(parts));
@@ -171,34 +171,34 @@ public final class ApiTable implements Requests {
     this.bugs = bugs;
     catalogue = parts.configs().catalogue();
     catchUp = null;
-    quorum = parts.quorum();
+    controller = parts.controller();
     versions =
         new ApiVersionsHandler(
             parts.configs(), metadata::image, metadata::index, handlers.keySet());
     handlers.put(ApiKey.API_VERSIONS, versions);
-    handlers.put(ApiKey.DESCRIBE_CLUSTER, DescribeClusterHandler.ofControllers(quorum));
+    handlers.put(ApiKey.DESCRIBE_CLUSTER, DescribeClusterHandler.ofControllers(controller));
     handlers.put(
         ApiKey.DESCRIBE_NODE,
-        new DescribeNodeHandler(parts.nodeId(), parts.process(), parts.quorum(), null));
+        new DescribeNodeHandler(parts.nodeId(), parts.process(), parts.controller(), null));
     serveAdministration(parts);
   }
 
   /// The APIs that are the same on the listeners of brokers and controllers.
   private void serveAdministration(AdminContext parts) {
-    QuorumCalls calls = parts.quorum();
+    ControllerClient controller = parts.controller();
     handlers.put(ApiKey.SASL_HANDSHAKE, new SaslHandshakeHandler(catchUp));
     handlers.put(ApiKey.SASL_AUTHENTICATE, new SaslAuthenticateHandler());
     handlers.put(
         ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler(parts));
-    handlers.put(ApiKey.ALTER_USER_SCRAM_CREDENTIALS, new AlterUserScramCredentialsHandler(calls));
-    handlers.put(ApiKey.UPDATE_FEATURES, new UpdateFeaturesHandler(calls));
+    handlers.put(ApiKey.ALTER_USER_SCRAM_CREDENTIALS, new AlterUserScramCredentialsHandler(controller));
+    handlers.put(ApiKey.UPDATE_FEATURES, new UpdateFeaturesHandler(controller));
     handlers.put(
         ApiKey.RESTART_NODE,
         new RestartNodeHandler(
-            parts.nodeId(), parts.process(), parts.security(), calls.loop(), parts.images()));
-    handlers.put(ApiKey.DESCRIBE_QUORUM, new DescribeQuorumHandler(calls));
-    handlers.put(ApiKey.ADD_RAFT_VOTER, new AddRaftVoterHandler(calls));
-    handlers.put(ApiKey.REMOVE_RAFT_VOTER, new RemoveRaftVoterHandler(calls));
+            parts.nodeId(), parts.process(), parts.security(), controller.loop(), parts.images()));
+    handlers.put(ApiKey.DESCRIBE_QUORUM, new DescribeQuorumHandler(controller));
+    handlers.put(ApiKey.ADD_RAFT_VOTER, new AddRaftVoterHandler(controller));
+    handlers.put(ApiKey.REMOVE_RAFT_VOTER, new RemoveRaftVoterHandler(controller));
     handlers.put(ApiKey.DESCRIBE_ACLS, new DescribeAclsHandler(parts));
     handlers.put(ApiKey.CREATE_ACLS, new CreateAclsHandler(parts));
     handlers.put(ApiKey.DELETE_ACLS, new DeleteAclsHandler(parts));
@@ -225,7 +225,7 @@ public final class ApiTable implements Requests {
     } else if (DESCRIBING.contains(context.key())
         && catchUp == null
         && context.key() != ApiKey.DESCRIBE_CLUSTER) {
-      quorum.submit(context, new ReadIndex(), CATCH_UP_MS_MAX, _ -> serve(handler, context));
+      controller.submit(context, new ReadIndex(), CATCH_UP_MS_MAX, _ -> serve(handler, context));
     } else {
       serve(handler, context);
     }

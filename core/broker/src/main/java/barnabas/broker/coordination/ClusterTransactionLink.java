@@ -1,5 +1,6 @@
 package barnabas.broker.coordination;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.peer.BrokerMessage;
 import barnabas.broker.peer.MarkerWritten;
 import barnabas.broker.peer.TransactionVerified;
@@ -7,7 +8,6 @@ import barnabas.broker.peer.VerifyTransaction;
 import barnabas.broker.peer.WriteMarker;
 import barnabas.broker.shard.BrokerCalls;
 import barnabas.broker.shard.CatchUp;
-import barnabas.broker.shard.Control;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.Destination;
@@ -40,11 +40,11 @@ final class ClusterTransactionLink implements TransactionLink {
   private final CatchUp catchUp;
   private final BrokerCalls calls;
 
-  ClusterTransactionLink(LocalTransactionLink local, Control control) {
+  ClusterTransactionLink(LocalTransactionLink local, ControllerClient controller) {
     this.shard = local.shard();
     this.brokerId = shard.links().nodeId();
     this.local = local;
-    this.catchUp = new CatchUp(shard, control);
+    this.catchUp = new CatchUp(shard, controller);
     this.calls = new BrokerCalls(shard, Service.TRANSACTIONS, TIMEOUT_MS);
     BrokerCalls.serve(shard, Service.TRANSACTIONS, this::called);
   }

@@ -1,12 +1,12 @@
 package barnabas.broker.coordination;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.HeapShares.Share;
 import java.util.EnumMap;
 import java.util.Objects;
 import java.util.function.Function;
 import barnabas.coordinator.engine.Coordinator;
 import barnabas.metadata.config.InternalTopic;
-import barnabas.broker.shard.Control;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupCoordinator;
 import barnabas.coordinator.GroupRecordCodec;
@@ -64,12 +64,12 @@ public final class Coordinators {
       Shard shard,
       Configs configs,
       Randomness randomness,
-      Control control,
+      ControllerClient controller,
       List<Coordinators> all) {
     this.shard = shard;
     this.configs = new CoordinatorConfigs(shard, configs);
     this.randomness = randomness;
-    producerIds = new ProducerIdBlocks(shard, configs.nodeId(), control);
+    producerIds = new ProducerIdBlocks(shard, configs.nodeId(), controller);
     groupMemory = new GroupMemory(shard.heap().bytes(Share.GROUP_MEMBERS), shard.heap().bytes(Share.GROUP_STATE));
     transactionMemory = new TransactionMemory(shard.heap().bytes(Share.TRANSACTIONS));
     clock = new TrustedClock(shard.loop().wallMs(), shard.loop().nanos());
@@ -85,7 +85,7 @@ public final class Coordinators {
     markers = new MarkerInbox(shard);
     LocalTransactionLink local =
         new LocalTransactionLink(shard, transactions, other -> all.get(other.number()).markers);
-    link = shard.interBrokerListener() == null ? local : new ClusterTransactionLink(local, control);
+    link = shard.interBrokerListener() == null ? local : new ClusterTransactionLink(local, controller);
     verifications = new VerificationSender(shard.loop(), link);
     shard.onChange(this::changed);
   }

@@ -1,6 +1,6 @@
 package barnabas.broker.coordination;
 
-import barnabas.broker.shard.Control;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.ProducerAnswer;
@@ -22,16 +22,16 @@ final class ProducerIdBlocks implements ProducerIds {
 
   private final Shard shard;
   private final int brokerId;
-  private final Control control;
+  private final ControllerClient controller;
   private final ArrayDeque<Consumer<ProducerAnswer>> waiting = new ArrayDeque<>();
   private boolean asking;
   private long nextId;
   private int left;
 
-  ProducerIdBlocks(Shard shard, int brokerId, Control control) {
+  ProducerIdBlocks(Shard shard, int brokerId, ControllerClient controller) {
     this.shard = shard;
     this.brokerId = brokerId;
-    this.control = control;
+    this.controller = controller;
   }
 
   @Override
@@ -53,9 +53,7 @@ final class ProducerIdBlocks implements ProducerIds {
     if (!waiting.isEmpty() && !asking) {
       asking = true;
       Broker self = shard.image().brokers().get(brokerId);
-      control.submit(
-          shard.loop(),
-          new TakeProducerIds(brokerId, self == null ? -1 : self.epoch()),
+      controller.submit(new TakeProducerIds(brokerId, self == null ? -1 : self.epoch()),
           TIMEOUT_MS,
           this::tookBlock);
     }

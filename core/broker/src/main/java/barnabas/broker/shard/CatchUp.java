@@ -14,7 +14,7 @@ public final class CatchUp {
   private static final int WAITING_MAX = 20_000;
 
   private final Shard shard;
-  private final Control control;
+  private final ControllerClient controller;
   private final ArrayDeque<Consumer<Boolean>> waiting = new ArrayDeque<>();
   private State state = State.IDLE;
   private int controllerId = -1;
@@ -23,9 +23,9 @@ public final class CatchUp {
   /// came from a snapshot.
   private long reachedIndex = -1;
 
-  public CatchUp(Shard shard, Control control) {
+  public CatchUp(Shard shard, ControllerClient controller) {
     this.shard = shard;
-    this.control = control;
+    this.controller = controller;
   }
 
   /// Whether there are other brokers, through which a client may have changed or seen something.
@@ -84,9 +84,7 @@ public final class CatchUp {
     state = State.READING;
     int covered = waiting.size();
     Loop.Timer timer = shard.loop().after(WAIT_MS_MAX, this::giveUp);
-    control.<Integer>ask(
-        shard.loop(),
-        (metadata, answer) -> metadata.upToDate(() -> answer.accept(metadata.controllerId())),
+    controller.<Integer>ask((metadata, answer) -> metadata.upToDate(() -> answer.accept(metadata.controllerId())),
         controller -> {
           timer.cancel();
           finish(controller, covered);

@@ -26,13 +26,13 @@ public final class Replication implements ClusterAccess {
   private static final long TRIM_MS = 30_000;
 
   private final Shard shard;
-  private final Control control;
+  private final ControllerClient controller;
   private final BufferCache shelf;
   private Loop.@Nullable Timer trim;
 
-  public Replication(Shard shard, Control control) {
+  public Replication(Shard shard, ControllerClient controller) {
     this.shard = shard;
-    this.control = control;
+    this.controller = controller;
     this.shelf =
         new BufferCache(SMALLEST_BYTES, 1, SIZES, Math.max(KEPT_BYTES_MIN, 2 * memoryBytesMax()));
     shard.partitions().replicate(this);
@@ -75,7 +75,7 @@ public final class Replication implements ClusterAccess {
 
   @Override
   public <A> void submit(Command<A> command, int timeoutMs, Consumer<A> answer) {
-    control.submit(shard.loop(), command, timeoutMs, answer);
+    controller.submit(command, timeoutMs, answer);
   }
 
   @Override

@@ -1,11 +1,11 @@
 package barnabas.broker.api.access;
 
+import barnabas.broker.shard.ControllerClient;
 import static barnabas.metadata.acl.Operation.ALTER;
 
 import barnabas.auth.Bytes;
 import barnabas.auth.Scram;
 import barnabas.broker.api.common.Handler;
-import barnabas.broker.api.common.QuorumCalls;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.AlterUsers;
@@ -43,10 +43,10 @@ public final class AlterUserScramCredentialsHandler implements Handler {
   private static final Verdict WRONG_LENGTH =
       new Verdict(ErrorCode.UNACCEPTABLE_CREDENTIAL, "Salted password has the wrong length");
 
-  private final QuorumCalls calls;
+  private final ControllerClient controller;
 
-  public AlterUserScramCredentialsHandler(QuorumCalls calls) {
-    this.calls = calls;
+  public AlterUserScramCredentialsHandler(ControllerClient controller) {
+    this.controller = controller;
   }
 
   @Override
@@ -61,7 +61,7 @@ public final class AlterUserScramCredentialsHandler implements Handler {
     }
     SortedMap<String, Verdict> verdicts = new TreeMap<>();
     List<Change> changes = changes(request, verdicts);
-    calls.submit(
+    controller.submit(
         context,
         new AlterUsers(changes, context.session().reception().drawSecret(), false),
         TIMEOUT_MS,

@@ -46,7 +46,7 @@ public final class CreateAclsHandler implements Handler {
           failure(request, new Verdict(ErrorCode.INVALID_REQUEST, unknownCode.getMessage())));
       return;
     }
-    parts.submit(
+    parts.controller().submit(
         context,
         new CreateAcls(acls),
         TIMEOUT_MS,

@@ -49,7 +49,7 @@ public final class DeleteAclsHandler implements Handler {
           failure(request, new Verdict(ErrorCode.INVALID_REQUEST, unknownCode.getMessage())));
       return;
     }
-    parts.submit(
+    parts.controller().submit(
         context,
         new DeleteAcls(filters),
         TIMEOUT_MS,

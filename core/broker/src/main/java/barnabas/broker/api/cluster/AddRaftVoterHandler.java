@@ -1,7 +1,7 @@
 package barnabas.broker.api.cluster;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.api.common.Handler;
-import barnabas.broker.api.common.QuorumCalls;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// The answer always waits for the commit. Of several listeners, the first counts.
 public final class AddRaftVoterHandler implements Handler {
 
-  private final QuorumCalls calls;
+  private final ControllerClient controller;
 
-  public AddRaftVoterHandler(QuorumCalls calls) {
-    this.calls = calls;
+  public AddRaftVoterHandler(ControllerClient controller) {
+    this.controller = controller;
   }
 
   @Override
@@ -43,7 +43,7 @@ public final class AddRaftVoterHandler implements Handler {
     }
     AddRaftVoterRequest.Listener listener = request.listeners().getFirst();
     Network.Address address = new Network.Address(listener.host(), listener.port());
-    calls.changeVoter(
+    VoterChanges.submit(controller, 
         context,
         request.clusterId(),
         request.voterId(),

@@ -43,7 +43,7 @@ public final class AlterPartitionReassignmentsHandler implements Handler {
     if (refusal.refused()) {
       context.answer(response(request, command.refused(refusal)));
     } else {
-      parts.submit(
+      parts.controller().submit(
           context,
           command,
           request.timeoutMs(),

@@ -1,10 +1,10 @@
 package barnabas.broker.api.cluster;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
-import barnabas.broker.api.common.QuorumCalls;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.CatchUp;
 import barnabas.metadata.acl.Operation;
@@ -51,12 +51,12 @@ public final class DescribeClusterHandler implements Handler {
             context.answer(brokers(context, request, parts, catchUp.controllerId())));
   }
 
-  public static Handler ofControllers(QuorumCalls calls) {
+  public static Handler ofControllers(ControllerClient controller) {
     return new DescribeClusterHandler(
         CONTROLLERS,
         (context, request) -> {
           if (!context.refusedWithout(Operation.DESCRIBE, Resource.CLUSTER)) {
-            calls.describe(
+            controller.describeQuorum(
                 context, (quorum, image) -> controllers(common(context, request, image), quorum));
           }
         });

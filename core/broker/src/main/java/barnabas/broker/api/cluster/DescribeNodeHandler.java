@@ -1,8 +1,8 @@
 package barnabas.broker.api.cluster;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.auth.Principal;
 import barnabas.broker.api.common.Handler;
-import barnabas.broker.api.common.QuorumCalls;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.NodeProcess;
 import barnabas.metadata.acl.Operation;
@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 public final class DescribeNodeHandler implements Handler {
   private final int nodeId;
   private final NodeProcess process;
-  private final QuorumCalls quorum;
+  private final ControllerClient controller;
   private final @Nullable PeerCheck peers;
 
   /// @param peers null on a controller listener
   public DescribeNodeHandler(
-      int nodeId, NodeProcess process, QuorumCalls quorum, @Nullable PeerCheck peers) {
-    this.quorum = quorum;
+      int nodeId, NodeProcess process, ControllerClient controller, @Nullable PeerCheck peers) {
+    this.controller = controller;
     this.peers = peers;
     this.nodeId = nodeId;
     this.process = process;
@@ -93,7 +93,7 @@ public final class DescribeNodeHandler implements Handler {
   }
 
   private void addBootstrapFaults(RequestContext context, DescribeNodeResponse answer) {
-    quorum.<List<String>>ask(
+    controller.<List<String>>ask(
         context,
         (metadata, back) -> back.accept(metadata.bootstrapFaults()),
         faults -> context.answer(answer.withBootstrapFaults(faults)));

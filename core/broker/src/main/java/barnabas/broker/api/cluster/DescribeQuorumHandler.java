@@ -1,9 +1,9 @@
 package barnabas.broker.api.cluster;
 
+import barnabas.broker.shard.ControllerClient;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.api.common.Handler;
-import barnabas.broker.api.common.QuorumCalls;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.config.TopicNames;
@@ -39,10 +39,10 @@ public final class DescribeQuorumHandler implements Handler {
 
   private static final String UNKNOWN = "This server does not host this topic-partition.";
 
-  private final QuorumCalls calls;
+  private final ControllerClient controller;
 
-  public DescribeQuorumHandler(QuorumCalls calls) {
-    this.calls = calls;
+  public DescribeQuorumHandler(ControllerClient controller) {
+    this.controller = controller;
   }
 
   @Override
@@ -51,7 +51,7 @@ public final class DescribeQuorumHandler implements Handler {
     if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
       return;
     }
-    calls.describe(context, (quorum, image) -> response(request, quorum, image));
+    controller.describeQuorum(context, (quorum, image) -> response(request, quorum, image));
   }
 
   @Override

@@ -57,7 +57,7 @@ public final class ElectLeadersHandler implements Handler {
     }
     List<TopicPartitions> asked = request.topicPartitions();
     ClusterImage image = parts.image();
-    parts.submit(
+    parts.controller().submit(
         context,
         new ElectLeaders(type == UNCLEAN, asked == null ? null : known(image, asked)),
         request.timeoutMs(),

@@ -51,7 +51,7 @@ public final class ListPartitionReassignmentsHandler implements Handler {
       return;
     }
     boolean named = request.topics() != null;
-    parts.submit(
+    parts.controller().submit(
         context,
         new ReadIndex(),
         named ? Math.min(request.timeoutMs(), NAMED_WAIT_MS_MAX) : request.timeoutMs(),

@@ -1,7 +1,7 @@
 package barnabas.broker.api.cluster;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.api.common.Handler;
-import barnabas.broker.api.common.QuorumCalls;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class RemoveRaftVoterHandler implements Handler {
   private static final int TIMEOUT_MS = 25_000;
 
-  private final QuorumCalls calls;
+  private final ControllerClient controller;
 
-  public RemoveRaftVoterHandler(QuorumCalls calls) {
-    this.calls = calls;
+  public RemoveRaftVoterHandler(ControllerClient controller) {
+    this.controller = controller;
   }
 
   @Override
@@ -30,7 +30,7 @@ public final class RemoveRaftVoterHandler implements Handler {
     if (context.refusedWithout(Operation.ALTER, Resource.CLUSTER)) {
       return;
     }
-    calls.changeVoter(
+    VoterChanges.submit(controller, 
         context,
         request.clusterId(),
         request.voterId(),

@@ -31,7 +31,7 @@ public final class UnregisterBrokerHandler implements Handler {
     if (context.refusedWithout(Operation.ALTER, Resource.CLUSTER)) {
       return;
     }
-    parts.submit(
+    parts.controller().submit(
         context,
         new UnregisterBroker(request.brokerId()),
         TIMEOUT_MS,

@@ -1,9 +1,9 @@
 package barnabas.broker.api.cluster;
 
+import barnabas.broker.shard.ControllerClient;
 import static barnabas.metadata.acl.Operation.ALTER;
 
 import barnabas.broker.api.common.Handler;
-import barnabas.broker.api.common.QuorumCalls;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.UpdateFeatures;
@@ -25,10 +25,10 @@ import java.util.List;
 public final class UpdateFeaturesHandler implements Handler {
   private static final short UPGRADE_TYPE_SINCE = 1;
 
-  private final QuorumCalls calls;
+  private final ControllerClient controller;
 
-  public UpdateFeaturesHandler(QuorumCalls calls) {
-    this.calls = calls;
+  public UpdateFeaturesHandler(ControllerClient controller) {
+    this.controller = controller;
   }
 
   @Override
@@ -46,7 +46,7 @@ public final class UpdateFeaturesHandler implements Handler {
                         update.maxVersionLevel(),
                         allowed(update, context.version())))
             .toList();
-    calls.submit(
+    controller.submit(
         context,
         new UpdateFeatures(updates, request.validateOnly()),
         request.timeoutMs(),

@@ -1,5 +1,6 @@
 package barnabas.broker.api.common;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.NodeProcess;
 import barnabas.broker.shard.SecurityUpdates;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record AdminContext(
     Configs configs,
     Supplier<ClusterImage> images,
-    QuorumCalls quorum,
+    ControllerClient controller,
     List<Disk> disks,
     LogLevels logLevels,
     NodeProcess process,
@@ -50,7 +51,7 @@ public record AdminContext(
       found.accept(search.apply(image));
     } else {
       worker.run(
-          quorum.loop(),
+          controller.loop(),
           () -> search.apply(image),
           value -> context.step(() -> found.accept(value)));
     }
@@ -77,13 +78,5 @@ public record AdminContext(
 
   public ClusterImage image() {
     return images.get();
-  }
-
-  /// Hands a command to the controller for a request.
-  ///
-  /// @param answer called on this loop, after the change that it speaks of is known here
-  public <A> void submit(
-      RequestContext context, Command<A> command, int timeoutMs, Consumer<A> answer) {
-    quorum.submit(context, command, timeoutMs, answer);
   }
 }

@@ -1,11 +1,11 @@
 package barnabas.broker.api.common;
 
+import barnabas.broker.shard.ControllerClient;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.coordination.TopicCoordinators;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.BrokerSettings;
-import barnabas.broker.shard.Control;
 import barnabas.broker.shard.NodeProcess;
 import barnabas.broker.shard.SecurityUpdates;
 import barnabas.broker.shard.Shard;
@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 public record ApiContext(
     Shard shard,
     int brokerId,
-    Control control,
+    ControllerClient controller,
     Configs configs,
     List<Coordinators> coordinators,
     List<Disk> disks,
@@ -38,34 +38,9 @@ public record ApiContext(
     Supplier<SecurityUpdates> security,
     int firstFetchSessionId) {
 
-  /// Hands a command to the controller for a request.
-  ///
-  /// @param answer called on this loop, after the change that it speaks of is known here
-  public <A> void submit(
-      RequestContext context, Command<A> command, int timeoutMs, Consumer<A> answer) {
-    quorum().submit(context, command, timeoutMs, answer);
-  }
-
-  /// The same for a command about several things. If all of them were refused here, the controller
-  /// is left alone, so that a stranger can't keep it busy.
-  ///
-  /// @param things those that the command has
-  public <A> void submitIfAny(
-      RequestContext context,
-      List<?> things,
-      Command<A> command,
-      int timeoutMs,
-      Consumer<A> answer) {
-    quorum().submitIfAny(context, things, command, timeoutMs, answer);
-  }
-
   public AdminContext admin() {
     return new AdminContext(
-        configs, shard::image, quorum(), disks, logLevels, process, security, null);
-  }
-
-  public QuorumCalls quorum() {
-    return new QuorumCalls(shard.loop(), control);
+        configs, shard::image, controller, disks, logLevels, process, security, null);
   }
 
   public BrokerSettings settings() {

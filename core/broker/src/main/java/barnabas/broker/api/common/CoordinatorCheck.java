@@ -42,7 +42,7 @@ public final class CoordinatorCheck {
 
   public CoordinatorCheck(ApiContext parts) {
     this.parts = parts;
-    this.catchUp = new CatchUp(parts.shard(), parts.control());
+    this.catchUp = new CatchUp(parts.shard(), parts.controller());
   }
 
   /// Passes a coordinator's answer on, after a confirmation if it needs one.

@@ -35,10 +35,8 @@ public final class InternalTopicCreation {
       CreateTopics.Wanted wanted =
           new CreateTopics.Wanted(topic, -1, -1, new TreeMap<>(), List.of());
       parts
-          .control()
-          .submit(
-              parts.shard().loop(),
-              new CreateTopics(List.of(wanted), false),
+          .controller()
+          .submit(new CreateTopics(List.of(wanted), false),
               TIMEOUT_MS,
               _ -> goOn());
     }

@@ -47,7 +47,7 @@ public final class AlterClientQuotasHandler implements Handler {
         changes.add(new AlterQuotas.Change(each.entity, operations(each.entry)));
       }
     }
-    parts.submit(
+    parts.controller().submit(
         context,
         new AlterQuotas(changes, request.validateOnly()),
         TIMEOUT_MS,

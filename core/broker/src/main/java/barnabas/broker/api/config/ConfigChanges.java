@@ -148,13 +148,13 @@ final class ConfigChanges {
   private void store(boolean replaceAll, boolean validateOnly, Consumer<List<Altered>> done) {
     var command = new AlterConfigs(changes, replaceAll, validateOnly);
     parts
-        .quorum()
+        .controller()
         .submitIfAny(context, changes, command, TIMEOUT_MS, answer -> done.accept(altered(answer)));
   }
 
   /// Callable on any thread.
   private void resume(Runnable step) {
-    parts.quorum().loop().post(() -> context.step(step));
+    parts.controller().loop().post(() -> context.step(step));
   }
 
   private void withdraw(ConfigResource broker, String fault) {

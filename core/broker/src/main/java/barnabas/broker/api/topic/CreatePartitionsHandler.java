@@ -52,7 +52,7 @@ public final class CreatePartitionsHandler implements Handler {
         request.validateOnly() ? 0 : added(wanted),
         REFUSABLE_SINCE,
         () ->
-            parts.submitIfAny(
+            parts.controller().submitIfAny(
                 context,
                 wanted,
                 new CreatePartitions(wanted, request.validateOnly()),

@@ -74,7 +74,7 @@ public final class CreateTopicsHandler implements Handler {
         request.validateOnly() ? 0 : partitions(wanted),
         REFUSABLE_SINCE,
         () ->
-            parts.submitIfAny(
+            parts.controller().submitIfAny(
                 context,
                 wanted,
                 new CreateTopics(wanted, request.validateOnly()),

@@ -58,7 +58,7 @@ public final class DeleteTopicsHandler implements Handler {
         partitions(wanted),
         REFUSABLE_SINCE,
         () ->
-            parts.submitIfAny(
+            parts.controller().submitIfAny(
                 context,
                 wanted,
                 new DeleteTopics(wanted),

@@ -90,7 +90,7 @@ public final class MetadataHandler implements Handler {
       answer(context, response(context, request, named(context, asked, request, refusals)));
       return;
     }
-    parts.submit(
+    parts.controller().submit(
         context,
         new CreateTopics(wanted, false),
         CREATE_TIMEOUT_MS,

@@ -1,7 +1,6 @@
-package barnabas.broker.api.common;
+package barnabas.broker.api.cluster;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.shard.Control;
 import barnabas.metadata.Metadata;
 import barnabas.metadata.command.Command;
 import barnabas.metadata.config.Verdict;
@@ -17,34 +16,24 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import barnabas.broker.shard.ControllerClient;
 
-/// The way from the handlers of one loop to the metadata quorum and back. Owned by that loop.
-public record QuorumCalls(Loop loop, Control control) {
-  private static final int STATUS_TIMEOUT_MS = 1_000;
+/// The checks that AddRaftVoter and RemoveRaftVoter share.
+final class VoterChanges {
+  private VoterChanges() {}
 
-  /// Answers a request from the leader's view of the quorum, or from this node's if none answers.
-  public void describe(
-      RequestContext context, BiFunction<QuorumStatus, ClusterImage, ResponseMessage> response) {
-    this.<View>ask(
-        context,
-        (metadata, back) ->
-            metadata.quorum(
-                STATUS_TIMEOUT_MS, status -> back.accept(new View(status, metadata.image()))),
-        view -> context.answer(response.apply(view.status, view.image)));
-  }
-
-  /// Checks whom a request names, then has the change made.
+  /// Checks the cluster id and the voter that a request names, then makes the change.
   ///
   /// @param clusterId null for any
   /// @param change runs on the quorum's loop
-  public void changeVoter(
+  static void submit(ControllerClient controller,
       RequestContext context,
       @Nullable String clusterId,
       int voterId,
       Uuid directoryId,
       BiConsumer<Metadata, Consumer<@Nullable Refusal>> change,
       Consumer<Verdict> answer) {
-    ask(
+    controller.ask(
         context,
         (metadata, back) -> {
           Verdict checked = check(metadata.image().clusterId(), clusterId, voterId, directoryId);
@@ -55,11 +44,6 @@ public record QuorumCalls(Loop loop, Control control) {
           }
         },
         answer);
-  }
-
-  public <A> void ask(
-      RequestContext context, BiConsumer<Metadata, Consumer<A>> question, Consumer<A> answer) {
-    control.ask(loop, question, given -> context.step(() -> answer.accept(given)));
   }
 
   private static Verdict check(
@@ -76,25 +60,4 @@ public record QuorumCalls(Loop loop, Control control) {
     return refusal == null ? Verdict.NONE : new Verdict(refusal.code(), refusal.reason());
   }
 
-  private record View(QuorumStatus status, ClusterImage image) {}
-
-  /// See [ApiContext#submitIfAny].
-  public <A> void submitIfAny(
-      RequestContext context,
-      List<?> things,
-      Command<A> command,
-      int timeoutMs,
-      Consumer<A> answer) {
-    if (things.isEmpty()) {
-      answer.accept(command.refused(Verdict.NONE));
-    } else {
-      submit(context, command, timeoutMs, answer);
-    }
-  }
-
-  /// Hands a command to the controller for a request, see [Control#submit].
-  public <A> void submit(
-      RequestContext context, Command<A> command, int timeoutMs, Consumer<A> answer) {
-    control.submit(loop, command, timeoutMs, given -> context.step(() -> answer.accept(given)));
-  }
 }
