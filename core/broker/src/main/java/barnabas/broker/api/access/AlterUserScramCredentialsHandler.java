@@ -28,7 +28,7 @@ import java.util.TreeMap;
 /// AlterUserScramCredentials, key 51, version 0: sets and deletes SCRAM credentials (KIP-554).
 ///
 /// A salted password is enough to log in with, so it goes no further than here.
-public final class AlterUserScramCredentialsHandler implements Handler {
+final class AlterUserScramCredentialsHandler implements Handler {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;
 
@@ -45,7 +45,7 @@ public final class AlterUserScramCredentialsHandler implements Handler {
 
   private final ControllerClient controller;
 
-  public AlterUserScramCredentialsHandler(ControllerClient controller) {
+  AlterUserScramCredentialsHandler(ControllerClient controller) {
     this.controller = controller;
   }
 

@@ -22,13 +22,13 @@ import java.util.List;
 ///
 /// - 2 is flexible.
 /// - 3 knows users as resources.
-public final class CreateAclsHandler implements Handler {
+final class CreateAclsHandler implements Handler {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;
 
   private final AdminContext parts;
 
-  public CreateAclsHandler(AdminContext parts) {
+  CreateAclsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

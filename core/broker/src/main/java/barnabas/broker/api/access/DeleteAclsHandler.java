@@ -25,13 +25,13 @@ import java.util.List;
 ///
 /// - 2 is flexible.
 /// - 3 knows users as resources.
-public final class DeleteAclsHandler implements Handler {
+final class DeleteAclsHandler implements Handler {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;
 
   private final AdminContext parts;
 
-  public DeleteAclsHandler(AdminContext parts) {
+  DeleteAclsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// - 3 knows users as resources.
 ///
 /// Without `authorizer.class.name`, the three APIs for ACLs answer SECURITY_DISABLED.
-public final class DescribeAclsHandler implements Handler {
+final class DescribeAclsHandler implements Handler {
   private final AdminContext parts;
 
-  public DescribeAclsHandler(AdminContext parts) {
+  DescribeAclsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

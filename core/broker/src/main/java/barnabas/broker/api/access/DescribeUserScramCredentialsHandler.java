@@ -24,10 +24,10 @@ import java.util.List;
 import java.util.Set;
 
 /// DescribeUserScramCredentials, key 50, version 0: lists users with SCRAM credentials (KIP-554).
-public final class DescribeUserScramCredentialsHandler implements Handler {
+final class DescribeUserScramCredentialsHandler implements Handler {
   private final AdminContext parts;
 
-  public DescribeUserScramCredentialsHandler(AdminContext parts) {
+  DescribeUserScramCredentialsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 ///
 /// On a listener without SASL the answer is ILLEGAL_SASL_STATE. It is advertised there because
 /// librdkafka would otherwise send bare tokens.
-public final class SaslAuthenticateHandler implements Handler {
+final class SaslAuthenticateHandler implements Handler {
 
   @Override
   public void handle(RequestContext context) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// On a listener without SASL the answer is ILLEGAL_SASL_STATE, as from Apache Kafka, so that
 /// clients fail at once instead of connecting again and again.
-public final class SaslHandshakeHandler implements Handler {
+final class SaslHandshakeHandler implements Handler {
   static final String NO_SASL =
       "the client wants to authenticate with SASL, which this listener doesn't have:"
           + " it needs security.protocol=PLAINTEXT or SSL";
@@ -25,7 +25,7 @@ public final class SaslHandshakeHandler implements Handler {
   private final @Nullable CatchUp catchUp;
 
   /// @param catchUp null on the controller listener
-  public SaslHandshakeHandler(@Nullable CatchUp catchUp) {
+  SaslHandshakeHandler(@Nullable CatchUp catchUp) {
     this.catchUp = catchUp;
   }
 

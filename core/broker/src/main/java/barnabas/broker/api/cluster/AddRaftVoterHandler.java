@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// - 1 may ask for the answer before the change is committed.
 ///
 /// The answer always waits for the commit. Of several listeners, the first counts.
-public final class AddRaftVoterHandler implements Handler {
+final class AddRaftVoterHandler implements Handler {
 
   private final ControllerClient controller;
 
-  public AddRaftVoterHandler(ControllerClient controller) {
+  AddRaftVoterHandler(ControllerClient controller) {
     this.controller = controller;
   }
 

@@ -25,10 +25,10 @@ import java.util.List;
 /// cancels that (KIP-455).
 ///
 /// - 1 can forbid a change of the replication factor (KIP-860).
-public final class AlterPartitionReassignmentsHandler implements Handler {
+final class AlterPartitionReassignmentsHandler implements Handler {
   private final AdminContext parts;
 
-  public AlterPartitionReassignmentsHandler(AdminContext parts) {
+  AlterPartitionReassignmentsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

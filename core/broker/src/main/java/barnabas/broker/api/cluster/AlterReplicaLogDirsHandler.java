@@ -34,13 +34,13 @@ import org.slf4j.LoggerFactory;
 /// - 2 is flexible.
 ///
 /// The answer comes when the moves are accepted. DescribeLogDirs shows how far they are.
-public final class AlterReplicaLogDirsHandler implements Handler {
+final class AlterReplicaLogDirsHandler implements Handler {
   private static final Logger LOG = LoggerFactory.getLogger(AlterReplicaLogDirsHandler.class);
 
   private final ApiContext parts;
   private boolean levelTold;
 
-  public AlterReplicaLogDirsHandler(ApiContext parts) {
+  AlterReplicaLogDirsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

@@ -30,7 +30,7 @@ import java.util.function.BiConsumer;
 /// Controllers are described on the controller listener. That also serves the APIs for configs, log
 /// levels, ACLs, SCRAM users, quotas, reassignments, elections, features and the quorum, as well as
 /// UnregisterBroker, DescribeNode and RestartNode. A request there has at most 64 KiB.
-public final class DescribeClusterHandler implements Handler {
+final class DescribeClusterHandler implements Handler {
   private static final byte BROKERS = 1;
   private static final byte CONTROLLERS = 2;
   private static final short ENDPOINT_TYPE_SINCE = 1;
@@ -44,14 +44,14 @@ public final class DescribeClusterHandler implements Handler {
     this.describe = describe;
   }
 
-  public static Handler ofBrokers(ApiContext parts, CatchUp catchUp) {
+  static Handler ofBrokers(ApiContext parts, CatchUp catchUp) {
     return new DescribeClusterHandler(
         BROKERS,
         (context, request) ->
             context.answer(brokers(context, request, parts, catchUp.controllerId())));
   }
 
-  public static Handler ofControllers(ControllerClient controller) {
+  static Handler ofControllers(ControllerClient controller) {
     return new DescribeClusterHandler(
         CONTROLLERS,
         (context, request) -> {

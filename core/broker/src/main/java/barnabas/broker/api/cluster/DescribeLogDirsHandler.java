@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
 /// - 5 answers whether a directory is cordoned (KIP-1066).
 ///
 /// A replica that moves is listed twice: where it is, and as a future one where it goes.
-public final class DescribeLogDirsHandler implements Handler {
+final class DescribeLogDirsHandler implements Handler {
   private final ApiContext parts;
 
-  public DescribeLogDirsHandler(ApiContext parts) {
+  DescribeLogDirsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

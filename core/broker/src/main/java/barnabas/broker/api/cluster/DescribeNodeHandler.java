@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /// DescribeNode, key 1700, version 0: tells a node's release and when it was started (not in Apache
 /// Kafka).
-public final class DescribeNodeHandler implements Handler {
+final class DescribeNodeHandler implements Handler {
   private final int nodeId;
   private final NodeProcess process;
   private final ControllerClient controller;
   private final @Nullable PeerCheck peers;
 
   /// @param peers null on a controller listener
-  public DescribeNodeHandler(
+  DescribeNodeHandler(
       int nodeId, NodeProcess process, ControllerClient controller, @Nullable PeerCheck peers) {
     this.controller = controller;
     this.peers = peers;

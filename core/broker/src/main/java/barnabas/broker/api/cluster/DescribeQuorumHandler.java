@@ -35,13 +35,13 @@ import java.util.stream.Stream;
 ///
 /// The log is partition 0 of `__cluster_metadata`. The answer is the leader's. If none answers, it
 /// is this node's, with leader -1.
-public final class DescribeQuorumHandler implements Handler {
+final class DescribeQuorumHandler implements Handler {
 
   private static final String UNKNOWN = "This server does not host this topic-partition.";
 
   private final ControllerClient controller;
 
-  public DescribeQuorumHandler(ControllerClient controller) {
+  DescribeQuorumHandler(ControllerClient controller) {
     this.controller = controller;
   }
 

@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An unclean election may lose acknowledged records. It happens only to a partition without a
 /// leader.
-public final class ElectLeadersHandler implements Handler {
+final class ElectLeadersHandler implements Handler {
   private static final byte PREFERRED = 0;
   private static final byte UNCLEAN = 1;
 
   private final AdminContext parts;
 
-  public ElectLeadersHandler(AdminContext parts) {
+  ElectLeadersHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -30,13 +30,13 @@ import java.util.stream.IntStream;
 /// Tools take a move that is not listed for finished, so the broker first catches up with the
 /// controller. A request without a timeout gets what the broker knows, also without a quorum. So
 /// does, after 3 s, one that names its partitions, as `kafka-topics --describe` sends it.
-public final class ListPartitionReassignmentsHandler implements Handler {
+final class ListPartitionReassignmentsHandler implements Handler {
   /// Longer than a change of the controller takes.
   private static final int NAMED_WAIT_MS_MAX = 3_000;
 
   private final AdminContext parts;
 
-  public ListPartitionReassignmentsHandler(AdminContext parts) {
+  ListPartitionReassignmentsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

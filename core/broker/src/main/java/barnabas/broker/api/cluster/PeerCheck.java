@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Connects to each other active broker with this node's credentials, and reports the failures.
 /// Brokers connect only when they share a partition, so a refusal would otherwise first show as a
 /// write that times out. Owned by a shard's loop.
-public final class PeerCheck {
+final class PeerCheck {
   private static final Logger LOG = LoggerFactory.getLogger(PeerCheck.class);
   private static final long TIMEOUT_MS = 2_000;
 
@@ -33,7 +33,7 @@ public final class PeerCheck {
   private List<FailedPeer> failures = List.of();
   private @Nullable Long checkedNanos;
 
-  public PeerCheck(Shard shard) {
+  PeerCheck(Shard shard) {
     this.shard = shard;
   }
 

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /// RemoveRaftVoter, key 81, version 0: takes a controller's vote in the metadata quorum away
 /// (KIP-853).
-public final class RemoveRaftVoterHandler implements Handler {
+final class RemoveRaftVoterHandler implements Handler {
   private static final int TIMEOUT_MS = 25_000;
 
   private final ControllerClient controller;
 
-  public RemoveRaftVoterHandler(ControllerClient controller) {
+  RemoveRaftVoterHandler(ControllerClient controller) {
     this.controller = controller;
   }
 

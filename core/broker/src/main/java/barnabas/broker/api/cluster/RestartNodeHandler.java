@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The node only checks that it would come back. Whether the cluster can spare it is for the client
 /// to judge, as it is for whoever sends SIGTERM.
-public final class RestartNodeHandler implements Handler {
+final class RestartNodeHandler implements Handler {
   private static final Logger LOG = LoggerFactory.getLogger(RestartNodeHandler.class);
 
   private final int nodeId;
@@ -35,7 +35,7 @@ public final class RestartNodeHandler implements Handler {
   private final Loop loop;
   private final Supplier<ClusterImage> image;
 
-  public RestartNodeHandler(
+  RestartNodeHandler(
       int nodeId,
       NodeProcess process,
       Supplier<SecurityUpdates> security,

@@ -15,12 +15,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// UnregisterBroker, key 64, version 0: removes a broker's registration from the cluster (KIP-631).
-public final class UnregisterBrokerHandler implements Handler {
+final class UnregisterBrokerHandler implements Handler {
   private static final int TIMEOUT_MS = 25_000;
 
   private final AdminContext parts;
 
-  public UnregisterBrokerHandler(AdminContext parts) {
+  UnregisterBrokerHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -22,12 +22,12 @@ import java.util.List;
 ///
 /// - 1 tells a safe downgrade from an unsafe one, and can only check (KIP-778).
 /// - 2 answers for all features together, as they succeed or fail together (KIP-1022).
-public final class UpdateFeaturesHandler implements Handler {
+final class UpdateFeaturesHandler implements Handler {
   private static final short UPGRADE_TYPE_SINCE = 1;
 
   private final ControllerClient controller;
 
-  public UpdateFeaturesHandler(ControllerClient controller) {
+  UpdateFeaturesHandler(ControllerClient controller) {
     this.controller = controller;
   }
 

@@ -23,13 +23,13 @@ import java.util.List;
 /// AlterClientQuotas, key 49, versions 0 to 1: sets and removes quotas (KIP-546).
 ///
 /// - 1 is flexible.
-public final class AlterClientQuotasHandler implements Handler {
+final class AlterClientQuotasHandler implements Handler {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;
 
   private final AdminContext parts;
 
-  public AlterClientQuotasHandler(AdminContext parts) {
+  AlterClientQuotasHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -19,10 +19,10 @@ import java.util.List;
 /// - 2 is flexible.
 ///
 /// Kafka recommends IncrementalAlterConfigs instead. kafkajs and librdkafka still use this one.
-public final class AlterConfigsHandler implements Handler {
+final class AlterConfigsHandler implements Handler {
   private final AdminContext parts;
 
-  public AlterConfigsHandler(AdminContext parts) {
+  AlterConfigsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An empty filter returns all quotas. With a strict match, an entity must have exactly the given
 /// types.
-public final class DescribeClientQuotasHandler implements Handler {
+final class DescribeClientQuotasHandler implements Handler {
   private static final byte EXACT = 0;
   private static final byte DEFAULT = 1;
   private static final byte SPECIFIED = 2;
 
   private final AdminContext parts;
 
-  public DescribeClientQuotasHandler(AdminContext parts) {
+  DescribeClientQuotasHandler(AdminContext parts) {
     this.parts = parts;
   }
 

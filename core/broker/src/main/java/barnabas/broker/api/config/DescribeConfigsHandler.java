@@ -36,7 +36,7 @@ import java.util.Map;
 /// Apache Kafka 4 starts at version 1. Older sarama clients use version 0 without asking which
 /// versions there are. A broker answers only for itself, and for the defaults of all brokers (empty
 /// name).
-public final class DescribeConfigsHandler implements Handler {
+final class DescribeConfigsHandler implements Handler {
   /// A kind that Kafka has, and that nothing can be set on here.
   private static final byte CLIENT_METRICS = 16;
 
@@ -51,7 +51,7 @@ public final class DescribeConfigsHandler implements Handler {
   private final AdminContext parts;
   private final BrokerLoggers loggers;
 
-  public DescribeConfigsHandler(AdminContext parts) {
+  DescribeConfigsHandler(AdminContext parts) {
     this.parts = parts;
     this.loggers = new BrokerLoggers(parts.logLevels(), parts.nodeId());
   }

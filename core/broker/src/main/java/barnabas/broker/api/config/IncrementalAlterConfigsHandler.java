@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// - 1 is flexible.
 ///
 /// Also changes log levels of the broker that was asked (KIP-412).
-public final class IncrementalAlterConfigsHandler implements Handler {
+final class IncrementalAlterConfigsHandler implements Handler {
   private final AdminContext parts;
   private final BrokerLoggers loggers;
 
-  public IncrementalAlterConfigsHandler(AdminContext parts) {
+  IncrementalAlterConfigsHandler(AdminContext parts) {
     this.parts = parts;
     this.loggers = new BrokerLoggers(parts.logLevels(), parts.nodeId());
   }

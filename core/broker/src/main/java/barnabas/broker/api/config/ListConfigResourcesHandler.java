@@ -24,7 +24,7 @@ import java.util.TreeSet;
 /// - 1 tells of resources of any type (KIP-1142).
 ///
 /// An empty list of types means all types.
-public final class ListConfigResourcesHandler implements Handler {
+final class ListConfigResourcesHandler implements Handler {
   private static final byte TOPIC = 2;
   private static final byte BROKER = 4;
   private static final byte LOGGERS = 8;
@@ -35,7 +35,7 @@ public final class ListConfigResourcesHandler implements Handler {
 
   private final AdminContext parts;
 
-  public ListConfigResourcesHandler(AdminContext parts) {
+  ListConfigResourcesHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// - 1 answers which protocol each member speaks.
 ///
 /// Needs `group.version` 1, the default.
-public final class ConsumerGroupDescribeHandler implements Handler {
+final class ConsumerGroupDescribeHandler implements Handler {
   private final ApiContext parts;
   private final GroupCalls groups;
 
-  public ConsumerGroupDescribeHandler(ApiContext parts) {
+  ConsumerGroupDescribeHandler(ApiContext parts) {
     this.parts = parts;
     groups = new GroupCalls(parts);
   }

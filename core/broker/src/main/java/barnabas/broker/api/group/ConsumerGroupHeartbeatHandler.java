@@ -23,11 +23,11 @@ import java.util.List;
 /// - 1 brings regular expressions, and has members make their ids themselves (KIP-1082).
 ///
 /// Needs `group.version` 1, the default.
-public final class ConsumerGroupHeartbeatHandler implements Handler {
+final class ConsumerGroupHeartbeatHandler implements Handler {
   private final ApiContext parts;
   private final GroupCalls groups;
 
-  public ConsumerGroupHeartbeatHandler(ApiContext parts) {
+  ConsumerGroupHeartbeatHandler(ApiContext parts) {
     this.parts = parts;
     groups = new GroupCalls(parts);
   }

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// - 1 is the same.
 /// - 2 is flexible.
 /// - 3 answers a message with an error.
-public final class DeleteGroupsHandler implements Handler {
+final class DeleteGroupsHandler implements Handler {
   private final GroupCalls groups;
 
-  public DeleteGroupsHandler(ApiContext parts) {
+  DeleteGroupsHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

@@ -21,10 +21,10 @@ import barnabas.wire.ResponseMessage;
 /// - 5 is flexible.
 /// - 5 and on answer a group's last rebalances to our own tools (ADR 8).
 /// - 6 answers GROUP_ID_NOT_FOUND for a group that there isn't (KIP-1043); before that it is dead.
-public final class DescribeGroupsHandler implements Handler {
+final class DescribeGroupsHandler implements Handler {
   private final GroupCalls groups;
 
-  public DescribeGroupsHandler(ApiContext parts) {
+  DescribeGroupsHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

@@ -33,13 +33,13 @@ import org.jspecify.annotations.Nullable;
 /// - 6 may ask for share groups (KIP-932).
 ///
 /// The first request creates `__consumer_offsets` or `__transaction_state`.
-public final class FindCoordinatorHandler implements Handler {
+final class FindCoordinatorHandler implements Handler {
   private static final int FIRST_WITH_MANY = 4;
 
   private final ApiContext parts;
   private final Map<Byte, Kind> byKeyType = new TreeMap<>();
 
-  public FindCoordinatorHandler(ApiContext parts) {
+  FindCoordinatorHandler(ApiContext parts) {
     this.parts = parts;
     for (InternalTopic topic : InternalTopic.values()) {
       CoordinatorKind kind = topic.coordinator();

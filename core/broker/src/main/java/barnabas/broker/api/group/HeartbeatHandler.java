@@ -16,10 +16,10 @@ import barnabas.wire.ResponseMessage;
 ///
 /// - 3 brings static members (KIP-345).
 /// - 4 is flexible.
-public final class HeartbeatHandler implements Handler {
+final class HeartbeatHandler implements Handler {
   private final GroupCalls groups;
 
-  public HeartbeatHandler(ApiContext parts) {
+  HeartbeatHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

@@ -22,12 +22,12 @@ import barnabas.wire.ResponseMessage;
 /// - 7 answers the protocol's type (KIP-559).
 /// - 8 brings the reason of a member (KIP-800).
 /// - 9 may tell a leader not to assign (KIP-814).
-public final class JoinGroupHandler implements Handler {
+final class JoinGroupHandler implements Handler {
   private static final int FIRST_NULLABLE_PROTOCOL = 7;
 
   private final GroupCalls groups;
 
-  public JoinGroupHandler(ApiContext parts) {
+  JoinGroupHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

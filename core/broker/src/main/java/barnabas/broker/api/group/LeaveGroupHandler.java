@@ -17,10 +17,10 @@ import barnabas.wire.ResponseMessage;
 /// - 3 lets several leave, static ones by their names (KIP-345).
 /// - 4 is flexible.
 /// - 5 brings the reason of each (KIP-800).
-public final class LeaveGroupHandler implements Handler {
+final class LeaveGroupHandler implements Handler {
   private final GroupCalls groups;
 
-  public LeaveGroupHandler(ApiContext parts) {
+  LeaveGroupHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

@@ -20,10 +20,10 @@ import java.util.List;
 /// - 3 is flexible.
 /// - 4 asks for and answers states (KIP-518).
 /// - 5 asks for and answers types (KIP-848).
-public final class ListGroupsHandler implements Handler {
+final class ListGroupsHandler implements Handler {
   private final ApiContext parts;
 
-  public ListGroupsHandler(ApiContext parts) {
+  ListGroupsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

@@ -24,13 +24,13 @@ import barnabas.wire.ResponseMessage;
 ///
 /// Apache Kafka 4 starts at version 2. Older sarama clients commit with version 1 without asking
 /// which versions there are.
-public final class OffsetCommitHandler implements Handler {
+final class OffsetCommitHandler implements Handler {
   private static final int FIRST_WITH_IDS = 10;
 
   private final ApiContext parts;
   private final GroupCalls groups;
 
-  public OffsetCommitHandler(ApiContext parts) {
+  OffsetCommitHandler(ApiContext parts) {
     this.parts = parts;
     groups = new GroupCalls(parts);
   }

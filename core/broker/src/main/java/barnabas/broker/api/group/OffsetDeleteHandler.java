@@ -21,11 +21,11 @@ import java.util.List;
 
 /// OffsetDelete, key 47, version 0: deletes committed offsets of topics that no member reads
 /// (KIP-496).
-public final class OffsetDeleteHandler implements Handler {
+final class OffsetDeleteHandler implements Handler {
   private final ApiContext parts;
   private final GroupCalls groups;
 
-  public OffsetDeleteHandler(ApiContext parts) {
+  OffsetDeleteHandler(ApiContext parts) {
     this.parts = parts;
     groups = new GroupCalls(parts);
   }

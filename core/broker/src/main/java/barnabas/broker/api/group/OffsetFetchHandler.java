@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 /// - 10 names topics by their ids alone (KIP-848).
 ///
 /// The offsets are never older than a commit that was acknowledged before, by whichever broker.
-public final class OffsetFetchHandler implements Handler {
+final class OffsetFetchHandler implements Handler {
   private static final int FIRST_WITH_GROUP_ERROR = 2;
   private static final int FIRST_WITH_GROUPS = 8;
   private static final int FIRST_WITH_IDS = 10;
@@ -48,7 +48,7 @@ public final class OffsetFetchHandler implements Handler {
   private final CoordinatorCheck check;
   private final GroupCalls groups;
 
-  public OffsetFetchHandler(ApiContext parts) {
+  OffsetFetchHandler(ApiContext parts) {
     this.parts = parts;
     check = new CoordinatorCheck(parts);
     groups = new GroupCalls(parts);

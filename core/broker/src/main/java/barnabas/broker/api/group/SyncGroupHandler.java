@@ -17,12 +17,12 @@ import barnabas.wire.SyncGroupResponse;
 /// - 3 brings static members (KIP-345).
 /// - 4 is flexible.
 /// - 5 must say the protocol, which must be the group's (KIP-559).
-public final class SyncGroupHandler implements Handler {
+final class SyncGroupHandler implements Handler {
   private static final int FIRST_WITH_PROTOCOL = 5;
 
   private final GroupCalls groups;
 
-  public SyncGroupHandler(ApiContext parts) {
+  SyncGroupHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

@@ -29,7 +29,7 @@ import java.util.List;
 ///
 /// Refused for topics that are only compacted (POLICY_VIOLATION) and for internal topics
 /// (INVALID_TOPIC_EXCEPTION).
-public final class DeleteRecordsHandler implements Handler {
+final class DeleteRecordsHandler implements Handler {
   /// Some clients send a timeout of 0 by default. Healthy followers need less than this.
   private static final int WAIT_MS_MIN = 1_000;
 
@@ -37,7 +37,7 @@ public final class DeleteRecordsHandler implements Handler {
 
   private final ApiContext parts;
 
-  public DeleteRecordsHandler(ApiContext parts) {
+  DeleteRecordsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /// DescribeProducers, key 61, version 0: lists the producers that a partition remembers, with their
 /// open transactions (KIP-664).
-public final class DescribeProducersHandler implements Handler {
+final class DescribeProducersHandler implements Handler {
 
   private final ApiContext parts;
 
-  public DescribeProducersHandler(ApiContext parts) {
+  DescribeProducersHandler(ApiContext parts) {
     this.parts = parts;
   }
 

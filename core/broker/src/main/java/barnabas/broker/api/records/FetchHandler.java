@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only consumers may fetch; followers have a link of their own. A replica id of 0 or more is
 /// refused, because nothing proves that the client is a broker (CVE-2018-1288).
-public final class FetchHandler implements Handler {
+final class FetchHandler implements Handler {
   private static final short TOPIC_IDS_SINCE = 13;
 
   private static final int EPOCH_FINAL = -1;
@@ -45,7 +45,7 @@ public final class FetchHandler implements Handler {
   private final FetchSessions sessions;
   private final WideFetches wide;
 
-  public FetchHandler(ApiContext parts, CatchUp catchUp) {
+  FetchHandler(ApiContext parts, CatchUp catchUp) {
     this.parts = parts;
     this.catchUp = catchUp;
     this.sessions =

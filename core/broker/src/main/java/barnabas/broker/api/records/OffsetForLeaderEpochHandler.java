@@ -28,10 +28,10 @@ import java.util.List;
 ///
 /// - 3 brings the replica id, which changes nothing: clients are answered as consumers.
 /// - 4 is flexible.
-public final class OffsetForLeaderEpochHandler implements Handler {
+final class OffsetForLeaderEpochHandler implements Handler {
   private final ApiContext parts;
 
-  public OffsetForLeaderEpochHandler(ApiContext parts) {
+  OffsetForLeaderEpochHandler(ApiContext parts) {
     this.parts = parts;
   }
 

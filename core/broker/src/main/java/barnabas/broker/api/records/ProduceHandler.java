@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Versions 0 to 2 are advertised but refused: librdkafka reads them to decide which codecs it may
 /// use (KAFKA-18659).
-public final class ProduceHandler implements Handler {
+final class ProduceHandler implements Handler {
   private static final short ABORTABLE_SINCE = 11;
   private static final short JOINS_SINCE = 12;
   private static final short TOPIC_IDS_SINCE = 13;
@@ -51,7 +51,7 @@ public final class ProduceHandler implements Handler {
   private final ApiContext parts;
   private final Shard shard;
 
-  public ProduceHandler(ApiContext parts) {
+  ProduceHandler(ApiContext parts) {
     this.parts = parts;
     this.shard = parts.shard();
   }

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - 2 is flexible.
 /// - 3 may answer THROTTLING_QUOTA_EXCEEDED (KIP-599).
-public final class CreatePartitionsHandler implements Handler {
+final class CreatePartitionsHandler implements Handler {
   private static final int REFUSABLE_SINCE = 3;
 
   private final ApiContext parts;
 
-  public CreatePartitionsHandler(ApiContext parts) {
+  CreatePartitionsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

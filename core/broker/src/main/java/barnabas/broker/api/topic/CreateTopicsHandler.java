@@ -38,12 +38,12 @@ import java.util.TreeMap;
 ///
 /// Apache Kafka 4 starts at version 2. Older Go clients use versions 0 and 1 without asking which
 /// versions there are.
-public final class CreateTopicsHandler implements Handler {
+final class CreateTopicsHandler implements Handler {
   private static final int REFUSABLE_SINCE = 6;
 
   private final ApiContext parts;
 
-  public CreateTopicsHandler(ApiContext parts) {
+  CreateTopicsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 /// - 4 is flexible.
 /// - 5 says why in words, and may answer THROTTLING_QUOTA_EXCEEDED (KIP-599).
 /// - 6 may name topics by id (KIP-516).
-public final class DeleteTopicsHandler implements Handler {
+final class DeleteTopicsHandler implements Handler {
   private static final short KNOWS_DISABLED = 3;
   private static final short KNOWS_IDS = 6;
   private static final int REFUSABLE_SINCE = 5;
 
   private final ApiContext parts;
 
-  public DeleteTopicsHandler(ApiContext parts) {
+  DeleteTopicsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

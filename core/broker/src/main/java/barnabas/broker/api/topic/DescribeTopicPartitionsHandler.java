@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// DescribeTopicPartitions, key 75, version 0: describes topics page by page (KIP-966).
 ///
 /// The page size is the smaller one of the client's and the broker's limit.
-public final class DescribeTopicPartitionsHandler implements Handler {
+final class DescribeTopicPartitionsHandler implements Handler {
   private final ApiContext parts;
 
-  public DescribeTopicPartitionsHandler(ApiContext parts) {
+  DescribeTopicPartitionsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

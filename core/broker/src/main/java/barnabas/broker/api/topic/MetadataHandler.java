@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The addresses are the advertised ones of the listener that was asked. If the request creates a
 /// topic, the answer waits until the topic is ready.
-public final class MetadataHandler implements Handler {
+final class MetadataHandler implements Handler {
   private static final int CREATE_TIMEOUT_MS = 30_000;
   private static final short LISTENER_ERROR_SINCE = 6;
   private static final short FIRST_BY_ID_ALONE = 12;
@@ -59,7 +59,7 @@ public final class MetadataHandler implements Handler {
   private final ApiContext parts;
   private final CatchUp catchUp;
 
-  public MetadataHandler(ApiContext parts, CatchUp catchUp) {
+  MetadataHandler(ApiContext parts, CatchUp catchUp) {
     this.parts = parts;
     this.catchUp = catchUp;
   }

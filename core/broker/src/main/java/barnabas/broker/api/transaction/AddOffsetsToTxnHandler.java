@@ -25,14 +25,14 @@ import java.util.List;
 /// - 2 may answer PRODUCER_FENCED.
 /// - 3 is flexible.
 /// - 4 may answer TRANSACTION_ABORTABLE (KIP-890).
-public final class AddOffsetsToTxnHandler implements Handler {
+final class AddOffsetsToTxnHandler implements Handler {
   private static final int FENCED_SINCE = 2;
 
   private final ApiContext parts;
   private final TransactionCalls transactions;
   private final InternalTopicCreation offsetsTopic;
 
-  public AddOffsetsToTxnHandler(ApiContext parts) {
+  AddOffsetsToTxnHandler(ApiContext parts) {
     this.parts = parts;
     this.transactions = new TransactionCalls(parts);
     this.offsetsTopic = new InternalTopicCreation(parts, InternalTopic.CONSUMER_OFFSETS.topicName());

@@ -39,14 +39,14 @@ import java.util.function.Function;
 /// - 3 is flexible.
 /// - 4 is for brokers: it names many transactions, and may only verify (KIP-890).
 /// - 5 may answer TRANSACTION_ABORTABLE (KIP-890).
-public final class AddPartitionsToTxnHandler implements Handler {
+final class AddPartitionsToTxnHandler implements Handler {
   private static final int FENCED_SINCE = 2;
   private static final int FOR_BROKERS_SINCE = 4;
 
   private final Shard shard;
   private final TransactionCalls transactions;
 
-  public AddPartitionsToTxnHandler(ApiContext parts) {
+  AddPartitionsToTxnHandler(ApiContext parts) {
     shard = parts.shard();
     transactions = new TransactionCalls(parts);
   }

@@ -19,10 +19,10 @@ import java.util.function.Consumer;
 
 /// DescribeTransactions, key 65, version 0: describes transactional ids and their open
 /// transactions.
-public final class DescribeTransactionsHandler implements Handler {
+final class DescribeTransactionsHandler implements Handler {
   private final TransactionCalls transactions;
 
-  public DescribeTransactionsHandler(ApiContext parts) {
+  DescribeTransactionsHandler(ApiContext parts) {
     transactions = new TransactionCalls(parts);
   }
 

@@ -22,13 +22,13 @@ import java.util.List;
 /// - 5 raises the producer's epoch and answers it (KIP-890).
 ///
 /// Once the outcome is synced, the answer waits up to 500 ms for the markers.
-public final class EndTxnHandler implements Handler {
+final class EndTxnHandler implements Handler {
   private static final int FENCED_SINCE = 2;
   private static final int RAISES_EPOCH_SINCE = 5;
 
   private final TransactionCalls transactions;
 
-  public EndTxnHandler(ApiContext parts) {
+  EndTxnHandler(ApiContext parts) {
     transactions = new TransactionCalls(parts);
   }
 

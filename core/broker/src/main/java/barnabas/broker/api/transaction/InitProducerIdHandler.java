@@ -23,13 +23,13 @@ import java.util.List;
 /// - 5 may answer TRANSACTION_ABORTABLE (KIP-890).
 ///
 /// An open transaction of the same transactional id is aborted within the request.
-public final class InitProducerIdHandler implements Handler {
+final class InitProducerIdHandler implements Handler {
   private static final int FENCED_SINCE = 4;
 
   private final ApiContext parts;
   private final TransactionCalls transactions;
 
-  public InitProducerIdHandler(ApiContext parts) {
+  InitProducerIdHandler(ApiContext parts) {
     this.parts = parts;
     this.transactions = new TransactionCalls(parts);
   }

@@ -20,10 +20,10 @@ import java.util.List;
 ///
 /// - 1 filters by duration (KIP-994).
 /// - 2 filters by a regular expression (KIP-1152).
-public final class ListTransactionsHandler implements Handler {
+final class ListTransactionsHandler implements Handler {
   private final ApiContext parts;
 
-  public ListTransactionsHandler(ApiContext parts) {
+  ListTransactionsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

@@ -39,7 +39,7 @@ import java.util.function.Function;
 /// - 4 may answer TRANSACTION_ABORTABLE (KIP-890).
 /// - 5 needs no AddOffsetsToTxn before it (KIP-890).
 /// - 6 names topics by their ids, and may answer GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH.
-public final class TxnOffsetCommitHandler implements Handler {
+final class TxnOffsetCommitHandler implements Handler {
   private static final int ABORTABLE_SINCE = 4;
   private static final int JOINS_SINCE = 5;
   private static final int IDS_SINCE = 6;
@@ -47,7 +47,7 @@ public final class TxnOffsetCommitHandler implements Handler {
   private final ApiContext parts;
   private final CoordinatorCheck check;
 
-  public TxnOffsetCommitHandler(ApiContext parts) {
+  TxnOffsetCommitHandler(ApiContext parts) {
     this.parts = parts;
     this.check = new CoordinatorCheck(parts);
   }

@@ -33,13 +33,13 @@ import org.slf4j.LoggerFactory;
 /// - 2 says whether the transaction raised its producer's epoch (KIP-1228).
 ///
 /// A commit is taken only on the inter-broker listener, where there is one.
-public final class WriteTxnMarkersHandler implements Handler {
+final class WriteTxnMarkersHandler implements Handler {
   private static final Logger LOG = LoggerFactory.getLogger(WriteTxnMarkersHandler.class);
   private static final int RAISES_EPOCH = 2;
 
   private final Shard shard;
 
-  public WriteTxnMarkersHandler(ApiContext parts) {
+  WriteTxnMarkersHandler(ApiContext parts) {
     shard = parts.shard();
   }
 

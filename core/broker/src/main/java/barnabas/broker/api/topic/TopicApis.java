@@ -1,0 +1,20 @@
+package barnabas.broker.api.topic;
+
+import barnabas.broker.api.common.ApiContext;
+import barnabas.broker.api.common.Handlers;
+import barnabas.broker.shard.CatchUp;
+import barnabas.wire.ApiKey;
+
+/// Registers the handlers of the APIs for topics.
+public final class TopicApis {
+  private TopicApis() {}
+
+  /// Registers those of a broker listener.
+  public static void registerOnBroker(Handlers handlers, ApiContext parts, CatchUp catchUp) {
+    handlers.addAfterCatchUp(ApiKey.METADATA, new MetadataHandler(parts, catchUp));
+    handlers.add(ApiKey.CREATE_TOPICS, new CreateTopicsHandler(parts));
+    handlers.add(ApiKey.DELETE_TOPICS, new DeleteTopicsHandler(parts));
+    handlers.add(ApiKey.CREATE_PARTITIONS, new CreatePartitionsHandler(parts));
+    handlers.addAfterCatchUp(ApiKey.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(parts));
+  }
+}
