@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import barnabas.world.Backoff;
 import static barnabas.wire.ErrorCode.REQUEST_TIMED_OUT;
 
 import barnabas.wire.ApiKey;
@@ -228,8 +229,8 @@ final class BrokerLink {
     int failures = reach.failed();
     state = State.RESTING;
     long restMs =
-        ClientSettings.backoffMs(
-            settings.reconnectBackoffMs(), settings.reconnectBackoffMaxMs(), failures);
+        new Backoff(
+            settings.reconnectBackoffMs(), settings.reconnectBackoffMaxMs()).afterMs(failures);
     loop.after(restMs, this::rested);
     drop(code, reach.words(reason));
   }

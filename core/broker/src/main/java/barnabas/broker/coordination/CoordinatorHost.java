@@ -1,5 +1,6 @@
 package barnabas.broker.coordination;
 
+import barnabas.world.Backoff;
 import barnabas.broker.shard.Bugs;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.engine.Coordinator;
@@ -27,8 +28,7 @@ import org.slf4j.LoggerFactory;
 /// replicas commit nothing for long, so that clients look for another coordinator.
 final class CoordinatorHost<T extends Coordinator> implements PartitionListener {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorHost.class);
-  private static final long LOAD_AGAIN_MS = 500;
-  private static final long LOAD_AGAIN_MS_MAX = 15_000;
+  private static final Backoff LOAD_AGAIN = new Backoff(500, 15_000);
   private static final long COMMIT_MS_MAX = 5_000;
 
   private final int brokerId;
@@ -152,7 +152,7 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
   public void leads() {
     if (!leading) {
       leading = true;
-      load(LOAD_AGAIN_MS);
+      load(LOAD_AGAIN.firstMs());
     }
   }
 
@@ -181,7 +181,7 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
 
   private void loadAgain(int began, long waitedMs) {
     if (loads == began) {
-      load(Math.min(2 * waitedMs, LOAD_AGAIN_MS_MAX));
+      load(LOAD_AGAIN.nextMs(waitedMs));
     }
   }
 
@@ -199,7 +199,7 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
   public void undone(Refusal refusal) {
     coordinator.lost(refusal);
     if (leading) {
-      load(LOAD_AGAIN_MS);
+      load(LOAD_AGAIN.firstMs());
     }
   }
 

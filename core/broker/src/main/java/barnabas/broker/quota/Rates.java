@@ -1,5 +1,6 @@
 package barnabas.broker.quota;
 
+import barnabas.world.LeakyBucket;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 
@@ -11,7 +12,7 @@ final class Rates {
   static final int MEASURED_MAX = 10_000;
 
   private final RateWindows windows;
-  private final LinkedHashMap<Limit.Measure, Bucket> buckets =
+  private final LinkedHashMap<Limit.Measure, LeakyBucket> buckets =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
   Rates(RateWindows windows) {
@@ -20,14 +21,14 @@ final class Rates {
 
   /// Notes that something was done, and gives for how many milliseconds to hold back then.
   double charge(Limit limit, double amount, long nowNanos) {
-    Bucket bucket = bucket(limit, nowNanos);
+    LeakyBucket bucket = bucket(limit, nowNanos);
     bucket.add(nowNanos, limit.perSecond(), windows.secondsMax(limit.key()), amount);
     return bucket.waitMs(nowNanos, limit.perSecond(), windows.secondsAtOnce(limit.key()), 0);
   }
 
   /// Notes that something is done if it may be; else gives in how many milliseconds it may be.
   double take(Limit limit, double amount, long nowNanos) {
-    Bucket bucket = bucket(limit, nowNanos);
+    LeakyBucket bucket = bucket(limit, nowNanos);
     double waitMs =
         bucket.waitMs(nowNanos, limit.perSecond(), windows.secondsAtOnce(limit.key()), amount);
     if (waitMs <= 0) {
@@ -50,18 +51,18 @@ final class Rates {
     return buckets.size();
   }
 
-  private Bucket bucket(Limit limit, long nowNanos) {
-    Bucket bucket = buckets.get(limit.measure());
+  private LeakyBucket bucket(Limit limit, long nowNanos) {
+    LeakyBucket bucket = buckets.get(limit.measure());
     if (bucket == null) {
       forgetIdle(nowNanos);
-      bucket = new Bucket(nowNanos);
+      bucket = new LeakyBucket(nowNanos);
       buckets.put(limit.measure(), bucket);
     }
     return bucket;
   }
 
   private void forgetIdle(long nowNanos) {
-    Iterator<Bucket> oldestFirst = buckets.values().iterator();
+    Iterator<LeakyBucket> oldestFirst = buckets.values().iterator();
     while (oldestFirst.hasNext()) {
       if (!oldestFirst.next().isEmpty(nowNanos) && buckets.size() < MEASURED_MAX) {
         return;

@@ -1,25 +1,23 @@
 package barnabas.broker.shard;
 
+import barnabas.world.LeakyBucket;
 import barnabas.log.directory.LogMove;
 import java.util.function.IntConsumer;
 
 /// Holds the moves between log directories of all loops together to
 /// `replica.alter.log.dirs.io.max.bytes.per.second`. Owned by the first loop.
 final class DirectoryPace implements LogMove.Pace {
-  private static final long NANOS_PER_SECOND = 1_000_000_000;
-  private static final long NANOS_PER_MS = 1_000_000;
-
   /// Grants are small, so that a new rate holds soon. At most one is saved up.
   private static final int GRANTS_PER_SECOND = 10;
 
   private final Shard shard;
 
-  /// When all that was granted is paid for.
-  private long paidNanos;
+  /// Holds seconds, not bytes: a grant is paid for at the rate at which it was made.
+  private final LeakyBucket owed;
 
   DirectoryPace(Shard shard) {
     this.shard = shard;
-    this.paidNanos = shard.loop().nanos();
+    this.owed = new LeakyBucket(shard.loop().nanos());
   }
 
   @Override
@@ -27,10 +25,8 @@ final class DirectoryPace implements LogMove.Pace {
     long rate = Math.max(1, shard.settings().directoryMoveBytesPerSecond());
     int grant = Math.clamp(rate / GRANTS_PER_SECOND, 1, bytes);
     long nowNanos = shard.loop().nanos();
-    paidNanos =
-        Math.max(paidNanos, nowNanos - NANOS_PER_SECOND / GRANTS_PER_SECOND)
-            + grant * NANOS_PER_SECOND / rate;
-    long waitMs = (paidNanos - nowNanos) / NANOS_PER_MS;
+    owed.add(nowNanos, 1, Double.POSITIVE_INFINITY, (double) grant / rate);
+    long waitMs = (long) owed.waitMs(nowNanos, 1, 1.0 / GRANTS_PER_SECOND, 0);
     if (waitMs > 0) {
       shard.loop().after(waitMs, () -> granted.accept(grant));
     } else {

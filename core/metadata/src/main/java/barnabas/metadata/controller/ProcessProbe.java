@@ -1,5 +1,6 @@
 package barnabas.metadata.controller;
 
+import barnabas.world.Backoff;
 import barnabas.auth.SecurityProtocol;
 import barnabas.link.Link;
 import barnabas.link.LinkHandler;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// refuses while heartbeats come is wrong from here, and says nothing until it has worked again.
 final class ProcessProbe implements LinkHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessProbe.class);
-  private static final long PAUSE_MS_MAX = 128;
+  private static final Backoff BACKOFF = new Backoff(1, 128);
 
   private final Links links;
   private final Peer peer;
@@ -112,8 +113,8 @@ final class ProcessProbe implements LinkHandler {
       refused = true;
       beatsSinceRefusal = 0;
       onRefusal.run();
-    } else if (heartbeats == null && pauseMs < PAUSE_MS_MAX) {
-      pauseMs = Math.max(1, 2 * pauseMs);
+    } else if (heartbeats == null && pauseMs < BACKOFF.maxMs()) {
+      pauseMs = BACKOFF.nextMs(pauseMs);
       pause = links.loop().after(pauseMs, this::dial);
     }
   }
