@@ -1,6 +1,5 @@
 package barnabas.broker;
 
-import barnabas.broker.shard.ControllerClient;
 import barnabas.auth.SecurityProtocol;
 import barnabas.broker.api.ApiTable;
 import barnabas.broker.api.common.AdminContext;
@@ -17,6 +16,7 @@ import barnabas.broker.session.Throttle;
 import barnabas.broker.session.WriterPool;
 import barnabas.broker.shard.AclAuthorizer;
 import barnabas.broker.shard.Bugs;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;

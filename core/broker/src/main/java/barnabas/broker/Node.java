@@ -1,6 +1,5 @@
 package barnabas.broker;
 
-import barnabas.broker.shard.ControllerClient;
 import barnabas.auth.Audit;
 import barnabas.auth.ScramUsers;
 import barnabas.broker.api.ApiTable;
@@ -18,6 +17,7 @@ import barnabas.broker.session.Requests;
 import barnabas.broker.session.WriterPool;
 import barnabas.broker.shard.AclAuthorizer;
 import barnabas.broker.shard.Bugs;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.HeapShares;
 import barnabas.broker.shard.PartitionConfigs;
 import barnabas.broker.shard.ReplicaSelector;

@@ -1,11 +1,10 @@
 package barnabas.broker;
 
-import barnabas.metadata.config.InternalTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.measure.Lag;
 import barnabas.metadata.command.DeleteTopics;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;
@@ -43,7 +42,8 @@ class ClusterGroupsTest {
       nodes.kill(former);
       nodes.start(former);
       nodes.await(
-          "all in sync", () -> nodes.state(InternalTopic.CONSUMER_OFFSETS.topicName(), 0).isr().size() == 3);
+          "all in sync",
+          () -> nodes.state(InternalTopic.CONSUMER_OFFSETS.topicName(), 0).isr().size() == 3);
 
       assertThat(committed()).isEqualTo(offset);
       assertThat(commit(former, 0)).isEqualTo(ErrorCode.NOT_COORDINATOR);

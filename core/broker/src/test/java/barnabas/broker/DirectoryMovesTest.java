@@ -1,12 +1,11 @@
 package barnabas.broker;
 
-import barnabas.metadata.config.InternalTopic;
 import static barnabas.broker.TwoDisks.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.Cordons;
 import barnabas.metadata.image.Features;
 import barnabas.record.BatchBuilder;

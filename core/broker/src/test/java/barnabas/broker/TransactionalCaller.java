@@ -1,7 +1,6 @@
 package barnabas.broker;
 
 import barnabas.metadata.config.InternalTopic;
-import barnabas.metadata.config.TopicNames;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.SimNode;
 import barnabas.wire.AddOffsetsToTxnRequest;

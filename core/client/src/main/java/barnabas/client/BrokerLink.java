@@ -1,17 +1,18 @@
 package barnabas.client;
 
-import barnabas.world.Backoff;
 import static barnabas.wire.ErrorCode.REQUEST_TIMED_OUT;
 
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Frame;
+import barnabas.wire.FrameReader;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.RequestHeader;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
 import barnabas.wire.Writer;
+import barnabas.world.Backoff;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Disconnect;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// Requests are sent and answered in order. A request timeout closes the connection, since later
 /// responses can no longer be matched.
 final class BrokerLink {
-
   private final Loop loop;
   private final Connector connector;
   private final ClientSettings settings;
@@ -41,7 +41,6 @@ final class BrokerLink {
   private State state = State.IDLE;
   private @Nullable Line line;
   private final Reach reach;
-  private Disconnect.Kind lastFailure = Disconnect.Kind.OTHER;
   private int lastCorrelationId;
   private boolean muted;
 
@@ -91,7 +90,7 @@ final class BrokerLink {
 
   /// The kind of the latest failure; `OTHER` if there was none.
   Disconnect.Kind lastFailure() {
-    return lastFailure;
+    return reach.lastFailure();
   }
 
   /// Sends a request as soon as there is a connection.
@@ -140,13 +139,8 @@ final class BrokerLink {
     line = made;
     made.timer =
         loop.after(settings.connectTimeoutMs(), () -> made.abandon("timed out while connecting"));
-    made.silence = loop.after(settings.silenceMs(), this::silent);
+    made.silence = loop.after(settings.silenceMs(), reach::silent);
     connector.network().connect(loop, address, made);
-  }
-
-  private void silent() {
-    lastFailure = Disconnect.Kind.NO_ANSWER;
-    reach.troubled("no answer");
   }
 
   private void sendQueued() {
@@ -192,7 +186,7 @@ final class BrokerLink {
     if (queued.contains(pending)) {
       String known = reach.trouble(loop.nanos(), true);
       String why = known == null ? words : known;
-      lastFailure = known == null ? Disconnect.Kind.NO_ANSWER : lastFailure;
+      reach.noteFailure(known == null ? Disconnect.Kind.NO_ANSWER : reach.lastFailure());
       withThoseBehind(pending).forEach(late -> late.reply.failed(REQUEST_TIMED_OUT, why));
       return;
     }
@@ -229,8 +223,8 @@ final class BrokerLink {
     int failures = reach.failed();
     state = State.RESTING;
     long restMs =
-        new Backoff(
-            settings.reconnectBackoffMs(), settings.reconnectBackoffMaxMs()).afterMs(failures);
+        new Backoff(settings.reconnectBackoffMs(), settings.reconnectBackoffMaxMs())
+            .afterMs(failures);
     loop.after(restMs, this::rested);
     drop(code, reach.words(reason));
   }
@@ -370,7 +364,7 @@ final class BrokerLink {
 
   /// One connection, from its opening to its close.
   private final class Line implements ConnectionHandler, Login.Channel {
-    private final FrameReader frames = new FrameReader();
+    private final FrameReader frames = ResponseFrames.reader();
     private @Nullable Connection connection;
     private boolean ended;
     private boolean answers;
@@ -431,12 +425,12 @@ final class BrokerLink {
           abandon("no memory for a response of " + bytes + " bytes");
         }
       } catch (MalformedMessageException e) {
-        if (state == State.NEGOTIATING && frames.isTls()) {
+        if (state == State.NEGOTIATING && ResponseFrames.isTls(frames)) {
           abandon(
               Denial.MISMATCH,
               Disconnect.Kind.TLS_FAILED,
               "speaks TLS, but security.protocol is " + connector.protocol());
-        } else if (state == State.NEGOTIATING && frames.isHttp()) {
+        } else if (state == State.NEGOTIATING && ResponseFrames.isHttp(frames)) {
           abandon("is an HTTP server, not a broker");
         } else {
           abandon("sent malformed data: " + e.getMessage());
@@ -457,14 +451,14 @@ final class BrokerLink {
       boolean silent = connection != null && !answers && !ended;
       connection = null;
       if (!answers && reason.kind() == Disconnect.Kind.TLS_FAILED) {
-        abandon(Denial.MISMATCH, reason);
+        abandon(Denial.MISMATCH, reason.kind(), reason.message());
       } else if (silent && state == State.READY && !connector.protocol().hasSasl()) {
         logins.cut();
         doubt(reason, " at the first request; the listener may require SASL authentication");
       } else if (silent && state == State.NEGOTIATING && !connector.protocol().hasTls()) {
         doubt(reason, " before any response; the listener may require TLS");
       } else {
-        abandon(ErrorCode.NETWORK_EXCEPTION, reason);
+        abandon(ErrorCode.NETWORK_EXCEPTION, reason.kind(), reason.message());
       }
     }
 
@@ -477,14 +471,10 @@ final class BrokerLink {
       abandon(ErrorCode.NETWORK_EXCEPTION, Disconnect.Kind.OTHER, reason);
     }
 
-    void abandon(ErrorCode code, Disconnect reason) {
-      abandon(code, reason.kind(), reason.message());
-    }
-
     /// Ends this connection, and notifies the link if it is the current one.
     void abandon(ErrorCode code, Disconnect.Kind kind, String reason) {
       if (!ended) {
-        lastFailure = kind;
+        reach.noteFailure(kind);
         end(reason);
         lost(code, reason);
       }
@@ -503,9 +493,7 @@ final class BrokerLink {
 
     private @Nullable ByteBuffer next() {
       int lengthMax =
-          state == State.NEGOTIATING
-              ? ServedVersions.ANSWER_BYTES_MAX
-              : FrameReader.FRAME_BYTES_MAX;
+          state == State.NEGOTIATING ? ServedVersions.ANSWER_BYTES_MAX : ResponseFrames.BYTES_MAX;
       return ended ? null : frames.next(lengthMax);
     }
   }

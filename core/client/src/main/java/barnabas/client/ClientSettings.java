@@ -1,7 +1,7 @@
 package barnabas.client;
 
-import barnabas.world.Backoff;
 import barnabas.auth.SecurityProtocol;
+import barnabas.world.Backoff;
 import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,17 +126,7 @@ public record ClientSettings(
     return map.choice(PROTOCOL, SecurityProtocol.PLAINTEXT, List.of(SecurityProtocol.values()));
   }
 
-<<<<<<< HEAD
-  /// The backoff after that many consecutive failures.
-  static long backoffMs(long firstMs, long maxMs, int failures) {
-    int doublings = Math.clamp(failures - 1, 0, 20);
-    return Math.min(maxMs, firstMs << doublings);
-  }
-
   /// The retry backoff after that many consecutive failures.
-=======
-  /// The pause before asking again after so many failures in a row.
->>>>>>> 4bd9a6d1 (world: share one backoff and one rate limiter)
   long retryBackoffMs(int failures) {
     return new Backoff(retryBackoffMs, retryBackoffMaxMs).afterMs(failures);
   }

@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import barnabas.world.Disconnect;
 import barnabas.world.Network;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +21,7 @@ final class Reach {
   private final int brokerId;
   private final Network.Address address;
   private @Nullable String trouble;
+  private Disconnect.Kind lastFailure = Disconnect.Kind.OTHER;
   private boolean reached;
   private int failures;
   private long askedNanos;
@@ -56,6 +58,21 @@ final class Reach {
       trouble = null;
       log.info("broker at {} answers again", address);
     }
+  }
+
+  /// The kind of the latest failure; `OTHER` if there was none.
+  Disconnect.Kind lastFailure() {
+    return lastFailure;
+  }
+
+  void noteFailure(Disconnect.Kind kind) {
+    lastFailure = kind;
+  }
+
+  /// A connection attempt has had no answer for a while.
+  void silent() {
+    lastFailure = Disconnect.Kind.NO_ANSWER;
+    troubled("no answer");
   }
 
   void troubled(String reason) {

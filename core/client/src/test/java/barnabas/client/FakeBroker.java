@@ -9,6 +9,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.Frame;
+import barnabas.wire.FrameReader;
 import barnabas.wire.InitProducerIdResponse;
 import barnabas.wire.ListOffsetsRequest;
 import barnabas.wire.ListOffsetsResponse;
@@ -289,7 +290,7 @@ final class FakeBroker {
 
   /// One connection.
   private final class Session implements ConnectionHandler {
-    private final FrameReader frames = new FrameReader();
+    private final FrameReader frames = ResponseFrames.reader();
     private Connection connection;
     private boolean dead;
     private boolean deaf;
@@ -307,9 +308,9 @@ final class FakeBroker {
 
     @Override
     public void received(int count) {
-      for (ByteBuffer frame = frames.next(FrameReader.FRAME_BYTES_MAX);
+      for (ByteBuffer frame = frames.next(ResponseFrames.BYTES_MAX);
           frame != null;
-          frame = frames.next(FrameReader.FRAME_BYTES_MAX)) {
+          frame = frames.next(ResponseFrames.BYTES_MAX)) {
         if (!dead) {
           received(frame);
         }

@@ -3,6 +3,7 @@ package barnabas.client;
 import barnabas.sim.ports.SimNode;
 import barnabas.wire.ApiKey;
 import barnabas.wire.Frame;
+import barnabas.wire.FrameReader;
 import barnabas.wire.Payload;
 import barnabas.wire.Reader;
 import barnabas.wire.RequestHeader;
@@ -116,7 +117,7 @@ final class Meddler {
 
   /// A client's connection and the one to the broker behind it.
   private final class Session implements ConnectionHandler {
-    private final FrameReader frames = new FrameReader();
+    private final FrameReader frames = ResponseFrames.reader();
     private final ArrayDeque<Exchange> exchanges = new ArrayDeque<>();
     private final List<List<Payload>> early = new ArrayList<>();
     private Connection client;
@@ -137,9 +138,9 @@ final class Meddler {
 
     @Override
     public void received(int count) {
-      for (ByteBuffer frame = frames.next(FrameReader.FRAME_BYTES_MAX);
+      for (ByteBuffer frame = frames.next(ResponseFrames.BYTES_MAX);
           frame != null && !dead;
-          frame = frames.next(FrameReader.FRAME_BYTES_MAX)) {
+          frame = frames.next(ResponseFrames.BYTES_MAX)) {
         request(frame);
       }
     }
@@ -225,7 +226,7 @@ final class Meddler {
   /// The broker's side of a session.
   private static final class Upstream implements ConnectionHandler {
     private final Session session;
-    private final FrameReader frames = new FrameReader();
+    private final FrameReader frames = ResponseFrames.reader();
 
     Upstream(Session session) {
       this.session = session;
@@ -248,10 +249,10 @@ final class Meddler {
 
     @Override
     public void received(int count) {
-      for (ByteBuffer frame = frames.next(FrameReader.FRAME_BYTES_MAX);
+      for (ByteBuffer frame = frames.next(ResponseFrames.BYTES_MAX);
           frame != null && !session.dead; ) {
         session.response(frame);
-        frame = frames.next(FrameReader.FRAME_BYTES_MAX);
+        frame = frames.next(ResponseFrames.BYTES_MAX);
       }
     }
 

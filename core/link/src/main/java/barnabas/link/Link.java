@@ -1,5 +1,6 @@
 package barnabas.link;
 
+import barnabas.wire.FrameReader;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Payload;
 import barnabas.wire.Writer;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Both ends may send. Messages arrive whole, once and in order, until the link closes; messages in
 /// flight are then lost. A link does not detect a dead peer: its user must watch [#silentMs].
 public final class Link {
+  /// The read buffer between two messages.
+  static final int INPUT_BYTES = 4 << 10;
+
   private static final int HANDSHAKE_BYTES_MAX = 4 << 10;
 
   /// The number of queued bytes above which the peer is considered stuck.
@@ -30,7 +34,7 @@ public final class Link {
 
   private final Links links;
   private final @Nullable Hello hello;
-  private final MessageReader reader = new MessageReader(this::memory);
+  private final FrameReader reader = new FrameReader(INPUT_BYTES, this::memory);
   private final Loop.Timer handshake;
   private LinkHandler handler;
   private @Nullable Connection connection;

@@ -1,6 +1,7 @@
 package barnabas.link;
 
 import barnabas.auth.ListenerSecurity;
+import barnabas.wire.FrameReader;
 import barnabas.wire.MalformedMessageException;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The two sides alternate, so no message is in flight at the handover.
 abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLogin, DialledLogin {
-  private final MessageReader reader = new MessageReader(_ -> null);
+  private final FrameReader reader = new FrameReader(Link.INPUT_BYTES);
   private final int messageBytesMax;
   private final Loop.Timer deadline;
   private @Nullable Connection connection;

@@ -1,24 +1,22 @@
 package barnabas.broker.api;
 
-import java.util.Objects;
-import java.util.function.LongSupplier;
-import barnabas.broker.api.common.Handlers;
-import barnabas.broker.api.records.RecordApis;
-import barnabas.broker.api.topic.TopicApis;
-import barnabas.broker.api.group.GroupApis;
-import barnabas.broker.api.transaction.TransactionApis;
-import barnabas.broker.api.config.ConfigApis;
 import barnabas.broker.api.access.AccessApis;
-import barnabas.broker.api.cluster.ClusterApis;
-import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.api.access.AdminAudit;
+import barnabas.broker.api.cluster.ClusterApis;
 import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.common.Handlers;
+import barnabas.broker.api.config.ConfigApis;
+import barnabas.broker.api.group.GroupApis;
+import barnabas.broker.api.records.RecordApis;
+import barnabas.broker.api.topic.TopicApis;
+import barnabas.broker.api.transaction.TransactionApis;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Requests;
 import barnabas.broker.shard.Bugs;
 import barnabas.broker.shard.CatchUp;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.metadata.Metadata;
 import barnabas.metadata.command.ReadIndex;
 import barnabas.metadata.config.ConfigCatalogue;
@@ -27,10 +25,8 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
-import java.util.EnumMap;
-import java.util.EnumSet;
-import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The APIs that are served, each with its handler. Owned by its loop.
@@ -52,7 +48,11 @@ public final class ApiTable implements Requests {
 
   /// The APIs of a broker listener.
   public ApiTable(ApiContext parts) {
-    this(parts.admin(), parts.shard()::imageIndex, parts.shard().bugs(), new CatchUp(parts.shard(), parts.controller()));
+    this(
+        parts.admin(),
+        parts.shard()::imageIndex,
+        parts.shard().bugs(),
+        new CatchUp(parts.shard(), parts.controller()));
     CatchUp brokerCatchUp = Objects.requireNonNull(catchUp);
     RecordApis.registerOnBroker(handlers, parts, brokerCatchUp);
     TopicApis.registerOnBroker(handlers, parts, brokerCatchUp);
@@ -68,7 +68,8 @@ public final class ApiTable implements Requests {
   }
 
   /// The APIs that are the same on broker and controller listeners.
-  private ApiTable(AdminContext parts, LongSupplier imageIndex, Bugs bugs, @Nullable CatchUp catchUp) {
+  private ApiTable(
+      AdminContext parts, LongSupplier imageIndex, Bugs bugs, @Nullable CatchUp catchUp) {
     this.bugs = bugs;
     this.catchUp = catchUp;
     catalogue = parts.configs().catalogue();
@@ -87,8 +88,7 @@ public final class ApiTable implements Requests {
       refuse(context);
     } else if (handlers.needsCatchUp(context.key()) && catchUp != null && catchUp.isNeeded()) {
       catchUp.beforeDescribing(() -> context.step(() -> serve(handler, context)));
-    } else if (handlers.needsCatchUp(context.key())
-        && catchUp == null) {
+    } else if (handlers.needsCatchUp(context.key()) && catchUp == null) {
       controller.submit(context, new ReadIndex(), CATCH_UP_MS_MAX, _ -> serve(handler, context));
     } else {
       serve(handler, context);

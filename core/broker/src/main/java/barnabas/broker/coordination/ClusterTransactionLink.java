@@ -1,6 +1,5 @@
 package barnabas.broker.coordination;
 
-import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.peer.BrokerMessage;
 import barnabas.broker.peer.MarkerWritten;
 import barnabas.broker.peer.TransactionVerified;
@@ -8,6 +7,7 @@ import barnabas.broker.peer.VerifyTransaction;
 import barnabas.broker.peer.WriteMarker;
 import barnabas.broker.shard.BrokerCalls;
 import barnabas.broker.shard.CatchUp;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.Destination;

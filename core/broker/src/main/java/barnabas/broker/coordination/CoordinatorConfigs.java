@@ -1,13 +1,12 @@
 package barnabas.broker.coordination;
 
-import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.assignment.Assignor;
 import barnabas.coordinator.membership.ConsumerGroupSettings;
 import barnabas.coordinator.membership.GroupSettings;
 import barnabas.coordinator.transaction.TransactionSettings;
 import barnabas.metadata.command.TopicSettings;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import java.util.ArrayList;
@@ -27,7 +26,8 @@ record CoordinatorConfigs(Shard shard, Configs configs) {
 
   GroupSettings groups() {
     ClusterImage image = shard.image();
-    TopicSettings topic = TopicSettings.of(configs, image, InternalTopic.CONSUMER_OFFSETS.topicName());
+    TopicSettings topic =
+        TopicSettings.of(configs, image, InternalTopic.CONSUMER_OFFSETS.topicName());
     return new GroupSettings(
         number("group.min.session.timeout.ms"),
         number("group.max.session.timeout.ms"),

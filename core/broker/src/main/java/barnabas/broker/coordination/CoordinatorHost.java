@@ -1,6 +1,5 @@
 package barnabas.broker.coordination;
 
-import barnabas.world.Backoff;
 import barnabas.broker.shard.Bugs;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.engine.Coordinator;
@@ -9,6 +8,7 @@ import barnabas.replica.Partition;
 import barnabas.replica.model.PartitionListener;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
+import barnabas.world.Backoff;
 import barnabas.world.Loop;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,16 +2,12 @@ package barnabas.broker.coordination;
 
 import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.HeapShares.Share;
-import java.util.EnumMap;
-import java.util.Objects;
-import java.util.function.Function;
-import barnabas.coordinator.engine.Coordinator;
-import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupCoordinator;
 import barnabas.coordinator.GroupRecordCodec;
 import barnabas.coordinator.GroupSurvey;
 import barnabas.coordinator.assignment.ClusterTopics;
+import barnabas.coordinator.engine.Coordinator;
 import barnabas.coordinator.engine.PartitionEvents;
 import barnabas.coordinator.state.GroupMemory;
 import barnabas.coordinator.transaction.Destination;
@@ -24,7 +20,7 @@ import barnabas.coordinator.transaction.TransactionRecordCodec;
 import barnabas.coordinator.transaction.TransactionSurvey;
 import barnabas.log.TrustedClock;
 import barnabas.metadata.acl.AccessPolicy;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.PartitionId;
@@ -33,9 +29,12 @@ import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
 import barnabas.world.Loop;
 import barnabas.world.Randomness;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The coordinators of groups and of transactions on one loop, and what they share. Owned by that
@@ -51,7 +50,8 @@ public final class Coordinators {
   private final ClusterTopics topics;
   private final TopicCoordinators<GroupCoordinator> groups;
   private final TopicCoordinators<TransactionCoordinator> transactions;
-  private final Map<InternalTopic, TopicCoordinators<?>> byTopic = new EnumMap<>(InternalTopic.class);
+  private final Map<InternalTopic, TopicCoordinators<?>> byTopic =
+      new EnumMap<>(InternalTopic.class);
   private final MarkerInbox markers;
   private TransactionLink link;
   private VerificationSender verifications;
@@ -70,22 +70,27 @@ public final class Coordinators {
     this.configs = new CoordinatorConfigs(shard, configs);
     this.randomness = randomness;
     producerIds = new ProducerIdBlocks(shard, configs.nodeId(), controller);
-    groupMemory = new GroupMemory(shard.heap().bytes(Share.GROUP_MEMBERS), shard.heap().bytes(Share.GROUP_STATE));
+    groupMemory =
+        new GroupMemory(
+            shard.heap().bytes(Share.GROUP_MEMBERS), shard.heap().bytes(Share.GROUP_STATE));
     transactionMemory = new TransactionMemory(shard.heap().bytes(Share.TRANSACTIONS));
     clock = new TrustedClock(shard.loop().wallMs(), shard.loop().nanos());
     topics = new ClusterTopics(shard.image(), AccessPolicy.of(configs.fixed()));
     groups =
-        host(InternalTopic.CONSUMER_OFFSETS,
+        host(
+            InternalTopic.CONSUMER_OFFSETS,
             this::groupCoordinator,
             other -> all.get(other.number()).groups());
     transactions =
-        host(InternalTopic.TRANSACTION_STATE,
+        host(
+            InternalTopic.TRANSACTION_STATE,
             this::transactionCoordinator,
             other -> all.get(other.number()).transactions());
     markers = new MarkerInbox(shard);
     LocalTransactionLink local =
         new LocalTransactionLink(shard, transactions, other -> all.get(other.number()).markers);
-    link = shard.interBrokerListener() == null ? local : new ClusterTransactionLink(local, controller);
+    link =
+        shard.interBrokerListener() == null ? local : new ClusterTransactionLink(local, controller);
     verifications = new VerificationSender(shard.loop(), link);
     shard.onChange(this::changed);
   }

@@ -53,7 +53,8 @@ final class ProducerIdBlocks implements ProducerIds {
     if (!waiting.isEmpty() && !asking) {
       asking = true;
       Broker self = shard.image().brokers().get(brokerId);
-      controller.submit(new TakeProducerIds(brokerId, self == null ? -1 : self.epoch()),
+      controller.submit(
+          new TakeProducerIds(brokerId, self == null ? -1 : self.epoch()),
           TIMEOUT_MS,
           this::tookBlock);
     }

@@ -1,6 +1,5 @@
 package barnabas.broker.coordination;
 
-import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.shard.Answers;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.engine.Coordinator;

@@ -1,6 +1,5 @@
 package barnabas.broker.measure;
 
-import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.measure.BlockingTransaction.Hold;
 import barnabas.broker.measure.BlockingTransaction.Start;
@@ -9,7 +8,7 @@ import barnabas.broker.peer.HoldersFound;
 import barnabas.broker.shard.Answers;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.transaction.TransactionSurvey;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;

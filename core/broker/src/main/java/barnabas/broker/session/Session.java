@@ -1,6 +1,5 @@
 package barnabas.broker.session;
 
-import java.util.stream.Stream;
 import barnabas.auth.Audit;
 import barnabas.auth.Principal;
 import barnabas.auth.PrincipalRules;
@@ -11,6 +10,7 @@ import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -84,7 +84,8 @@ public final class CatchUp {
     state = State.READING;
     int covered = waiting.size();
     Loop.Timer timer = shard.loop().after(WAIT_MS_MAX, this::giveUp);
-    controller.<Integer>ask((metadata, answer) -> metadata.upToDate(() -> answer.accept(metadata.controllerId())),
+    controller.<Integer>ask(
+        (metadata, answer) -> metadata.upToDate(() -> answer.accept(metadata.controllerId())),
         controller -> {
           timer.cancel();
           finish(controller, covered);

@@ -1,7 +1,7 @@
 package barnabas.broker.shard;
 
-import barnabas.world.LeakyBucket;
 import barnabas.log.directory.LogMove;
+import barnabas.world.LeakyBucket;
 import java.util.function.IntConsumer;
 
 /// Holds the moves between log directories of all loops together to

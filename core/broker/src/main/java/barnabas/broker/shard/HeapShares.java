@@ -4,8 +4,8 @@ import java.util.stream.Stream;
 
 /// The heap budget of one loop for state that clients can make grow without limit.
 ///
-/// Each [Share] has a weight in twelfths of the heap. The weights are checked to leave a reserve for
-/// partitions and decoded requests. The sizes of entries were measured in a real process.
+/// Each [Share] has a weight in twelfths of the heap. The weights are checked to leave a reserve
+/// for partitions and decoded requests. The sizes of entries were measured in a real process.
 ///
 /// @param heapBytes the heap of the whole process
 /// @param loops the number of loops that divide it

@@ -1,11 +1,10 @@
 package barnabas.broker.shard;
 
-import barnabas.metadata.config.InternalTopic;
 import barnabas.log.Compaction;
 import barnabas.log.LogSettings;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigResource;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.record.Compression;
@@ -23,7 +22,8 @@ public final class PartitionConfigs {
 
   public static PartitionSettings of(Configs configs, ClusterImage image, String topic) {
     TopicSettings settings = TopicSettings.of(configs, image, topic);
-    long flushMessages = InternalTopic.protectionOf(topic).alwaysSynced() ? 1 : settings.flushMessages();
+    long flushMessages =
+        InternalTopic.protectionOf(topic).alwaysSynced() ? 1 : settings.flushMessages();
     return new PartitionSettings(
         leader(settings),
         log(settings, flushMessages, configs.brokerNumber(image, "producer.id.expiration.ms")),

@@ -1,6 +1,5 @@
 package barnabas.broker.coordination;
 
-import barnabas.metadata.config.InternalTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.Nodes;
@@ -9,7 +8,7 @@ import barnabas.broker.measure.BlockingTransaction;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.transaction.Destination;
 import barnabas.metadata.command.DeleteTopics;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionId;
 import barnabas.replica.Partition;
 import barnabas.replica.model.Marker;

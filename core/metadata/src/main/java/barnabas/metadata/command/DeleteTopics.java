@@ -1,7 +1,6 @@
 package barnabas.metadata.command;
 
 import barnabas.metadata.config.InternalTopic;
-import barnabas.metadata.config.TopicNames;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;

@@ -1,10 +1,9 @@
 package barnabas.metadata.command;
 
-import barnabas.metadata.config.InternalTopic;
 import static barnabas.wire.ErrorCode.INVALID_CONFIG;
 
 import barnabas.metadata.config.ConfigResource;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;

@@ -60,8 +60,8 @@ public record RegisterBroker(
   public static final String HEARTBEAT_INTERVAL_KEY = "broker.heartbeat.interval.ms";
   public static final String SESSION_TIMEOUT_KEY = "broker.session.timeout.ms";
 
-  /// The static keys that are registered, since later controllers decide by them. So are the
-  /// keys of [MinIsr].
+  /// The static keys that are registered, since later controllers decide by them. So are the keys
+  /// of [MinIsr].
   private static final List<String> SHARED_KEYS =
       List.of(
           Elections.UNCLEAN_KEY,

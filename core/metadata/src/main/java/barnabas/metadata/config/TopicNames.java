@@ -1,6 +1,5 @@
 package barnabas.metadata.config;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Kafka's rules for the names of topics.

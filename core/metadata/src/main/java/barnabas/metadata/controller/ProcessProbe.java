@@ -1,6 +1,5 @@
 package barnabas.metadata.controller;
 
-import barnabas.world.Backoff;
 import barnabas.auth.SecurityProtocol;
 import barnabas.link.Link;
 import barnabas.link.LinkHandler;
@@ -8,6 +7,7 @@ import barnabas.link.Links;
 import barnabas.link.Peer;
 import barnabas.metadata.image.Broker;
 import barnabas.wire.MalformedMessageException;
+import barnabas.world.Backoff;
 import barnabas.world.Loop;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,7 @@
 package barnabas.metadata.image;
 
-import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.ConfigResource;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.schema.BrokerRegistered;
 import barnabas.metadata.schema.BrokerRemoved;
 import barnabas.metadata.schema.BrokerStateSet;
@@ -170,7 +169,7 @@ public record ClusterDelta(
         configs.add(ConfigResource.ALL_BROKERS);
       }
       for (InternalTopic internal : InternalTopic.values()) {
-String name = internal.topicName();
+        String name = internal.topicName();
         if (before.topic(name) != null && MinIsr.of(before, name) != MinIsr.of(after, name)) {
           configs.add(ConfigResource.topic(name));
         }

@@ -1,15 +1,14 @@
 package barnabas.metadata.image;
 
-import java.util.stream.Stream;
-import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.ConfigEntry.Source;
 import barnabas.metadata.config.ConfigEntry.Synonym;
 import barnabas.metadata.config.ConfigResource;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The `min.insync.replicas` of topics. It is read from the image alone, because eligible leader
@@ -30,7 +29,8 @@ public final class MinIsr {
   public static boolean isKey(String key) {
     return key.equals(KEY)
         || Stream.of(InternalTopic.values())
-            .anyMatch(topic -> key.equals(InternalTopic.protectionOf(topic.topicName()).minIsrKey()));
+            .anyMatch(
+                topic -> key.equals(InternalTopic.protectionOf(topic.topicName()).minIsrKey()));
   }
 
   /// The value in force for a partition: never more than its replicas.

@@ -1,6 +1,5 @@
 package barnabas.metadata.command;
 
-import barnabas.metadata.config.InternalTopic;
 import static barnabas.wire.ErrorCode.INVALID_CONFIG;
 import static barnabas.wire.ErrorCode.INVALID_PARTITIONS;
 import static barnabas.wire.ErrorCode.INVALID_REPLICATION_FACTOR;
@@ -15,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.metadata.House;
 import barnabas.metadata.Rulings;
 import barnabas.metadata.config.ConfigResource;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.PartitionState;

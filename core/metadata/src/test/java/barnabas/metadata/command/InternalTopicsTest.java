@@ -1,13 +1,12 @@
 package barnabas.metadata.command;
 
-import barnabas.metadata.config.InternalTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
 import barnabas.metadata.Rulings;
 import barnabas.metadata.command.AlterConfigs.Deed;
 import barnabas.metadata.config.ConfigResource;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.MinIsr;

@@ -1,6 +1,5 @@
 package barnabas.metadata.image;
 
-import barnabas.metadata.config.InternalTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
@@ -15,7 +14,7 @@ import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.ConfigReview;
 import barnabas.metadata.config.ConfigType;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;

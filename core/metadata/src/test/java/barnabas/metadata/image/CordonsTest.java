@@ -1,6 +1,5 @@
 package barnabas.metadata.image;
 
-import barnabas.metadata.config.InternalTopic;
 import static barnabas.metadata.command.AlterConfigs.Deed.DELETE;
 import static barnabas.metadata.command.AlterConfigs.Deed.SET;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,7 +8,7 @@ import barnabas.metadata.House;
 import barnabas.metadata.Rulings;
 import barnabas.metadata.command.CreatePartitions;
 import barnabas.metadata.config.ConfigResource;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.Verdict;
 import barnabas.wire.ErrorCode;
 import java.util.List;

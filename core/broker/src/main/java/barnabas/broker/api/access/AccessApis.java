@@ -13,11 +13,15 @@ public final class AccessApis {
   /// Registers those that are the same on broker and controller listeners.
   ///
   /// @param catchUp null on a controller listener
-  public static void registerOnBoth(Handlers handlers, AdminContext parts, @Nullable CatchUp catchUp) {
+  public static void registerOnBoth(
+      Handlers handlers, AdminContext parts, @Nullable CatchUp catchUp) {
     handlers.add(ApiKey.SASL_HANDSHAKE, new SaslHandshakeHandler(catchUp));
     handlers.add(ApiKey.SASL_AUTHENTICATE, new SaslAuthenticateHandler());
-    handlers.addAfterCatchUp(ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler(parts));
-    handlers.add(ApiKey.ALTER_USER_SCRAM_CREDENTIALS, new AlterUserScramCredentialsHandler(parts.controller()));
+    handlers.addAfterCatchUp(
+        ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler(parts));
+    handlers.add(
+        ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
+        new AlterUserScramCredentialsHandler(parts.controller()));
     handlers.addAfterCatchUp(ApiKey.DESCRIBE_ACLS, new DescribeAclsHandler(parts));
     handlers.add(ApiKey.CREATE_ACLS, new CreateAclsHandler(parts));
     handlers.add(ApiKey.DELETE_ACLS, new DeleteAclsHandler(parts));

@@ -1,12 +1,12 @@
 package barnabas.broker.api.access;
 
-import barnabas.broker.shard.ControllerClient;
 import static barnabas.metadata.acl.Operation.ALTER;
 
 import barnabas.auth.Bytes;
 import barnabas.auth.Scram;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.AlterUsers;
 import barnabas.metadata.command.AlterUsers.Change;

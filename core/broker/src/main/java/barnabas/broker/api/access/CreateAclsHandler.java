@@ -46,11 +46,13 @@ final class CreateAclsHandler implements Handler {
           failure(request, new Verdict(ErrorCode.INVALID_REQUEST, unknownCode.getMessage())));
       return;
     }
-    parts.controller().submit(
-        context,
-        new CreateAcls(acls),
-        TIMEOUT_MS,
-        answer -> context.answer(response(answer.acls())));
+    parts
+        .controller()
+        .submit(
+            context,
+            new CreateAcls(acls),
+            TIMEOUT_MS,
+            answer -> context.answer(response(answer.acls())));
   }
 
   @Override

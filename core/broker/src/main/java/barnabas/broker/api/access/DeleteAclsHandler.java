@@ -49,11 +49,13 @@ final class DeleteAclsHandler implements Handler {
           failure(request, new Verdict(ErrorCode.INVALID_REQUEST, unknownCode.getMessage())));
       return;
     }
-    parts.controller().submit(
-        context,
-        new DeleteAcls(filters),
-        TIMEOUT_MS,
-        answer -> context.answer(response(answer.verdict(), answer.deleted())));
+    parts
+        .controller()
+        .submit(
+            context,
+            new DeleteAcls(filters),
+            TIMEOUT_MS,
+            answer -> context.answer(response(answer.verdict(), answer.deleted())));
   }
 
   @Override

@@ -1,8 +1,8 @@
 package barnabas.broker.api.cluster;
 
-import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.AddRaftVoterRequest;
@@ -43,7 +43,8 @@ final class AddRaftVoterHandler implements Handler {
     }
     AddRaftVoterRequest.Listener listener = request.listeners().getFirst();
     Network.Address address = new Network.Address(listener.host(), listener.port());
-    VoterChanges.submit(controller, 
+    VoterChanges.submit(
+        controller,
         context,
         request.clusterId(),
         request.voterId(),

@@ -43,11 +43,13 @@ final class AlterPartitionReassignmentsHandler implements Handler {
     if (refusal.refused()) {
       context.answer(response(request, command.refused(refusal)));
     } else {
-      parts.controller().submit(
-          context,
-          command,
-          request.timeoutMs(),
-          answer -> context.answer(response(request, answer)));
+      parts
+          .controller()
+          .submit(
+              context,
+              command,
+              request.timeoutMs(),
+              answer -> context.answer(response(request, answer)));
     }
   }
 

@@ -1,12 +1,12 @@
 package barnabas.broker.api.cluster;
 
-import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.CatchUp;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.image.ClusterImage;

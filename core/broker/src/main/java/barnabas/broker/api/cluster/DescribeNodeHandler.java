@@ -1,9 +1,9 @@
 package barnabas.broker.api.cluster;
 
-import barnabas.broker.shard.ControllerClient;
 import barnabas.auth.Principal;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.NodeProcess;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;

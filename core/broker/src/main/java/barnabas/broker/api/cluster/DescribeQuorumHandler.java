@@ -1,10 +1,10 @@
 package barnabas.broker.api.cluster;
 
-import barnabas.broker.shard.ControllerClient;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.config.TopicNames;
 import barnabas.metadata.image.Broker;

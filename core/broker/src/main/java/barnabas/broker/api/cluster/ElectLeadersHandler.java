@@ -57,11 +57,13 @@ final class ElectLeadersHandler implements Handler {
     }
     List<TopicPartitions> asked = request.topicPartitions();
     ClusterImage image = parts.image();
-    parts.controller().submit(
-        context,
-        new ElectLeaders(type == UNCLEAN, asked == null ? null : known(image, asked)),
-        request.timeoutMs(),
-        answer -> context.answer(response(request, image, answer)));
+    parts
+        .controller()
+        .submit(
+            context,
+            new ElectLeaders(type == UNCLEAN, asked == null ? null : known(image, asked)),
+            request.timeoutMs(),
+            answer -> context.answer(response(request, image, answer)));
   }
 
   @Override

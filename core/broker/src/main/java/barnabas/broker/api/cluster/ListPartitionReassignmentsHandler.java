@@ -51,17 +51,19 @@ final class ListPartitionReassignmentsHandler implements Handler {
       return;
     }
     boolean named = request.topics() != null;
-    parts.controller().submit(
-        context,
-        new ReadIndex(),
-        named ? Math.min(request.timeoutMs(), NAMED_WAIT_MS_MAX) : request.timeoutMs(),
-        verdict -> {
-          if (verdict.refused() && !named) {
-            context.answer(response(verdict));
-          } else {
-            answer(context, request);
-          }
-        });
+    parts
+        .controller()
+        .submit(
+            context,
+            new ReadIndex(),
+            named ? Math.min(request.timeoutMs(), NAMED_WAIT_MS_MAX) : request.timeoutMs(),
+            verdict -> {
+              if (verdict.refused() && !named) {
+                context.answer(response(verdict));
+              } else {
+                answer(context, request);
+              }
+            });
   }
 
   @Override

@@ -1,8 +1,8 @@
 package barnabas.broker.api.cluster;
 
-import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
@@ -30,7 +30,8 @@ final class RemoveRaftVoterHandler implements Handler {
     if (context.refusedWithout(Operation.ALTER, Resource.CLUSTER)) {
       return;
     }
-    VoterChanges.submit(controller, 
+    VoterChanges.submit(
+        controller,
         context,
         request.clusterId(),
         request.voterId(),

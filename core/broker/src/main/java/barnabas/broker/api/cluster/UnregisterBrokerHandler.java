@@ -31,11 +31,13 @@ final class UnregisterBrokerHandler implements Handler {
     if (context.refusedWithout(Operation.ALTER, Resource.CLUSTER)) {
       return;
     }
-    parts.controller().submit(
-        context,
-        new UnregisterBroker(request.brokerId()),
-        TIMEOUT_MS,
-        verdict -> context.answer(response(verdict.code(), verdict.message())));
+    parts
+        .controller()
+        .submit(
+            context,
+            new UnregisterBroker(request.brokerId()),
+            TIMEOUT_MS,
+            verdict -> context.answer(response(verdict.code(), verdict.message())));
   }
 
   @Override

@@ -1,22 +1,15 @@
 package barnabas.broker.api.cluster;
 
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.metadata.Metadata;
-import barnabas.metadata.command.Command;
 import barnabas.metadata.config.Verdict;
-import barnabas.metadata.image.ClusterImage;
-import barnabas.quorum.QuorumStatus;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
-import barnabas.wire.ResponseMessage;
 import barnabas.wire.Uuid;
-import barnabas.world.Loop;
-import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import barnabas.broker.shard.ControllerClient;
 
 /// The checks that AddRaftVoter and RemoveRaftVoter share.
 final class VoterChanges {
@@ -26,7 +19,8 @@ final class VoterChanges {
   ///
   /// @param clusterId null for any
   /// @param change runs on the quorum's loop
-  static void submit(ControllerClient controller,
+  static void submit(
+      ControllerClient controller,
       RequestContext context,
       @Nullable String clusterId,
       int voterId,
@@ -59,5 +53,4 @@ final class VoterChanges {
   private static Verdict verdict(@Nullable Refusal refusal) {
     return refusal == null ? Verdict.NONE : new Verdict(refusal.code(), refusal.reason());
   }
-
 }

@@ -1,10 +1,9 @@
 package barnabas.broker.api.common;
 
-import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.NodeProcess;
 import barnabas.broker.shard.SecurityUpdates;
-import barnabas.metadata.command.Command;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.wire.ErrorCode;

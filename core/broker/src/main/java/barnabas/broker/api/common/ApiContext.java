@@ -1,23 +1,20 @@
 package barnabas.broker.api.common;
 
-import barnabas.broker.shard.ControllerClient;
-import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.coordination.TopicCoordinators;
-import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.BrokerSettings;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.NodeProcess;
 import barnabas.broker.shard.SecurityUpdates;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupCoordinator;
 import barnabas.coordinator.transaction.ProducerIds;
 import barnabas.coordinator.transaction.TransactionCoordinator;
-import barnabas.metadata.command.Command;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.Configs;
 import barnabas.world.Disk;
 import barnabas.world.LogLevels;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// What the handlers of one loop work with.

@@ -34,11 +34,7 @@ public final class InternalTopicCreation {
     if (waiting.size() == 1) {
       CreateTopics.Wanted wanted =
           new CreateTopics.Wanted(topic, -1, -1, new TreeMap<>(), List.of());
-      parts
-          .controller()
-          .submit(new CreateTopics(List.of(wanted), false),
-              TIMEOUT_MS,
-              _ -> goOn());
+      parts.controller().submit(new CreateTopics(List.of(wanted), false), TIMEOUT_MS, _ -> goOn());
     }
   }
 

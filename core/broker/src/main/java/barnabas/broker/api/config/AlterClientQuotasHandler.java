@@ -47,11 +47,13 @@ final class AlterClientQuotasHandler implements Handler {
         changes.add(new AlterQuotas.Change(each.entity, operations(each.entry)));
       }
     }
-    parts.controller().submit(
-        context,
-        new AlterQuotas(changes, request.validateOnly()),
-        TIMEOUT_MS,
-        answer -> context.answer(response(asked, answer)));
+    parts
+        .controller()
+        .submit(
+            context,
+            new AlterQuotas(changes, request.validateOnly()),
+            TIMEOUT_MS,
+            answer -> context.answer(response(asked, answer)));
   }
 
   @Override

@@ -1,9 +1,5 @@
 package barnabas.broker.api.group;
 
-import java.util.Map;
-import java.util.TreeMap;
-import barnabas.metadata.config.CoordinatorKind;
-import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.Handler;
@@ -12,6 +8,8 @@ import barnabas.broker.coordination.TopicCoordinators;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.config.CoordinatorKind;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionState;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
@@ -20,8 +18,9 @@ import barnabas.wire.FindCoordinatorResponse.Coordinator;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// FindCoordinator, key 10, versions 0 to 6: finds the coordinator of a group or a transactional
 /// id.
@@ -45,7 +44,8 @@ final class FindCoordinatorHandler implements Handler {
       CoordinatorKind kind = topic.coordinator();
       if (kind != null) {
         var creation = new InternalTopicCreation(parts, topic.topicName());
-        byKeyType.put(kind.keyType(), new Kind(parts.coordinatorsOf(topic), creation, kind::resource));
+        byKeyType.put(
+            kind.keyType(), new Kind(parts.coordinatorsOf(topic), creation, kind::resource));
       }
     }
   }

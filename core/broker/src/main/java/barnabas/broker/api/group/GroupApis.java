@@ -2,7 +2,6 @@ package barnabas.broker.api.group;
 
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handlers;
-import barnabas.broker.shard.CatchUp;
 import barnabas.wire.ApiKey;
 
 /// Registers the handlers of the APIs for consumer groups.

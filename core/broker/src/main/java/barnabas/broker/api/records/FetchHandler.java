@@ -93,7 +93,8 @@ final class FetchHandler implements Handler {
     }
     boolean byTopicId = context.version() >= TOPIC_IDS_SINCE;
     FetchSession attached = context.session().attachment(FetchSession.class);
- FetchSession current = attached != null && attached.id() == request.sessionId() ? attached : null;
+    FetchSession current =
+        attached != null && attached.id() == request.sessionId() ? attached : null;
     if (request.sessionEpoch() != EPOCH_FINAL && request.sessionEpoch() != EPOCH_INITIAL) {
       return proceed(context, request, current, byTopicId);
     }

@@ -52,12 +52,14 @@ final class CreatePartitionsHandler implements Handler {
         request.validateOnly() ? 0 : added(wanted),
         REFUSABLE_SINCE,
         () ->
-            parts.controller().submitIfAny(
-                context,
-                wanted,
-                new CreatePartitions(wanted, request.validateOnly()),
-                request.timeoutMs(),
-                answer -> context.answer(response(denied, answer))));
+            parts
+                .controller()
+                .submitIfAny(
+                    context,
+                    wanted,
+                    new CreatePartitions(wanted, request.validateOnly()),
+                    request.timeoutMs(),
+                    answer -> context.answer(response(denied, answer))));
   }
 
   @Override

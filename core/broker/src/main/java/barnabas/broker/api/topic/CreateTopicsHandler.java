@@ -74,17 +74,19 @@ final class CreateTopicsHandler implements Handler {
         request.validateOnly() ? 0 : partitions(wanted),
         REFUSABLE_SINCE,
         () ->
-            parts.controller().submitIfAny(
-                context,
-                wanted,
-                new CreateTopics(wanted, request.validateOnly()),
-                request.timeoutMs(),
-                answer -> {
-                  for (CreateTopics.Made made : answer.topics()) {
-                    refused.add(result(context, made));
-                  }
-                  context.answer(CreateTopicsResponse.DEFAULT.withTopics(refused));
-                }));
+            parts
+                .controller()
+                .submitIfAny(
+                    context,
+                    wanted,
+                    new CreateTopics(wanted, request.validateOnly()),
+                    request.timeoutMs(),
+                    answer -> {
+                      for (CreateTopics.Made made : answer.topics()) {
+                        refused.add(result(context, made));
+                      }
+                      context.answer(CreateTopicsResponse.DEFAULT.withTopics(refused));
+                    }));
   }
 
   @Override

@@ -58,12 +58,14 @@ final class DeleteTopicsHandler implements Handler {
         partitions(wanted),
         REFUSABLE_SINCE,
         () ->
-            parts.controller().submitIfAny(
-                context,
-                wanted,
-                new DeleteTopics(wanted),
-                request.timeoutMs(),
-                answer -> context.answer(response(refused, answer, context.version()))));
+            parts
+                .controller()
+                .submitIfAny(
+                    context,
+                    wanted,
+                    new DeleteTopics(wanted),
+                    request.timeoutMs(),
+                    answer -> context.answer(response(refused, answer, context.version()))));
   }
 
   @Override

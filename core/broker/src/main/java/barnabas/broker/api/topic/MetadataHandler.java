@@ -90,15 +90,17 @@ final class MetadataHandler implements Handler {
       answer(context, response(context, request, named(context, asked, request, refusals)));
       return;
     }
-    parts.controller().submit(
-        context,
-        new CreateTopics(wanted, false),
-        CREATE_TIMEOUT_MS,
-        answer -> {
-          AdminAudit.createdOnDemand(context, answer);
-          refusals.putAll(refusals(answer));
-          answer(context, response(context, request, named(context, asked, request, refusals)));
-        });
+    parts
+        .controller()
+        .submit(
+            context,
+            new CreateTopics(wanted, false),
+            CREATE_TIMEOUT_MS,
+            answer -> {
+              AdminAudit.createdOnDemand(context, answer);
+              refusals.putAll(refusals(answer));
+              answer(context, response(context, request, named(context, asked, request, refusals)));
+            });
   }
 
   @Override

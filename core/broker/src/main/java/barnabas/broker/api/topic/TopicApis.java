@@ -15,6 +15,7 @@ public final class TopicApis {
     handlers.add(ApiKey.CREATE_TOPICS, new CreateTopicsHandler(parts));
     handlers.add(ApiKey.DELETE_TOPICS, new DeleteTopicsHandler(parts));
     handlers.add(ApiKey.CREATE_PARTITIONS, new CreatePartitionsHandler(parts));
-    handlers.addAfterCatchUp(ApiKey.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(parts));
+    handlers.addAfterCatchUp(
+        ApiKey.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(parts));
   }
 }

@@ -1,6 +1,5 @@
 package barnabas.broker.api.transaction;
 
-import barnabas.metadata.config.InternalTopic;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.InternalTopicCreation;
@@ -10,7 +9,7 @@ import barnabas.coordinator.transaction.PartitionName;
 import barnabas.coordinator.transaction.Verification;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
-import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionId;
 import barnabas.wire.AddOffsetsToTxnRequest;
 import barnabas.wire.AddOffsetsToTxnResponse;
@@ -35,7 +34,8 @@ final class AddOffsetsToTxnHandler implements Handler {
   AddOffsetsToTxnHandler(ApiContext parts) {
     this.parts = parts;
     this.transactions = new TransactionCalls(parts);
-    this.offsetsTopic = new InternalTopicCreation(parts, InternalTopic.CONSUMER_OFFSETS.topicName());
+    this.offsetsTopic =
+        new InternalTopicCreation(parts, InternalTopic.CONSUMER_OFFSETS.topicName());
   }
 
   @Override
@@ -65,7 +65,8 @@ final class AddOffsetsToTxnHandler implements Handler {
             request.transactionalId(),
             new ProducerIdentity(request.producerId(), request.producerEpoch()),
             Verification.Kind.ADD,
-            List.of(new PartitionName(InternalTopic.CONSUMER_OFFSETS.topicName(), partition.index()))),
+            List.of(
+                new PartitionName(InternalTopic.CONSUMER_OFFSETS.topicName(), partition.index()))),
         error -> context.answer(response(TransactionCalls.told(context, error, FENCED_SINCE))));
   }
 
