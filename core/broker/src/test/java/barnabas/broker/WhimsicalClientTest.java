@@ -30,7 +30,7 @@ class WhimsicalClientTest {
   }
 
   @ParameterizedTest
-  @MethodSource("barnabas.seeds")
+  @MethodSource("seeds")
   void everyRequestIsAnsweredOrCostsItsConnection(long seed) {
     OneNode node =
         new OneNode(new SimWorld(seed, SimTuning.ROUGH), 2, SessionLimits.DEFAULT, Map.of());

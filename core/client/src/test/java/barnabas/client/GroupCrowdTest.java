@@ -38,7 +38,7 @@ class GroupCrowdTest {
   private int delivered;
 
   @ParameterizedTest
-  @MethodSource("barnabas.seeds")
+  @MethodSource("seeds")
   void everyRecordReachesTheGroup(Speech speech, int seed) {
     this.speech = speech;
     world = new SimWorld(seed, SimTuning.ROUGH);

@@ -125,7 +125,7 @@ class ProducerFaultTest {
   /// What was not delivered in time may be there nevertheless, and leaves gaps behind which the
   /// others must go on.
   @ParameterizedTest
-  @MethodSource("barnabas.seeds")
+  @MethodSource("seeds")
   void whatIsGivenUpAmongOthersNeitherDoublesNorReorders(int seed) {
     Random random = new Random(seed);
     List<Deed> any =

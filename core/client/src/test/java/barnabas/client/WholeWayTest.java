@@ -54,7 +54,7 @@ class WholeWayTest {
   }
 
   @ParameterizedTest
-  @MethodSource("barnabas.seeds")
+  @MethodSource("seeds")
   void everyRecordIsThereOnceAndInOrderAfterPowerCuts(int seed) {
     world = new SimWorld(seed, SimTuning.ROUGH);
     broker = new RealBroker(world);
