@@ -6,15 +6,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How a node takes part in a cluster.
+/// The settings that define a node's role in a cluster.
 ///
-/// @param broker whether `process.roles` has `broker`; else it holds no partitions
-/// @param controllerListeners those of `controller.listener.names` at which this node listens, in
-///   that order; they are not among [NodeSettings#listeners]
-/// @param interBrokerListener `inter.broker.listener.name`; null if no other broker is let in
+/// @param broker whether `process.roles` includes `broker`; otherwise the node holds no partitions
+/// @param controllerListeners this node's listeners that `controller.listener.names` names, in that
+///   order; they are not among [NodeSettings#listeners]
+/// @param interBrokerListener `inter.broker.listener.name`; null if the node accepts no other
+///   brokers
 /// @param votersListener the first of `controller.listener.names`, which is expected at the
 ///   addresses of `discovery`
-/// @param dialling by the names of listeners, plain ones too; may be empty if all are plain
+/// @param dialling the security of outgoing connections by listener name, including plaintext
+///   listeners; may be empty if all are plaintext
 public record ClusterSettings(
     Discovery discovery,
     boolean broker,

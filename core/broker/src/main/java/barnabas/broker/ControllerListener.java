@@ -28,9 +28,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
 
-/// Serves Kafka's tools on the controller listener. Owned by the quorum's loop, which must stay
-/// quick: requests are small, and come one at a time. Nothing is made before the first client
-/// comes.
+/// Serves admin clients on the controller listener. Owned by the quorum's loop, which must stay
+/// responsive, so requests are small and are served one at a time. Its state is created when the
+/// first client connects.
 final class ControllerListener {
   private static final SessionLimits LIMITS =
       new SessionLimits(64 << 10, 1, 1 << 20, 30_000, 600_000);

@@ -9,9 +9,9 @@ import barnabas.metadata.image.ClusterListener;
 import barnabas.quorum.NodeFailure;
 import java.util.function.Consumer;
 
-/// Hands each change of the cluster's metadata to every loop. Owned by the quorum's loop.
+/// Publishes each metadata change to every loop. Owned by the quorum's loop.
 ///
-/// It begins once this process is registered. Earlier images may name the node as a leader, or lack
+/// It starts once this process is registered. Earlier images may name the node as a leader, or lack
 /// topics that it holds, so no loop ever sees them.
 final class ImagePublisher implements ClusterListener {
   private final Node node;

@@ -19,14 +19,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives a cluster that has never had a SCRAM user those of a starting node's settings. Owned by
-/// the quorum's loop.
+/// Creates the SCRAM users in a starting node's settings, if the cluster has never had a SCRAM
+/// user. Owned by the quorum's loop.
 ///
 /// Later starts only warn of differences: stored users may have been changed on purpose, and the
 /// nodes' settings differ during a rolling restart.
 ///
-/// If they can't be stored, the node starts all the same, and its next start tries again: a cluster
-/// in the middle of an upgrade needs it to reach the level at which they can.
+/// If the users cannot be stored, the node starts anyway and retries at its next start: a cluster
+/// in the middle of an upgrade needs this node to reach the feature level that supports them.
 final class InitialUsers {
   private static final Logger LOG = LoggerFactory.getLogger(InitialUsers.class);
   private static final int TIMEOUT_MS = 60_000;

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes the acceptors by which other nodes come in at a listener. Used on the quorum's loop.
+/// Creates the acceptors for connections from other nodes to a listener. Used on the quorum's loop.
 record LinkAcceptor(Node node, NodeSettings.Listener listener) {
   private static final Logger LOG = LoggerFactory.getLogger(LinkAcceptor.class);
 

@@ -12,13 +12,13 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a starting broker lacks of the replicas that the metadata gives it.
+/// The replicas that a starting broker has lost, wholly or in part, compared with the metadata.
 ///
 /// @param shortened replicas that lack synced records at their end
-/// @param absent replicas without a folder, although all directories are there: the node may have
-///   ended before the folder was made
-/// @param lost replicas whose directory is gone, was away, or is an older copy; they are copied
-///   from their leaders
+/// @param absent replicas without a folder, although all directories are present: the node may have
+///   stopped before it created the folder
+/// @param lost replicas whose directory is gone, was missing earlier, or is an older copy; they are
+///   copied from their leaders
 /// @param offline unreplicated logs whose directory is gone; they wait for it to come back
 record LogLosses(
     List<PartitionId> shortened,

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers what a node tells of itself: one message to each loop and one back. Made on the quorum's
-/// loop, then owned by the node's first loop.
+/// Collects a snapshot of a node's metrics, with one message to each loop and one back. Created on
+/// the quorum's loop, then owned by the node's first loop.
 final class MetricsCollector {
   private final Node node;
   private final Shard asking;

@@ -55,10 +55,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One node, a broker or a controller or both: every part is listed in its constructor. Owned by
-/// the quorum's loop; [#start] and [#stop] may be called anywhere.
+/// A cluster node: a broker, a controller or both. Its constructor creates and connects all
+/// components. Owned by the quorum's loop; [#start] and [#stop] may be called from any thread.
 ///
-/// The same class runs on real ports and on simulated ones.
+/// The same class runs in production and in the simulator; only its [Ports] differ.
 public final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 

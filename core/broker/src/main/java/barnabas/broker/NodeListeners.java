@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Where a node listens: for clients, for other brokers, and for the quorum. Owned by the quorum's
-/// loop.
+/// Opens and closes a node's listeners for clients, other brokers and the quorum. Owned by the
+/// quorum's loop.
 ///
 /// Controller listeners open at once. The others open after recovery, when the node has caught up
 /// with a quorum, so that TCP probes and load balancers see whether it serves.

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Recovers a node's log directories, gives each loop its part of them, and stops them. Owned by
-/// the quorum's loop.
+/// Recovers a node's log directories, distributes their logs over the loops, and closes them. Owned
+/// by the quorum's loop.
 final class NodeLogs {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLogs.class);
 

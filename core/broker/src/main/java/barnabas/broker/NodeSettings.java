@@ -11,15 +11,16 @@ import barnabas.world.Network;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a node has to be told when it starts.
+/// The settings that a node starts with.
 ///
-/// @param configs this broker's configuration and the catalogue of keys, its node id among them
-/// @param clusterId the cluster that its data must belong to, null for any
-/// @param rack where it stands, `broker.rack`
+/// @param configs this broker's static configuration, including its node id, and the catalogue of
+///   keys
+/// @param clusterId the cluster that the node's data must belong to; null for any
+/// @param rack `broker.rack`
 /// @param requestBytesMax memory for large requests, over all loops
-/// @param heapBytes how much heap the process has; what clients make there is bounded by it
-/// @param logs how log directories are kept
-/// @param initialUsers for a cluster that has never had a SCRAM user
+/// @param heapBytes the process's heap size, which bounds the state that clients can create
+/// @param logs the settings of the log directories
+/// @param initialUsers the users to create if the cluster has never had a SCRAM user
 public record NodeSettings(
     Configs configs,
     @Nullable String clusterId,

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How a node starts. Owned by the quorum's loop.
+/// The startup sequence of a node. Owned by the quorum's loop.
 ///
-/// 1. It checks that it knows the format of what is stored.
+/// 1. It checks that this release supports the formats of the stored files.
 /// 2. It recovers its logs, and meanwhile follows the metadata until it is up to date. Then it
 ///    applies its stored TLS and SASL configs.
 /// 3. It opens the brokers' listeners, compares its directories with that metadata, and registers.
-/// 4. Only then does it delete, open, follow, lead and serve.
+/// 4. Only then does it delete stray logs, open its replicas and serve clients.
 final class NodeStart {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStart.class);
   private static final int REPAIR_TIMEOUT_MS = 60_000;

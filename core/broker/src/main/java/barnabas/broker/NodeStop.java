@@ -7,9 +7,9 @@ import barnabas.world.Countdown;
 import barnabas.world.Loop;
 import java.util.List;
 
-/// How a node stops: it hands its partitions and the quorum's lead to others, takes no more
-/// connections, lets requests end, makes its logs durable, and leaves the quorum. Owned by the
-/// quorum's loop.
+/// The shutdown sequence of a node: it transfers the leadership of its partitions and of the
+/// quorum, stops accepting connections, lets requests finish, syncs its logs, and leaves the
+/// quorum. Owned by the quorum's loop.
 final class NodeStop {
   /// Without a quorum nothing can be handed over, as when all nodes stop together.
   private static final int HAND_OVER_MS_MAX = 3_000;

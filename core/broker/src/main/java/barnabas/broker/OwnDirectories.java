@@ -25,15 +25,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out, before the node registers, whether a log directory is another node's, is gone, or is
-/// an older copy. A *life* is one process of the node. Owned by the quorum's loop.
+/// Checks, before the node registers, whether a log directory belongs to another node, is missing,
+/// or was restored from an older copy. A *life* is one run of the node's process. Owned by the
+/// quorum's loop.
 ///
-/// All directories are this node's, and of the cluster whose metadata is in the first. Each bears a
-/// [LifeMark]; the metadata knows the node's last life, and of a directory that was away the last
-/// life that had it. Where these differ, one of the two was restored from an older copy. With older
-/// metadata the node doesn't start: it would delete what that doesn't know. With an older directory
-/// it starts only where other brokers can fill it up. Within a life, several directories are marked
-/// anew once a minute, in turns, so that a copy taken within it is told too.
+/// All directories must belong to this node, and to the cluster whose metadata is in the first
+/// directory. Each holds a [LifeMark]. The metadata records the node's last life and, for a
+/// directory that was missing, the last life that had it. If mark and metadata differ, one of them
+/// was restored from an older copy. With older metadata the node does not start, since it would
+/// delete the logs that this metadata lacks. With an older directory it starts only if other
+/// brokers can restore the data. A node with several directories renews their marks once a minute,
+/// in turn, so that a copy taken during a life is detected too.
 final class OwnDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(OwnDirectories.class);
   private static final int LANE = 0;

@@ -10,14 +10,16 @@ import barnabas.world.Randomness;
 import barnabas.world.Work;
 import java.util.List;
 
-/// The ports that a node stands on.
+/// A node's interfaces to its environment, real or simulated: threads, network, disks and
+/// randomness.
 ///
 /// @param loops for connections and partitions, at least one
 /// @param quorumLoop for the cluster's metadata; it may block
 /// @param directories the log directories, at least one
-/// @param metadataWork for commands and metadata entries, so that a fail-over waits for no client's
-///   batch or login
-/// @param randomness used on the quorum loop and, through seeds drawn there at the start, elsewhere
+/// @param metadataWork worker threads for commands and metadata entries, so that a fail-over never
+///   waits for a client's batch or authentication
+/// @param randomness used on the quorum's loop; other loops get seeds that are drawn from it at
+///   startup
 public record Ports(
     List<Loop> loops,
     Loop quorumLoop,

@@ -4,8 +4,8 @@ import barnabas.metadata.image.Move;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 
-/// Whether a node has caught up since its start: it serves, and its replicas are in sync. A rolling
-/// restart may then stop the next node. Owned by the quorum's loop.
+/// The readiness check: whether a node serves clients and its replicas have caught up since it
+/// started. A rolling restart may then stop the next node. Owned by the quorum's loop.
 ///
 /// It stays ready when the quorum or a leader is lost later. Otherwise an orchestrator would take
 /// all nodes out of service at once.

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Registers a broker's process with the controller, together with what its disks have lost. Begins
-/// when the image is up to date and the logs are recovered. Owned by the quorum's loop.
+/// Registers a broker's process with the controller, and reports the replicas that it has lost. It
+/// starts when the image is up to date and the logs are recovered. Owned by the quorum's loop.
 final class Registration {
   private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
   private static final int TIMEOUT_MS = 10_000;

@@ -2,8 +2,8 @@ package barnabas.broker;
 
 import barnabas.world.Randomness;
 
-/// SeededRandom for one owner, drawn from a seed (SplitMix64), so that owners on different loops
-/// need not share a source. Owned by whoever it was made for. Not for secrets.
+/// A seeded random number generator (SplitMix64), so that components on different loops need not
+/// share one. Owned by the component that it was created for. Not for secrets.
 final class SeededRandom implements Randomness {
   private long state;
 

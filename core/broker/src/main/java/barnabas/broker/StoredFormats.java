@@ -8,10 +8,10 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether this release knows the versions of all stored files: looked at before a start changes
-/// anything, so that a folder of a newer release stays as it is. Only then do folders of an earlier
-/// one get the newest version, all of them before anything else in one of them is changed. Owned by
-/// the quorum's loop.
+/// Checks that this release supports the format versions of all stored files. It runs before
+/// startup changes anything, so that a newer release's directory stays untouched. It then upgrades
+/// the version of all directories of earlier releases, before anything else in them is changed.
+/// Owned by the quorum's loop.
 final class StoredFormats {
   private static final Logger LOG = LoggerFactory.getLogger(StoredFormats.class);
   private static final int LANE = 0;

@@ -1,8 +1,8 @@
-/// The broker: what stands on each loop, and the node that puts it all together.
+/// The broker: the node that creates all components, starts them and stops them.
 ///
-/// [barnabas.broker.Node] is the one place where every part is listed; the same class runs on real
-/// ports and on simulated ones. [barnabas.broker.shard.Shard] is what one loop owns: its image of
-/// the cluster, its partitions, its group coordinators. Shards speak to each other by message only.
+/// Start with [barnabas.broker.Node], which runs unchanged in production and in the simulator. A
+/// [barnabas.broker.shard.Shard] is the state of one loop: its metadata image, partitions and
+/// coordinators. Shards communicate only by messages.
 ///
 /// [barnabas.broker.session] turns bytes into requests and answers into bytes;
 /// [barnabas.broker.api] has one class for each API of the protocol.

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the controller to move everything off this broker before it stops. Owned by the quorum's
-/// loop.
+/// Asks the controller to move all partition leaderships off this broker before it stops. Owned by
+/// the quorum's loop.
 ///
 /// It gives up when there is no controller for longer than an election takes, as for the last nodes
 /// of a cluster that is being stopped.

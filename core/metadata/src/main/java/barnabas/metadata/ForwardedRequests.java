@@ -16,7 +16,8 @@ import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import java.util.List;
 
-/// Takes the requests of another node's [Forwarder]. Owned by the quorum's loop.
+/// Receives the controller requests that another node's [Forwarder] sends. Owned by the quorum's
+/// loop.
 final class ForwardedRequests implements Callee {
   private final ControllerRole role;
 

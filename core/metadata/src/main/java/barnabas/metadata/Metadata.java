@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The cluster's metadata as one node has it: the committed image, and the way to the active
-/// controller, which may be this node. Owned by the quorum's loop; every method is called there and
-/// every answer is given there, possibly before the call returns.
+/// One node's access to the cluster's metadata: it holds the committed image, and sends commands to
+/// the active controller, which may be this node. Owned by the quorum's loop; all methods are
+/// called there and all callbacks run there, possibly before the call returns.
 public final class Metadata {
   private static final Logger LOG = LoggerFactory.getLogger(Metadata.class);
   private static final int READ_TIMEOUT_MS = 60_000;

@@ -30,7 +30,7 @@ import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Requests for the controller and their answers as bytes, by [ValueCodec].
+/// Serializes controller requests and their responses with [ValueCodec].
 ///
 /// The components of these records are a protocol between releases, and a test pins them. A request
 /// that needs other components becomes a new kind at the end of the list, and is sent once a level

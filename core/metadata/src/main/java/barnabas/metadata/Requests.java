@@ -19,11 +19,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// This node's requests on their way to the active controller, wherever that is. Owned by the
-/// quorum's loop.
+/// This node's pending requests to the active controller, local or remote. Owned by the quorum's
+/// loop.
 ///
-/// One that surely had no effect is repeated until its time is up; one in doubt only if it is
-/// repeatable. An answer waits until this node's image has what it speaks of.
+/// A request that certainly had no effect is retried until it times out; one with an unknown
+/// outcome is retried only if it is repeatable. A response is delivered once this node's image
+/// contains its change.
 final class Requests {
   private static final int UNDER_WAY_MAX = 10_000;
   private static final long PAUSE_MS_MAX = 200;

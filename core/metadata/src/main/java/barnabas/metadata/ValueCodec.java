@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Values as bytes, by their declared types: the bytes never name a class.
+/// Serializes values by their declared types; the bytes never name a class.
 ///
 /// ```
 /// number, boolean, uuid   as in Kafka's protocol

@@ -29,7 +29,8 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The APIs that are served, each with its handler. Owned by its loop.
+/// Dispatches each request to the handler of its API, and turns a handler's exception into an error
+/// response. Each API package registers its own handlers. Owned by its loop.
 public final class ApiTable implements Requests {
   private static final String MESSAGE =
       "The server met an unexpected error when it served the request.";

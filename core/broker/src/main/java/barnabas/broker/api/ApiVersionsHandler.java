@@ -21,10 +21,9 @@ import java.util.function.Supplier;
 /// ApiVersions, key 18, versions 0 to 5: lists the supported APIs.
 ///
 /// - 1 adds the throttle time.
-/// - 3 is flexible, and brings the client's name and version and the features (KIP-511, KIP-584).
+/// - 3 is flexible, and adds the client's name and version and the features (KIP-511, KIP-584).
 /// - 4 lets features have a lowest version of 0 (KIP-1022).
-/// - 5 brings the cluster id and node id that the client believes to speak to, either both or
-///   neither (KIP-1242).
+/// - 5 adds the cluster id and node id that the client expects, either both or neither (KIP-1242).
 ///
 /// A version that is too new is answered in version 0 with UNSUPPORTED_VERSION, and the connection
 /// stays open for another try.

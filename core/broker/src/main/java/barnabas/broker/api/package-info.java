@@ -1,9 +1,9 @@
-/// The protocol as a folder: one class for each API, whose head names its key and its versions and
-/// says what each version changed.
+/// The Kafka APIs: one handler class for each. A handler's comment gives its key, its versions, and
+/// what each version changed.
 ///
-/// A handler is made once for each loop and runs there. It reads the request, asks the partitions,
-/// coordinators or the controller, and answers. What it needs of another loop it gets by one
-/// message there and one back. [barnabas.broker.api.ApiTable] lists the handlers: what stands there
-/// is what ApiVersions advertises.
+/// Start with [ApiTable], which lists the packages of handlers; ApiVersions advertises exactly what
+/// they register. Each loop has its own instance of a handler. It decodes the request, calls
+/// partitions, coordinators or the controller, and responds. A call to another loop is one message
+/// there and one back.
 @org.jspecify.annotations.NullMarked
 package barnabas.broker.api;

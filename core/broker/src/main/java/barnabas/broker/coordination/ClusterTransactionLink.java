@@ -25,12 +25,12 @@ import barnabas.wire.Refusal;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The link to the partitions and coordinators of all brokers, and this broker's end of theirs.
-/// Owned by its loop.
+/// Carries transaction markers and verifications between the coordinators and partitions of all
+/// brokers, and receives those of other brokers. Owned by its loop.
 ///
-/// A message takes effect only once the receiver knows all metadata that the sender knew. So a
-/// coordinator knows each partition of its transactions, and a partition that has a marker asks no
-/// coordinator that was deposed before it (ADR 13).
+/// A message takes effect only once the receiver has all metadata that the sender had. So a
+/// coordinator knows each partition of its transactions, and a partition that has received a marker
+/// never asks a coordinator that was replaced before that marker (ADR 13).
 final class ClusterTransactionLink implements TransactionLink {
   private static final long TIMEOUT_MS = 10_000;
 

@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps one coordinator in step with its partition. Owned by that partition's loop.
+/// Loads and unloads one coordinator as the leadership of its partition changes. Owned by that
+/// partition's loop.
 ///
-/// A bug that the coordinator meets costs the request that met it an error, and the coordinator
-/// what it had not stored: it is closed, and loads its state again. The same happens if the other
-/// replicas commit nothing for long, so that clients look for another coordinator.
+/// After an unexpected exception, the request that caused it gets an error, and the coordinator is
+/// closed and reloads its stored state. The same happens if the partition commits nothing for a
+/// long time, so that clients look for another coordinator.
 final class CoordinatorHost<T extends Coordinator> implements PartitionListener {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorHost.class);
   private static final Backoff LOAD_AGAIN = new Backoff(500, 15_000);

@@ -37,7 +37,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The coordinators of groups and of transactions on one loop, and what they share. Owned by that
+/// The group and transaction coordinators of one loop, and the state that they share. Owned by that
 /// loop.
 public final class Coordinators {
   private final Shard shard;

@@ -3,8 +3,8 @@ package barnabas.broker.coordination;
 import barnabas.world.Loop;
 import java.util.function.Consumer;
 
-/// A loop whose tasks, as far as they come through here, never let a bug escape to it. Owned by
-/// that loop.
+/// A wrapper of a loop that catches the unexpected exceptions of the tasks submitted through it.
+/// Owned by that loop.
 final class GuardedLoop implements Loop {
   private final Loop loop;
   private final Consumer<RuntimeException> met;

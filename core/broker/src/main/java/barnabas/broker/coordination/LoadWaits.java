@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Requests that wait, in their order, for a coordinator that is about to be loaded. An error would
-/// make their clients pause for longer, and kafkajs give up. Owned by the coordinator's loop.
+/// A queue of requests that wait for a coordinator which is about to load. An error would make
+/// their clients back off for longer, and kafkajs give up. Owned by the coordinator's loop.
 final class LoadWaits {
   private static final long WAIT_MS_MAX = 5_000;
   private static final int WAITING_MAX = 10_000;

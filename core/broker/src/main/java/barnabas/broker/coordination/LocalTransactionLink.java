@@ -11,9 +11,10 @@ import barnabas.wire.ErrorCode;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The link to the partitions and coordinators of this broker. Owned by the sending loop.
+/// Carries transaction markers and verifications between the coordinators and partitions of this
+/// broker. Owned by the sending loop.
 ///
-/// @param inboxes finds that of any loop
+/// @param inboxes finds the marker inbox of any loop
 record LocalTransactionLink(
     Shard shard,
     TopicCoordinators<TransactionCoordinator> coordinators,

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Takes markers for the partitions of one loop. Owned by that loop.
+/// Receives the transaction markers for one loop's partitions. Owned by that loop.
 ///
-/// A marker that is repeated while its first copy waits to be committed shares that copy's answer.
+/// A marker that is resent while its first copy waits to be committed shares that copy's result.
 final class MarkerInbox {
   private final Shard shard;
   private final Map<Letter, List<Consumer<ErrorCode>>> underWay = new HashMap<>();

@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The coordinators of one internal topic, as one loop has them: it runs one for each partition
-/// that is placed there, and knows the way to all others. Owned by that loop.
+/// One loop's access to the coordinators of an internal topic: it runs one for each partition on
+/// this loop, and routes requests to those on other loops. Owned by that loop.
 ///
-/// A key is a group's id or a transactional id. Questions are put on the coordinator's loop. Each
-/// gets one answer, on this loop.
+/// A key is a group id or a transactional id. A request runs on the coordinator's loop, and gets
+/// exactly one answer, on this loop.
 public final class TopicCoordinators<T extends Coordinator> {
   private final Shard shard;
   private final String topic;

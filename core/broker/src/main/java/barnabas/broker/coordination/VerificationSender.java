@@ -17,11 +17,12 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Asks coordinators whether partitions of one loop belong to transactions. Owned by that loop.
+/// Asks transaction coordinators to verify that one loop's partitions belong to a transaction.
+/// Owned by that loop.
 ///
-/// What is asked of one transaction in a turn goes in one message, and so into one record of the
-/// coordinator. A message without an answer is repeated for some seconds. One that finds no
-/// coordinator is repeated quickly, since a new one is there sooner than a client would retry.
+/// The verifications of one transaction in one loop iteration go in one message, and so into one
+/// record of the coordinator. An unanswered message is retried for some seconds. If there is no
+/// coordinator, it is retried quickly, since a new one is elected sooner than a client would retry.
 public final class VerificationSender {
   private static final long REPEAT_MS = 1_000;
   private static final int TRIES = 5;

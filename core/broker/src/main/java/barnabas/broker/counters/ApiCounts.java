@@ -6,7 +6,7 @@ import barnabas.wire.ErrorSink;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The requests of one API on one loop. Owned by that loop.
+/// The request counters and latency histograms of one API on one loop. Owned by that loop.
 public final class ApiCounts implements ErrorSink {
   private final ApiKey key;
   private final long[] byVersion;

@@ -5,15 +5,15 @@ import barnabas.wire.ErrorCode;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The requests of one API up to a moment.
+/// A snapshot of one API's request metrics.
 ///
-/// @param requests how many were answered, by their version
-/// @param errors how many errors the answers carried; one answer may carry many
-/// @param queue waiting on this side before the handling began
-/// @param local the handling on the connection's loop
-/// @param remote waiting for other loops, the disk, or something to read
-/// @param send waiting until the answer had left
-/// @param total all four together
+/// @param requests the number of answered requests, by version
+/// @param errors the number of errors in responses; one response may carry many
+/// @param queue the wait in this broker before handling started
+/// @param local the handling time on the connection's loop
+/// @param remote the wait for other loops, the disk, or records to read
+/// @param send the wait until the response was sent
+/// @param total the sum of all four
 public record ApiReading(
     ApiKey key,
     SortedMap<Integer, Long> requests,

@@ -1,6 +1,6 @@
 package barnabas.broker.counters;
 
-/// How often something took how long. Owned by the loop where it is counted.
+/// A latency histogram. Owned by the loop that records into it.
 ///
 /// The buckets' bounds are powers of two, so that finding one takes an instruction or two.
 public final class Durations {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The requests of one loop's connections, by API. Owned by that loop.
+/// The request metrics of one loop, by API. Owned by that loop.
 public final class RequestCounts {
   private final @Nullable ApiCounts[] counts = new ApiCounts[ApiKey.values().length];
 

@@ -4,7 +4,7 @@ import barnabas.wire.Uuid;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What the connections of one loop were given to read, by topic. Owned by that loop.
+/// Counts the data that one loop's connections have fetched, by topic. Owned by that loop.
 public final class TopicReads {
   private final Map<Uuid, Counts> topics = new HashMap<>();
 

@@ -5,10 +5,10 @@ import barnabas.coordinator.transaction.TransactionSurvey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction that has held `read_committed` consumers back for long. Immutable.
+/// A transaction that has blocked `read_committed` consumers for a long time. Immutable.
 ///
-/// @param holder what its coordinator says of it, null if none knows it
-/// @param holds where it is open, oldest first; at least one
+/// @param holder its state at its coordinator; null if no coordinator knows it
+/// @param holds the partitions in which it is open, oldest first; at least one
 public record BlockingTransaction(TransactionSurvey.@Nullable Open holder, List<Hold> holds) {
 
   /// Stands for the holder while some coordinator can't be asked.

@@ -8,7 +8,7 @@ import barnabas.quorum.QuorumStatus;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The cluster as one node sees it at a moment. Immutable.
+/// A snapshot of one node's view of the cluster, for metrics. Immutable.
 ///
 /// @param appliedIndex the last entry of the metadata log that the image has
 /// @param nowMs the wall clock at that moment

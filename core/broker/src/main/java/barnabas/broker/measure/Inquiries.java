@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Brings the watches' questions to any broker, this one included, and answers those of other
-/// brokers. Owned by the first loop of its node; questions are answered on the loop where they
-/// come.
+/// Sends the queries of the lag and transaction monitors to any broker, including this one, and
+/// answers those of other brokers. Owned by the node's first loop; a query is answered on the loop
+/// that receives it.
 final class Inquiries {
   /// Well below the time that a scrape may take.
   private static final long TIMEOUT_MS = 2_000;

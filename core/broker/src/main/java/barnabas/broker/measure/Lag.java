@@ -2,17 +2,18 @@ package barnabas.broker.measure;
 
 import barnabas.wire.Uuid;
 
-/// How far a group is behind in a partition, at one moment. Immutable.
+/// A snapshot of a consumer group's lag in one partition. Immutable.
 ///
-/// @param committed the next offset that the group wants
-/// @param startOffset the first offset that is kept
-/// @param highWatermark the end of what can be read
-/// @param oldest the oldest record that is kept and not read
-/// @param deletedAtMs when retention takes that record, as things go, by the wall clock; -1 if
-///   nothing says that it will
-/// @param reason what takes it then, such as `retention.ms=3600000`; empty if there is no record
+/// @param committed the group's committed offset
+/// @param startOffset the log start offset
+/// @param highWatermark the end of the readable records
+/// @param oldest the oldest retained record that the group has not read
+/// @param deletedAtMs the estimated wall-clock time at which retention deletes that record; -1 if
+///   no deletion is expected
+/// @param reason the config that will delete it, such as `retention.ms=3600000`; empty if there is
+///   no record
 /// @param endangered whether that is soon
-/// @param appendedBytes what was appended to the partition so far
+/// @param appendedBytes the bytes appended to the partition so far
 public record Lag(
     Place place,
     long committed,

@@ -26,12 +26,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One look at how far all groups are behind: a coordinator tells where its groups stand, then the
-/// partitions' leaders tell where the logs do, then it is the next coordinator's turn. Owned by the
-/// asking loop.
+/// One poll of the lag of all consumer groups. For each coordinator in turn, it reads the committed
+/// offsets and then asks the partition leaders for their log offsets. Owned by the polling loop.
 ///
-/// One coordinator after the other, since whatever a loop serves waits for each of its turns, and
-/// thousands of groups at once would make one of them long.
+/// Coordinators are polled one at a time, since thousands of groups in one loop iteration would
+/// delay all requests on that loop.
 final class LagPoll {
   /// The most partitions of groups that are looked at; each takes some 200 bytes.
   static final int LAGS_MAX = 20_000;

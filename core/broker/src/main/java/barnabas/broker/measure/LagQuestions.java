@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a look wants to know of partitions of one loop. Made on the asking loop, then handed over
-/// to that one.
+/// Answers a lag poll's queries for the partitions of one loop. Created on the polling loop, then
+/// handed over to the partitions' loop.
 ///
-/// Records whose age is not known are read one after the other, as many as are allowed.
+/// Records of unknown age are read one at a time, up to a limit.
 final class LagQuestions {
   private final Shard owner;
   private final long sinceNanos;

@@ -4,14 +4,15 @@ import barnabas.coordinator.GroupSurvey;
 import java.util.List;
 import java.util.Map;
 
-/// How far groups are behind, at one moment. Immutable.
+/// A snapshot of the lag of consumer groups. Immutable.
 ///
-/// @param groups those that are coordinated here
-/// @param lags one for each partition that a group has committed an offset of
-/// @param leftOut how many more of them there are than are looked at
+/// @param groups the groups that this broker coordinates
+/// @param lags one for each partition in which a group has committed an offset
+/// @param leftOut the number of further lags that the poll skipped
 /// @param nowMs the wall clock at that moment
 /// @param nanos the asking loop's monotonic clock at that moment
-/// @param lostRecords records that retention took, since the start, before groups had read them
+/// @param lostRecords the records that retention has deleted, since startup, before groups had read
+///   them
 public record LagReport(
     List<GroupSurvey> groups,
     Map<Lag.Place, Lag> lags,

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which lags are worth a line in the log: those that retention is about to meet, those
-/// that it has met, and offsets beyond the end. Owned by its [LagWatch].
+/// Decides which consumer lags to log: unread records that retention will soon delete or has
+/// deleted, and offsets beyond the log end. Owned by its [LagWatch].
 ///
-/// A warning is said again each hour while it holds. Who reads faster than retention comes nearer
-/// is not warned of.
+/// A warning is repeated every hour while it applies. A group that reads faster than retention
+/// deletes gets none.
 final class LagWarnings {
   private static final long REPEAT_MS = 3_600_000;
 

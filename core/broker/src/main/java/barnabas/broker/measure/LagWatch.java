@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at how far groups are behind, and warns in the log before retention takes what one of them
-/// has not read, and when it has. Owned by the first loop of its node.
+/// Monitors consumer lag, and logs a warning before and after retention deletes records that a
+/// group has not read. Owned by the first loop of its node.
 public final class LagWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LagWatch.class);
 

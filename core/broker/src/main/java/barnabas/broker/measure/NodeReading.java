@@ -2,7 +2,7 @@ package barnabas.broker.measure;
 
 import java.util.List;
 
-/// What a node tells of itself at a moment. Immutable.
+/// A snapshot of a node's metrics. Immutable.
 public record NodeReading(
     int brokerId,
     ClusterReading cluster,

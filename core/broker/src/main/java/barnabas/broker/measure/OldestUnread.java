@@ -15,15 +15,15 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The oldest record that is kept and that a group has not read, as far as it is known. A value.
+/// The oldest retained record that a group has not read, as far as it is known. Immutable.
 ///
-/// Consumers commit the offset behind the last record that they were given. Markers and aborted
-/// records may follow it, and nobody is behind for those.
+/// Consumers commit the offset after the last record that they received. Markers and aborted
+/// records may follow it, and these do not count as lag.
 ///
-/// @param offset nothing before it is left to read
-/// @param timestampMs that of its batch, -1 if there is none or nobody knows
-/// @param settled whether it is known to be a record that counts: one of an open transaction may
-///   yet be aborted
+/// @param offset no earlier record is unread
+/// @param timestampMs its batch's timestamp; -1 if there is none or it is unknown
+/// @param settled whether the record is known to count: a record of an open transaction may still
+///   be aborted
 public record OldestUnread(long offset, long timestampMs, boolean settled) {
 
   /// An offset that has not been looked at.

@@ -6,16 +6,17 @@ import barnabas.replica.model.OpenTransaction;
 import barnabas.replica.model.PartitionCounts;
 import java.util.List;
 
-/// How a partition on this broker stands at a moment.
+/// A snapshot of the metrics of one partition on this broker.
 ///
-/// @param offline whether it serves nothing because of its log or its disk
-/// @param settledReplicas without those that are being added: as in Kafka, a move raises no alert
+/// @param offline whether it is unavailable because of its log or its disk
+/// @param settledReplicas the replicas without those being added: as in Kafka, a reassignment
+///   raises no alert
 /// @param replicaLag by how many records this replica is behind its leader
-/// @param startOffset the first offset that is kept, -1 while its log is not open
-/// @param highWatermark the end of what is committed, -1 while this broker does not lead
-/// @param lastStableOffset the end of what no open transaction holds back, -1 likewise
+/// @param startOffset the log start offset, -1 while the log is not open
+/// @param highWatermark -1 while this broker is not the leader
+/// @param lastStableOffset -1 while this broker is not the leader
 /// @param openTransactionMs the age of its oldest open transaction, -1 if there is none
-/// @param endOffset the end of what is written, -1 while its log is not open
+/// @param endOffset the log end offset, -1 while the log is not open
 /// @param segments how many files the log has
 public record PartitionReading(
     String topic,

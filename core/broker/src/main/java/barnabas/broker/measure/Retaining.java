@@ -3,13 +3,13 @@ package barnabas.broker.measure;
 import barnabas.log.LogSettings;
 import barnabas.log.SegmentFate;
 
-/// When retention will take a record that nobody has read. A value.
+/// Estimates when retention will delete an unread record. Immutable.
 ///
-/// Segments go as a whole: by time once their newest record is too old, by size once the segments
-/// behind them are large enough.
+/// Segments are deleted whole: by time once their newest record is too old, by size once the later
+/// segments are large enough.
 ///
 /// @param fate the segment that holds the record
-/// @param oldestMs the record's timestamp, -1 if nobody knows
+/// @param oldestMs the record's timestamp, -1 if it is unknown
 record Retaining(SegmentFate fate, LogSettings settings, long oldestMs) {
   /// Soon is when a fifth of the time, or of the size, is left.
   private static final int SHARE_LEFT = 5;

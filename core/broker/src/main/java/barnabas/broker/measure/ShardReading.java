@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What one loop of a node tells of itself at a moment. Immutable.
+/// A snapshot of the metrics of one loop. Immutable.
 ///
-/// @param connections that stand, by the listener that they came through
-/// @param requestBytes memory of requests that are received or under way
-/// @param answerBytes memory of answers that have not left
-/// @param read what its connections were given to read, by topic
+/// @param connections the open connections, by listener
+/// @param requestBytes the memory of requests that are being received or are in flight
+/// @param answerBytes the memory of unsent responses
+/// @param read the data that its connections have fetched, by topic
 public record ShardReading(
     String loop,
     SortedMap<String, Integer> connections,

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// How a node's transactions stand at one moment. Immutable.
+/// A snapshot of the transactions on a node. Immutable.
 ///
-/// @param coordinated what its coordinators say
-/// @param blocking those that have been open in a partition for 30 s, oldest first
+/// @param coordinated the state of its transaction coordinators
+/// @param blocking the transactions that have been open in a partition for 30 s, oldest first
 /// @param oldestMs the age of the oldest one in any partition, 0 if none is open
 public record TransactionReport(
     TransactionSurvey coordinated, List<BlockingTransaction> blocking, long oldestMs) {

@@ -13,10 +13,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what the log says of transactions that hold readers back: one warning for each, another
-/// if it comes to hang, and one line when it has ended. Owned by its [TransactionWatch].
+/// Decides what to log about transactions that block `read_committed` consumers: one warning for
+/// each, another if it hangs, and one line when it ends. Owned by its [TransactionWatch].
 ///
-/// A period has a limited number of warnings. What is left out is told in a later one if it lasts.
+/// Warnings are rate-limited. A suppressed warning is logged later if the transaction is still
+/// open.
 final class TransactionWarnings {
   private static final int WARNINGS_MAX = 20;
   private static final long PERIOD_MS = 600_000;

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the transactions that hold readers back, and who holds them. Owned by the first loop of
-/// its node.
+/// Finds the transactions that block `read_committed` consumers, and their producers. Owned by the
+/// first loop of its node.
 public final class TransactionWatch {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionWatch.class);
 

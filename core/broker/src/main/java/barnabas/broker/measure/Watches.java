@@ -5,8 +5,8 @@ import barnabas.broker.shard.Shard;
 import barnabas.world.Loop;
 import java.util.List;
 
-/// What a node looks at without being asked. All of it shares one timer, so that an idle node wakes
-/// up once. Owned by the first loop of its node.
+/// Runs a node's periodic monitors of consumer lag and transactions. They share one timer, so that
+/// an idle node wakes up only once. Owned by the first loop of its node.
 public final class Watches {
   private static final long LOOK_MS = 30_000;
 

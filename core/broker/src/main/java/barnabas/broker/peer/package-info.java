@@ -1,4 +1,6 @@
-/// What coordinators and partitions on different brokers ask each other. The messages are generated
-/// from `BrokerMessages.data`, and [BrokerCalls] carries them.
+/// The messages between coordinators and partitions on different brokers, generated from
+/// `BrokerMessages.data`.
+///
+/// Start with [barnabas.broker.shard.BrokerCalls], which sends them.
 @org.jspecify.annotations.NullMarked
 package barnabas.broker.peer;

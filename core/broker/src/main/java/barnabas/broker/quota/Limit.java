@@ -3,9 +3,9 @@ package barnabas.broker.quota;
 import barnabas.metadata.config.QuotaEntity;
 import barnabas.metadata.config.QuotaKey;
 
-/// A limit that counts for somebody.
+/// One quota that applies to a client.
 ///
-/// @param whose under which name it is measured: clients of one name share a limit
+/// @param whose the entity under which usage is measured: clients of one entity share the quota
 record Limit(QuotaKey key, QuotaEntity whose, double perSecond) {
 
   /// The name of the measure, the same whatever the limit is.

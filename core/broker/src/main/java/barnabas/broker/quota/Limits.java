@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Which limit counts for whom, as the cluster's metadata has it. Immutable.
+/// Resolves the quotas that apply to a client, from the cluster's metadata. Immutable.
 ///
-/// Of a client's limits that of the most exact entity counts, a user before a client id and a name
-/// before a default, each kind of limit by itself.
+/// For each quota key, the most specific entity wins: a user before a client id, and a name before
+/// a default.
 final class Limits {
   private final Map<QuotaEntity, ? extends Map<String, Double>> quotas;
   private final Map<String, Double> addresses = new HashMap<>();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Holds the clients of one loop to their quotas. Owned by that loop.
+/// Enforces the quotas of one loop's clients. Owned by that loop.
 public final class Quotas implements Throttle {
   private static final double NANOS_PER_PERCENT = 1e7;
 

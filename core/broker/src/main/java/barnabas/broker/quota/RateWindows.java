@@ -2,7 +2,7 @@ package barnabas.broker.quota;
 
 import barnabas.metadata.config.QuotaKey;
 
-/// How far rates may be exceeded for a moment.
+/// The quota windows, which determine how large a burst may be.
 ///
 /// @param count `quota.window.num`
 /// @param seconds `quota.window.size.seconds`

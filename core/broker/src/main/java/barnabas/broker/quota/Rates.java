@@ -4,10 +4,10 @@ import barnabas.world.LeakyBucket;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 
-/// What is measured on one loop. Owned by that loop.
+/// The usage of the quota entities that are measured on one loop. Owned by that loop.
 ///
-/// Names cost a client nothing, so no more than some thousands are measured: whoever did nothing
-/// for longest is forgotten.
+/// Clients can invent names freely, so the number of entities is limited: the least recently used
+/// one is evicted.
 final class Rates {
   static final int MEASURED_MAX = 10_000;
 

@@ -1,10 +1,10 @@
-/// Quotas: how much clients may write, read and ask for in a time, and how many connections an
-/// address may open (KIP-13, KIP-124, KIP-219, KIP-257, KIP-612).
+/// Quotas on the rates at which clients produce, fetch and send requests, and at which an address
+/// opens connections (KIP-13, KIP-124, KIP-219, KIP-257, KIP-612).
 ///
-/// What counts for whom is in the cluster's metadata. What a client did is measured on one loop,
-/// whichever of them its connections are on: that which the name it is measured under falls to. A
-/// [barnabas.broker.quota.Quotas] on each loop asks there, and nobody whom no quota concerns asks
-/// anybody. Who is over its quota is answered all the same, is told for how long to hold back, and
-/// is not read from for that time. Nothing here knows what a request means.
+/// Start with [Quotas], of which each loop has one. The limits are in the cluster's metadata. An
+/// entity's usage is measured on one loop, chosen by its name, whichever loops its connections are
+/// on. Clients without a quota cause no messages between loops. A client above its quota still gets
+/// its response, with a throttle time, and its connection is not read for that time. This package
+/// does not interpret requests.
 @org.jspecify.annotations.NullMarked
 package barnabas.broker.quota;

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether a session may begin requests at all: not before its address may have one more
-/// connection, and not while its client is held back. Owned by its session.
+/// Decides whether a session may start requests: not until its address is within the connection
+/// rate quota, and not while its client is throttled. Owned by its session.
 final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 

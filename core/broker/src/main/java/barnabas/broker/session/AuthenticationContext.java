@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What one loop has for learning who its clients are, on all listeners. Owned by that loop.
-/// Nothing is made for logins before the first client needs one.
+/// The authentication state that all listeners of one loop share. Owned by that loop. The state for
+/// SASL is created when the first client needs it.
 public final class AuthenticationContext {
   private static final long MEMORY_BYTES = 4 << 20;
 

@@ -6,8 +6,8 @@ import barnabas.metadata.acl.Resource;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
 
-/// Decides what a client may do. Asked on the connection's loop, and answers at once. The default
-/// methods are those of a node without ACLs.
+/// Authorizes a client's operations. Called on the connection's loop, and answers synchronously.
+/// The default methods implement a node without ACLs.
 public interface Authorizer {
 
   /// Everybody may do everything.

@@ -5,13 +5,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Direct memory that is not in use, in sizes that grow by a factor. Owned by its loop.
+/// A cache of unused direct buffers, in size classes that grow by a constant factor. Owned by its
+/// loop.
 ///
-/// What is dropped is not free before the next collection, which comes when the direct memory of
-/// the whole process is used up, and stops everybody. So a shelf keeps as much as the work at hand
-/// needs, and lets go of what has lain there unused from one [#trim] to the next. What it has let
-/// go of and needed again, it keeps for ten minutes after its last use: else each burst would leave
-/// more garbage behind.
+/// A dropped buffer is freed only by the next garbage collection, which runs when the process's
+/// direct memory is exhausted and pauses all threads. So the cache keeps as many buffers as the
+/// current load needs, and drops those that stayed unused from one [#trim] to the next. If it needs
+/// dropped buffers again, it keeps them for ten minutes after their last use; otherwise each burst
+/// would leave more garbage.
 public final class BufferCache {
   private static final long ALWAYS_KEPT_BYTES = 256 << 10;
 

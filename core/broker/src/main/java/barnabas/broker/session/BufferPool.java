@@ -3,13 +3,13 @@ package barnabas.broker.session;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
-/// Memory for what connections receive, in a few sizes. Owned by its loop.
+/// The pool of receive buffers of one loop's connections, in a few size classes. Owned by its loop.
 ///
-/// A connection reads into small chunks; a request that does not fit grows with the bytes that have
-/// come. All of it is counted. While more than the budget is taken the pool [#isShort]: connections
-/// begin with tiny chunks, those that have requests under way read no more, and a request that
-/// wants to grow waits. One of those that wait is favoured and may go beyond the budget, so that
-/// there is always one that can be finished.
+/// A connection reads into small chunks; a request that does not fit moves to larger ones as its
+/// bytes arrive. All chunks count against a budget. Above the budget the pool [#isShort]:
+/// connections start with tiny chunks, those with requests in flight stop reading, and a request
+/// that needs a larger chunk waits. One waiting request may exceed the budget, so that one can
+/// always complete.
 public final class BufferPool {
   /// What a connection reads into when nothing is known of the next request, in bytes.
   static final int SMALL_BYTES = 16 << 10;

@@ -2,10 +2,10 @@ package barnabas.broker.session;
 
 import java.nio.ByteBuffer;
 
-/// A buffer of received bytes and the number of those who still look at them. Owned by its loop.
+/// A reference-counted receive buffer. Owned by its loop.
 ///
-/// The session holds it while it reads into it, and each request while it is under way. When the
-/// last lets go, the memory serves the next connection.
+/// The session holds a reference while it reads into the buffer, and each request holds one while
+/// it is in flight. After the last release, the buffer returns to its pool.
 public final class Chunk {
   final ByteBuffer bytes;
   private final BufferPool pool;

@@ -2,9 +2,9 @@ package barnabas.broker.session;
 
 import barnabas.wire.ApiKey;
 
-/// What a request cost.
+/// The resources that one request used, for quotas.
 ///
-/// @param user who asked
-/// @param bytes of the request that brings records, or of the records that are read
-/// @param nanos that it took of its connection's loop
+/// @param user the user who sent it
+/// @param bytes the size of a request that writes records, or of the records that were read
+/// @param nanos the time that the connection's loop spent on it
 public record Cost(ApiKey api, String user, String clientId, long bytes, long nanos) {}

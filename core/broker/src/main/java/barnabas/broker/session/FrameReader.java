@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts the bytes of a connection into frames: four bytes of length, then as many bytes. Owned by
-/// its session.
+/// Splits a connection's bytes into frames, each prefixed by a four-byte length. Owned by its
+/// session.
 ///
-/// Frames are slices of the chunk that they were read into. Only the beginning of a frame that does
-/// not fit is copied, to a larger chunk that grows with the bytes that have come, so that a length
-/// alone makes nobody allocate.
+/// Frames are slices of the chunk that they were read into. Only the start of a frame that does not
+/// fit is copied, to a larger chunk that grows with the bytes received, so that a declared length
+/// alone allocates nothing.
 final class FrameReader {
   private static final int LENGTH_BYTES = 4;
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The requests that are under way on one connection, in the order in which they came, and the
-/// answers to them that have not left. Owned by the connection's session.
+/// The in-flight requests of one connection in arrival order, and their unsent responses. Owned by
+/// the connection's session.
 final class InFlight {
   private final ListenerContext desk;
   private final ArrayDeque<RequestContext> requests = new ArrayDeque<>();

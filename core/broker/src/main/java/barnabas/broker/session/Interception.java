@@ -2,8 +2,7 @@ package barnabas.broker.session;
 
 import barnabas.world.Loop;
 
-/// Somebody who stands between the sessions and what handles their requests: a test that wants some
-/// of them to go wrong.
+/// A hook between sessions and request handlers, by which tests inject faults.
 public interface Interception {
 
   /// Nobody does.

@@ -15,12 +15,13 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a session on a listener with SASL may ask, and when. Owned by that session.
+/// The SASL state machine of one session: it decides which requests are allowed, and when. Owned by
+/// that session.
 ///
-/// Before its login it may send ApiVersions and the requests of SASL: few, one at a time, and
-/// within a time limit. A login may have a lifetime, which the client renews by another
-/// [LoginAttempt] on the same connection (KIP-368). Other requests go on meanwhile, as long as the
-/// old login counts.
+/// Before authentication, a client may send only ApiVersions and SASL requests: a limited number,
+/// one at a time, and within a time limit. An authentication may expire; the client renews it by
+/// another [LoginAttempt] on the same connection (KIP-368). Other requests continue meanwhile, as
+/// long as the old authentication is valid.
 public final class Login {
   private static final int EARLY_REQUESTS_MAX = 16;
 

@@ -13,7 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The tokens that follow one SaslHandshake: has each judged, and answers it. Owned by its [Login].
+/// One SASL exchange after a SaslHandshake: it has each token evaluated, and sends the reply. Owned
+/// by its [Login].
 final class LoginAttempt {
   private final Login login;
   private final Session session;

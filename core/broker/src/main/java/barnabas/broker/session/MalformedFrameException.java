@@ -3,7 +3,7 @@ package barnabas.broker.session;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// A frame or header that no client of the protocol sends. The connection is closed.
+/// A frame or request header that violates the protocol. The connection is closed.
 public final class MalformedFrameException extends RuntimeException {
 
   /// A handshake, and the first byte of the version.

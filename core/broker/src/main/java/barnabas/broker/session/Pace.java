@@ -2,8 +2,8 @@ package barnabas.broker.session;
 
 import org.jspecify.annotations.Nullable;
 
-/// For how long a session waits for its client: for the rest of a request, for memory to take it
-/// in, and for the next one. Owned by its session.
+/// The timeouts of a session: for the rest of a request, for memory to receive it, and for an idle
+/// connection. Owned by its session.
 final class Pace {
   /// A request may come as slowly as that once its first time is over.
   private static final int FRAME_BYTES_PER_MS_MIN = 16;

@@ -4,11 +4,11 @@ import barnabas.world.Loop;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
-/// The log of clients that were refused for good, or whose connection was closed for what they
-/// sent: who and why, so that an operator finds them. Owned by its loop.
+/// Logs the clients that were permanently rejected or disconnected for what they sent, with the
+/// reason, so that an operator can find them. Owned by its loop.
 ///
-/// Anybody can make it write, so it has a bound: so many lines in each ten seconds, then the number
-/// of the others.
+/// Any client can cause these lines, so they are rate-limited: a fixed number every ten seconds,
+/// then a count of the rest.
 public final class RefusalLog {
   static final int LINES_MAX = 10;
   static final long INTERVAL_MS = 10_000;

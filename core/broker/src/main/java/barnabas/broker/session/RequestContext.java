@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One request and the place that its answer takes among the others of its connection. Owned by the
+/// One request, and its response's position in the connection's response order. Owned by the
 /// connection's loop.
 ///
-/// Whoever handles it answers exactly once with [#answer] or [#answerNothing]. Until then the bytes
-/// of the request stay where they are, and what was read from them may be used.
+/// The handler must call [#answer] or [#answerNothing] exactly once. Until then the request's
+/// buffer stays valid, and so does everything that was decoded from it.
 public final class RequestContext implements Consumer<ByteBuffer> {
   private static final Logger LOG = LoggerFactory.getLogger(RequestContext.class);
 

@@ -2,7 +2,7 @@ package barnabas.broker.session;
 
 import barnabas.wire.ErrorCode;
 
-/// What becomes of a request. Called on the connection's loop.
+/// The dispatcher to which a session passes its requests. Called on the connection's loop.
 public interface Requests {
 
   /// Answers the request, now or later, exactly once.

@@ -15,14 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection of a client: frames in, answers out in the order of the requests. Owned by its
+/// One client connection: it reads requests, and sends the responses in request order. Owned by its
 /// loop.
 ///
-/// Several requests may be under way at once, up to [SessionLimits#requestsInFlightMax]. While that
-/// many are, or too much waits to be sent, or a request has to wait for memory, the session stops
-/// reading and the client feels it as backpressure. While the loop is short of memory, only one
-/// that has nothing under way begins a request, so that the others are served and nobody is served
-/// much.
+/// Up to [SessionLimits#requestsInFlightMax] requests may be in flight. The session stops reading,
+/// as backpressure, at that limit, while too many bytes wait to be sent, or while a request waits
+/// for memory. While the loop is short of memory, only a session with no request in flight starts
+/// one, so that all clients make some progress.
 ///
 /// Its principal comes from a [Login] if the listener has SASL, else from the client's certificate.
 public final class Session implements ConnectionHandler {

@@ -1,13 +1,13 @@
 package barnabas.broker.session;
 
-/// What one connection may ask for at one time.
+/// The limits of one client connection.
 ///
 /// @param frameBytesMax the longest request, Kafka's `socket.request.max.bytes`
-/// @param requestsInFlightMax requests under way on one connection
-/// @param queuedBytesMax bytes of answers that wait to be sent before no more requests are begun
-/// @param frameTimeoutMs how long a request may take to arrive once it has begun; large ones get
-///   more time for the bytes that have come
-/// @param idleMsMax after how much silence a connection is closed, `connections.max.idle.ms`
+/// @param requestsInFlightMax the most requests in flight
+/// @param queuedBytesMax the unsent response bytes at which no more requests are started
+/// @param frameTimeoutMs the time for a request to arrive after its first byte; large requests get
+///   more time in proportion to the bytes received
+/// @param idleMsMax the idle time after which a connection is closed, `connections.max.idle.ms`
 public record SessionLimits(
     int frameBytesMax,
     int requestsInFlightMax,

@@ -2,8 +2,8 @@ package barnabas.broker.session;
 
 import java.util.function.IntConsumer;
 
-/// Who is held back, and for how long. Called on the connection's loop, and answers there, possibly
-/// before a call returns.
+/// The interface through which sessions enforce quotas: it decides for how long a client is
+/// throttled. Called on the connection's loop, and answers there, possibly before the call returns.
 public interface Throttle {
 
   /// Whether there are quotas at all.

@@ -3,12 +3,13 @@ package barnabas.broker.session;
 import barnabas.broker.counters.ApiCounts;
 import barnabas.world.Loop;
 
-/// The time of one request, by the clock of its connection's loop: when it arrived, began, was
-/// handled, was answered and left, which the metrics hear once it is over; and for how long the
-/// loop worked on it, which its client's quota hears before it is answered. Owned by its request.
+/// The timestamps of one request, by its loop's clock: when it arrived, started, was handled, was
+/// answered and was sent. They go to the metrics when the request completes. It also sums the
+/// loop's time on the request, which is charged to the client's quota before the response. Owned by
+/// its request.
 ///
-/// A request that is answered while it is being handled has no time of its own for the answer: it
-/// is that of the handling's end, so that the clock is asked once less.
+/// A request that is answered within its handler uses the handler's end as its response time, which
+/// saves one clock read.
 final class Timeline {
   private final Loop loop;
   private final ApiCounts counts;

@@ -8,8 +8,8 @@ import barnabas.world.Connection;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// The way in which a SASL token is answered, once. Until then the token's frame is held, so that
-/// logins which wait count against the memory of their pool.
+/// Sends the one reply to a SASL token. It holds the token's frame until then, so that waiting
+/// authentications count against the buffer pool's budget.
 sealed interface TokenReply {
 
   void challenge(byte[] token);

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Memory for the answers of one loop, from when they are written until their last byte has left.
-/// Owned by its loop.
+/// The pool of one loop's response buffers. A buffer is in use from encoding until its last byte is
+/// sent. Owned by its loop.
 public final class WriterPool {
   private static final int BYTES = 2 << 10;
   private static final int SIZES = 13;

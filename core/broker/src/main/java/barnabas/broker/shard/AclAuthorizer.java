@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Decides by the ACLs that a loop knows at that moment. Owned by that loop.
+/// The authorizer for ACLs, based on one loop's current metadata image. Owned by that loop.
 ///
-/// A fetch asks for each partition in each round, so decisions are remembered until an ACL changes.
+/// A fetch checks each partition in each round, so decisions are cached until an ACL changes.
 public final class AclAuthorizer implements Authorizer {
   private static final int REMEMBERED_MAX = 4_096;
 

@@ -6,7 +6,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The answers to several questions that were asked at once. Owned by the asking loop.
+/// Collects the results of several concurrent asynchronous calls. Owned by the calling loop.
 public final class Answers<A> {
   private final List<@Nullable A> answers = new ArrayList<>();
   private final Consumer<List<A>> done;

@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One loop's calls to one service of the other brokers. Owned by that loop.
+/// One loop's RPC client for one service of the other brokers. Owned by that loop.
 ///
-/// The calls of a turn leave in one write, and each is answered by itself.
+/// The calls of one loop iteration are sent in one write, and are answered individually.
 public final class BrokerCalls {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerCalls.class);
 

@@ -3,7 +3,7 @@ package barnabas.broker.shard;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 
-/// What a broker's own configuration says of its APIs, read once for each change of it.
+/// The broker configs that request handlers use, parsed once after each change.
 ///
 /// @param autoCreateTopics `auto.create.topics.enable`
 /// @param fetchBytesMax `fetch.max.bytes`

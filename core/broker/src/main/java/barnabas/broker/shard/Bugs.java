@@ -5,11 +5,11 @@ import barnabas.world.Meter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Bugs that were met on a loop and cost no more than the request that met them. Owned by its loop.
+/// Reports unexpected exceptions on a loop that failed only the request that caused them. Owned by
+/// its loop.
 ///
-/// Each is counted as `broker_bugs`, which must stay 0; the simulator takes anything else for a
-/// failed run. The log has a few with their traces in each minute, since a client may meet the same
-/// one again and again.
+/// Each is counted in `broker_bugs`, which must stay 0; the simulator fails a run otherwise. Only a
+/// few a minute are logged with stack traces, since a client may trigger the same bug repeatedly.
 public final class Bugs {
   private static final Logger LOG = LoggerFactory.getLogger(Bugs.class);
   private static final int LOGGED_MAX = 5;

@@ -4,11 +4,11 @@ import barnabas.world.Loop;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/// Lets a task wait until its loop's image has all that the cluster had committed when the task
-/// came. Owned by that loop.
+/// A read barrier: it delays a task until the loop's image has all metadata that was committed when
+/// the task arrived. Owned by that loop.
 ///
-/// One read of the quorum is under way at a time, and all who come meanwhile share the next. While
-/// the quorum does not answer, nobody waits.
+/// One quorum read is in flight at a time; tasks that arrive meanwhile share the next. While the
+/// quorum is unresponsive, tasks do not wait.
 public final class CatchUp {
   private static final long WAIT_MS_MAX = 500;
   private static final int WAITING_MAX = 20_000;

@@ -17,7 +17,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Who may act as a node, by this node's settings and one loop's image. Owned by that loop.
+/// Decides which peers may act as cluster nodes, from this node's settings and one loop's image.
+/// Owned by that loop.
 public final class ClusterTrust implements Trust {
   private final Set<String> superUsers;
   private final @Nullable AccessPolicy policy;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The moves of one loop's logs between log directories (KIP-113): one at a time, in the order in
-/// which their folders were made. Owned by that loop.
+/// Moves one loop's logs between log directories (KIP-113), one at a time, in the order in which
+/// their target folders were created. Owned by that loop.
 public final class DirectoryMoves {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryMoves.class);
 

@@ -4,7 +4,7 @@ import barnabas.log.directory.LogMove;
 import barnabas.world.LeakyBucket;
 import java.util.function.IntConsumer;
 
-/// Holds the moves between log directories of all loops together to
+/// Limits the total rate of all loops' moves between log directories to
 /// `replica.alter.log.dirs.io.max.bytes.per.second`. Owned by the first loop.
 final class DirectoryPace implements LogMove.Pace {
   /// Grants are small, so that a new rate holds soon. At most one is saved up.

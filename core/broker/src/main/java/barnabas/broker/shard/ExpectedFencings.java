@@ -8,11 +8,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Holds questions about leaders back for a moment when the link to a broker has just closed. Owned
-/// by its loop.
+/// Briefly delays requests for partition leaders when the connection to another broker has just
+/// closed. Owned by its loop.
 ///
-/// Clients lose their connections to a killed broker in the same moment, and ask at once. If the
-/// answer still names it, they back off for longer than the controller needs to fence it.
+/// Clients lose their connections to a killed broker at the same moment, and refresh their metadata
+/// at once. If the response still names that broker, they back off for longer than the controller
+/// needs to fence it.
 public final class ExpectedFencings {
   private static final long WAIT_MS_MAX = 400;
   private static final int WAITING_MAX = 20_000;

@@ -7,7 +7,7 @@ import barnabas.world.Outcome;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// The process that a node runs in. Callable on any loop.
+/// The operating system process that a node runs in. Callable on any loop.
 public interface NodeProcess {
 
   /// Of a node inside of another program.

@@ -16,7 +16,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A topic's configs, as its partitions need them.
+/// Converts a topic's configs into the settings of its partitions.
 public final class PartitionConfigs {
   private PartitionConfigs() {}
 

@@ -3,7 +3,8 @@ package barnabas.broker.shard;
 import barnabas.metadata.image.Configs;
 import org.slf4j.LoggerFactory;
 
-/// What `replica.selector.class` says. Kafka's two classes are known by name; none is loaded.
+/// Interprets `replica.selector.class`. Kafka's two classes are recognized by name; no class is
+/// loaded.
 public final class ReplicaSelector {
   private static final String KEY = "replica.selector.class";
   private static final String RACK_AWARE =

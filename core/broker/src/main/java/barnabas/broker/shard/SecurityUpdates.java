@@ -3,8 +3,8 @@ package barnabas.broker.shard;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Applies a node's dynamic TLS and SASL configs to its listeners. That reads files, so it runs
-/// outside of the loops. Callable anywhere; callbacks come on any thread.
+/// Applies a node's dynamic TLS and SASL configs to its listeners. This reads files, so it runs off
+/// the loops. Callable from any thread; callbacks may run on any thread.
 public interface SecurityUpdates {
   /// Applies the TLS and SASL configs that are stored for a starting node.
   ///

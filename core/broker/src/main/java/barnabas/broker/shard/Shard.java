@@ -27,10 +27,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What stands on one loop: its image of the cluster, its partitions, its memory. Owned by that
-/// loop.
+/// The state of one network thread (loop): its metadata image, partitions and buffer pools. Owned
+/// by that loop.
 ///
-/// Others reach it with [#tell] only.
+/// Other loops reach it only through [#tell].
 public final class Shard {
   private final int number;
   private final Loop loop;

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Drains the leaders of all loops. Used on the quorum's loop.
+/// Drains the partition leaders on all loops before a planned leader change. Used on the quorum's
+/// loop.
 public record ShardLeaders(Loop quorumLoop, List<Shard> shards) implements LocalLeaders {
   private static final Logger LOG = LoggerFactory.getLogger(ShardLeaders.class);
 

@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /// The logs of one loop, over all log directories. Owned by that loop.
 ///
-/// A log that recovery found is opened where it is. A new one goes to the directory that was named
-/// for it, else to the one that its identity picks. No log is opened or made while another folder
-/// of it may exist: a later start could not tell which one counts.
+/// A recovered log is opened in place. A new log goes to the directory that was requested for it,
+/// otherwise to one chosen by its id. No log is opened or created while another folder of it may
+/// exist: a later start could not tell which one is valid.
 public final class ShardLogs implements Logs {
   private static final Logger LOG = LoggerFactory.getLogger(ShardLogs.class);
 

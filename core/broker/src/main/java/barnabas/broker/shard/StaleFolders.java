@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Folders of logs that count no more, until they are durably gone. Owned by the logs' loop.
+/// Tracks the obsolete folders of logs until their deletion is durable. Owned by the logs' loop.
 final class StaleFolders {
   private final Map<LogId, Stale> all = new HashMap<>();
 

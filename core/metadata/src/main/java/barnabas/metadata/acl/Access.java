@@ -2,9 +2,9 @@ package barnabas.metadata.acl;
 
 import org.jspecify.annotations.Nullable;
 
-/// Whether somebody may do something, and why.
+/// An authorization decision, with its reason.
 ///
-/// @param acl the one that decided, if one did
+/// @param acl the ACL that decided, if any
 public record Access(Reason reason, @Nullable Acl acl) {
 
   public boolean allowed() {

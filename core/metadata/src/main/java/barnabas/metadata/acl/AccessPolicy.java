@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// How a node decides on ACLs.
+/// A node's authorizer settings, and the rules that evaluate ACLs with them.
 ///
 /// @param superUsers principals that may do everything, such as `User:admin`
-/// @param allowsWithoutAcls whether everybody may use a resource for which nobody has an ACL
+/// @param allowsWithoutAcls whether every principal may use a resource that has no ACL
 public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
   /// ACLs are enforced if this key has a value.
   public static final String AUTHORIZER_KEY = "authorizer.class.name";

@@ -2,8 +2,8 @@ package barnabas.metadata.acl;
 
 import org.jspecify.annotations.Nullable;
 
-/// Selects ACLs to describe or delete. Null stands for any; all else is compared exactly, so `*`
-/// selects only ACLs that say `*`.
+/// Selects ACLs to describe or delete. Null matches any value; everything else is compared exactly,
+/// so `*` matches only ACLs that contain `*`.
 public record AclFilter(
     @Nullable ResourceType type,
     @Nullable String name,

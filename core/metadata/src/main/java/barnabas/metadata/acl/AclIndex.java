@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedSet;
 import org.pcollections.TreePSet;
 
-/// A persistent set of ACLs, in which those of a resource are found without looking at the others.
+/// A persistent (copy-on-write) set of ACLs, indexed by resource.
 record AclIndex(PSortedSet<Acl> sorted) {
   static final AclIndex EMPTY = new AclIndex(TreePSet.empty());
 

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// All ACLs of a cluster. Immutable and persistent. They are indexed by principal too, so a
-/// decision does not look at the ACLs of others.
+/// All ACLs of a cluster, as an immutable, persistent data structure. They are also indexed by
+/// principal, so a decision does not scan other principals' ACLs.
 public final class Acls {
   public static final Acls EMPTY = new Acls(AclIndex.EMPTY, TreePMap.empty(), 0);
 

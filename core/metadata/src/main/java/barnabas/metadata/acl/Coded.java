@@ -1,6 +1,6 @@
 package barnabas.metadata.acl;
 
-/// A constant that has a number in Kafka's protocol.
+/// An enum constant with a numeric code in the Kafka protocol.
 public interface Coded {
   /// Kafka's number for it.
   byte code();

@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// IP addresses in words, each of which can be written in many ways. Nothing is looked up.
+/// Parses and compares IP addresses and subnets, which have many textual forms. It never resolves
+/// host names.
 public final class IpAddress {
   private static final int GROUPS = 8;
   private static final int BITS = 128;

@@ -1,6 +1,6 @@
 package barnabas.metadata.acl;
 
-/// What a client wants to do with a [Resource] (KIP-140, KIP-373, KIP-939).
+/// An ACL operation on a [Resource] (KIP-140, KIP-373, KIP-939).
 public enum Operation implements Coded {
   /// In an ACL: every operation.
   ALL(2),

@@ -1,6 +1,6 @@
 package barnabas.metadata.acl;
 
-/// How the name of a [ResourcePattern] is meant (KIP-290).
+/// The way in which a [ResourcePattern] matches resource names (KIP-290).
 public enum PatternType implements Coded {
   /// That name, or every name if it is `*`.
   LITERAL(3),

@@ -1,6 +1,6 @@
 package barnabas.metadata.acl;
 
-/// Whether an [Acl] forbids or grants. A denial wins.
+/// The permission type of an [Acl]: allow or deny. Deny takes precedence.
 public enum Permission implements Coded {
   DENY(2),
   ALLOW(3);

@@ -2,7 +2,7 @@ package barnabas.metadata.acl;
 
 import barnabas.wire.ErrorCode;
 
-/// Something that a client needs a right for. It need not exist.
+/// A resource that is subject to authorization, such as a topic or a group. It need not exist.
 public record Resource(ResourceType type, String name) {
   public static final Resource CLUSTER = new Resource(ResourceType.CLUSTER, "kafka-cluster");
 

@@ -1,6 +1,7 @@
 package barnabas.metadata.acl;
 
-/// The resources that an [Acl] is about. Ordered so that the prefixes of one type are neighbours.
+/// The resources that an [Acl] applies to. Patterns sort so that the prefixes of one type are
+/// adjacent.
 public record ResourcePattern(ResourceType type, String name, PatternType patternType)
     implements Comparable<ResourcePattern> {
 

@@ -16,7 +16,7 @@ import static barnabas.metadata.acl.Operation.WRITE;
 
 import java.util.List;
 
-/// The kinds of resources. ACLs for delegation tokens and users are stored, but no API asks for
+/// The resource types of ACLs. ACLs for delegation tokens and users are stored, but no API checks
 /// them.
 public enum ResourceType implements Coded {
   TOPIC(2),

@@ -3,8 +3,8 @@ package barnabas.metadata.acl;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
-/// Principals that name a certificate's subject. They are compared as text, in the spelling of RFC
-/// 2253, but keytool and OpenSSL print other spellings.
+/// Checks principals that name a certificate's subject. They are compared as text in RFC 2253 form,
+/// but keytool and OpenSSL print other forms.
 public final class Subjects {
   private static final String USER = "User:";
 

@@ -1,9 +1,10 @@
 /// Access control lists with Kafka's rules (KIP-11, KIP-140, KIP-290).
 ///
-/// An [Acl] allows or denies a principal an [Operation] on the resources of a [ResourcePattern].
-/// [Acls] are all those of a cluster. [AccessPolicy#decide] answers whether somebody may do
-/// something, and why.
+/// Start with [AccessPolicy#decide], which authorizes an operation and gives the reason. An [Acl]
+/// allows or denies a principal an [Operation] on the resources of a [ResourcePattern]. [Acls]
+/// holds all ACLs of a cluster.
 ///
-/// All types are values and all functions are pure, so brokers and tools come to the same answers.
+/// All types are immutable and all functions are pure, so brokers and tools reach the same
+/// decisions.
 @org.jspecify.annotations.NullMarked
 package barnabas.metadata.acl;

@@ -30,10 +30,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the dynamic configs of topics, brokers and groups, of each resource all or nothing.
+/// Changes the dynamic configs of topics, brokers and groups, atomically for each resource.
 ///
-/// @param replaceAll whether what is not named is taken away (the older AlterConfigs), or stays
-/// @param validateOnly whether to say what would happen, and do nothing
+/// @param replaceAll whether configs that are not named are removed, as by the legacy AlterConfigs
+///   API
+/// @param validateOnly whether to validate the request without applying it
 public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean validateOnly)
     implements Command<AlterConfigs.Answer> {
 

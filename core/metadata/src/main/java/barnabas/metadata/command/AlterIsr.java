@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A leader changes the ISRs of its partitions. The answer has a code for each change, in order.
+/// A leader's request to change the ISRs of its partitions. The response has an error code for each
+/// change, in order.
 ///
-/// A change that is accepted always raises the partition epoch, so an unchanged ISR makes sure that
-/// no earlier request is accepted any more. It is not repeatable: the refusal of a second copy
-/// would not mean that the first can't happen.
+/// An accepted change always raises the partition epoch, so a request with an unchanged ISR fences
+/// all earlier requests. It is not repeatable: the rejection of a retry would not prove that the
+/// first attempt has no effect.
 public record AlterIsr(int brokerId, long brokerEpoch, List<Change> changes)
     implements Command<List<ErrorCode>> {
   public AlterIsr {

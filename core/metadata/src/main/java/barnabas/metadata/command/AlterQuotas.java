@@ -19,9 +19,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Changes the quotas of clients (KIP-546), of each entity all or nothing.
+/// Changes client quotas (KIP-546), atomically for each entity.
 ///
-/// @param validateOnly whether to say what would happen, and do nothing
+/// @param validateOnly whether to validate the request without applying it
 public record AlterQuotas(List<Change> changes, boolean validateOnly)
     implements Command<AlterQuotas.Answer> {
 

@@ -18,10 +18,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Sets and deletes SCRAM credentials (KIP-554), of each user all or nothing.
+/// Sets and deletes SCRAM credentials (KIP-554), atomically for each user.
 ///
-/// @param decoyKey stored with the cluster's first user. The asker draws it, because the
-///   controller's random numbers follow from a seed
+/// @param decoyKey stored with the cluster's first user. The requester generates it, because the
+///   controller's random numbers are derived from a seed
 /// @param initial whether to do nothing if the cluster has ever had a user
 public record AlterUsers(List<Change> changes, Secret decoyKey, boolean initial)
     implements Command<AlterUsers.Answer> {

@@ -9,8 +9,8 @@ import barnabas.metadata.schema.FeatureSet;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Begins the cluster, if it has not begun, or raises [Features#BARNABAS_VERSION] of one that an
-/// earlier release began on a single node. It takes the highest levels that the asker knows.
+/// Bootstraps a new cluster, or raises [Features#BARNABAS_VERSION] of a cluster that an earlier
+/// release created on a single node. It finalizes the highest levels that the requester supports.
 public record BeginCluster(String clusterId) implements Command<Verdict> {
   @Override
   public Decision<Verdict> decide(Situation situation) {

@@ -9,10 +9,10 @@ import barnabas.wire.Uuid;
 import barnabas.world.Randomness;
 import java.util.List;
 
-/// A wish to change the cluster's metadata. It decides itself, on the newest state, what is to
-/// happen; the `Controller` makes it happen.
+/// A request to change the cluster's metadata. It computes its events and its response from the
+/// latest state; the `Controller` commits the events.
 ///
-/// @param <A> its answer
+/// @param <A> the type of its response
 public sealed interface Command<A> extends ControllerRequest<A>
     permits AlterConfigs,
         AlterIsr,

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// What holds of the configs of a resource as a whole.
+/// Validates the complete set of a resource's configs, including the rules that span several keys.
 final class ConfigRules {
   private static final String KEY_MEMORY = "log.cleaner.dedupe.buffer.size";
 

@@ -2,9 +2,9 @@ package barnabas.metadata.command;
 
 import barnabas.metadata.config.Verdict;
 
-/// Something that only the active controller can answer.
+/// A request that only the active controller can answer.
 ///
-/// @param <A> its answer
+/// @param <A> the type of its response
 public sealed interface ControllerRequest<A> permits Command, QuorumRequest {
   /// The answer when it was not done, or nobody knows whether it was.
   A refused(Verdict refusal);

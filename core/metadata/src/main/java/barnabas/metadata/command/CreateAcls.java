@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Adds ACLs (KIP-140). Those that are valid take effect together; one that exists stays as it is.
+/// Adds ACLs (KIP-140). The valid ones take effect together; an existing ACL stays unchanged.
 ///
 /// It is not repeatable: a late copy would bring back an ACL that was deleted meanwhile.
 public record CreateAcls(List<Acl> acls) implements Command<CreateAcls.Answer> {

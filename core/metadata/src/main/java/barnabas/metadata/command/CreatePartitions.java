@@ -18,9 +18,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Gives topics more partitions, each or none of it.
+/// Adds partitions to topics, atomically for each topic.
 ///
-/// @param validateOnly whether to say what would happen, and do nothing
+/// @param validateOnly whether to validate the request without applying it
 public record CreatePartitions(List<Wanted> topics, boolean validateOnly)
     implements Command<CreatePartitions.Answer> {
 

@@ -27,9 +27,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Makes topics, each or none of it. All of them are one entry of the log.
+/// Creates topics, atomically for each topic. All of them go into one log entry.
 ///
-/// @param validateOnly whether to say what would happen, and do nothing
+/// @param validateOnly whether to validate the request without applying it
 public record CreateTopics(List<Wanted> topics, boolean validateOnly)
     implements Command<CreateTopics.Answer> {
 

@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Removes the ACLs that any of the filters selects, all at once or none (KIP-140).
+/// Atomically removes the ACLs that match any of the filters (KIP-140).
 public record DeleteAcls(List<AclFilter> filters) implements Command<DeleteAcls.Answer> {
   /// The most comparisons of an ACL with a filter: the quorum's loop must stay quick.
   private static final int COMPARISONS_MAX = 10 * CreateAcls.ACLS_MAX;

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes topics by name or by id, each or none of it.
+/// Deletes topics by name or by id, atomically for each topic.
 public record DeleteTopics(List<Wanted> topics) implements Command<DeleteTopics.Answer> {
 
   public DeleteTopics {

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An administrator asks for elections (KIP-460).
+/// An administrator's request for preferred or unclean leader elections (KIP-460).
 ///
 /// @param unclean whether partitions without a leader get any active replica, even one that lacks
 ///   committed records; else partitions get their preferred leader, if that is in sync
-/// @param partitions null for all that need it
+/// @param partitions null for all partitions that need an election
 public record ElectLeaders(boolean unclean, @Nullable List<PartitionId> partitions)
     implements Command<ElectLeaders.Answer> {
   public ElectLeaders {

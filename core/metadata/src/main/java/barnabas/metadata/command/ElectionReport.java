@@ -7,7 +7,7 @@ import barnabas.metadata.image.Topic;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What one decision did to partitions, in a few lines for the log. Owned by its [Elections].
+/// Summarizes one command's partition changes in a few log lines. Owned by its [Elections].
 final class ElectionReport {
   private static final int NAMED_MAX = 5;
 

@@ -26,11 +26,11 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Applies [Eligibility] to the partitions that one command bears on. Owned by that command while
-/// it decides.
+/// Applies [Eligibility] to the partitions that one command affects. Owned by that command while it
+/// runs.
 ///
-/// The changes of partitions come before the events that cause them. So if they take several
-/// entries and only the first are committed, the cause is still to be done, and is decided again.
+/// The partition changes precede the events that cause them. So if they span several log entries
+/// and only the first are committed, the cause is still pending, and is decided again.
 final class Elections {
   static final String UNCLEAN_KEY = "unclean.leader.election.enable";
 

@@ -18,13 +18,13 @@ import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The rules of ISR, eligible leader replicas and elections (KIP-966, ADR 15), as one change of one
-/// partition: say what happened, [#elect], and take the [#result]. It knows nothing but its
-/// arguments. Owned by whoever made it.
+/// The rules for the ISR, eligible leader replicas (ELR) and elections (KIP-966, ADR 15), applied
+/// to one change of one partition: record what happened, call [#elect], and read the [#result]. It
+/// depends only on its arguments. Owned by its creator.
 ///
-/// Members of ISR and ELR have every committed record. Those of the ISR have them because the high
-/// watermark waits for them; those of the ELR because it stands still while the ISR is below its
-/// minimum, and the ELR is empty otherwise.
+/// Members of the ISR and the ELR have every committed record: ISR members because the high
+/// watermark waits for them, and ELR members because it does not advance while the ISR is below its
+/// minimum. At other times the ELR is empty.
 final class Eligibility {
   private final PartitionState before;
   private final IntPredicate active;

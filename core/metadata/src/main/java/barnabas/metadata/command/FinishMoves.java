@@ -4,8 +4,8 @@ import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.PartitionId;
 import java.util.List;
 
-/// The controller removes leaders that a reassignment no longer needs, once they are drained.
-/// `DepartingLeaders` says when.
+/// Removes the drained leaders that a reassignment no longer needs. `DepartingLeaders` schedules
+/// it.
 public record FinishMoves(List<PartitionId> partitions) implements Command<Verdict> {
   public FinishMoves {
     partitions = List.copyOf(partitions);

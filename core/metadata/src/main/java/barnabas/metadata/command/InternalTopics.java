@@ -20,8 +20,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The topics in which brokers keep their own state. They have the form that the broker needs,
-/// whoever creates them: a client's Metadata request, an administrator or the broker itself.
+/// Enforces the settings of each [InternalTopic], whether a client's Metadata request, an
+/// administrator or the broker creates it, and adds replicas to it as brokers join.
 public final class InternalTopics {
 
   private InternalTopics() {}

@@ -13,10 +13,10 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Begins, redirects and cancels the `Move`s of partitions, each on its own. The answer does not
-/// wait for their end.
+/// Starts, retargets and cancels partition reassignments, each independently. The response does not
+/// wait for them to finish.
 ///
-/// @param factorMayChange whether a partition may get another number of replicas (KIP-860)
+/// @param factorMayChange whether the replication factor may change (KIP-860)
 /// @param reason for the controller's log; may be empty
 public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, String reason)
     implements Command<MovePartitions.Answer> {

@@ -6,8 +6,8 @@ import barnabas.metadata.image.Topic;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The moves that one decision begins and ends, for the log. Each is named, with the decision's
-/// reason. Owned by its [ElectionReport].
+/// Logs each reassignment that one command starts or ends, with the command's reason. Owned by its
+/// [ElectionReport].
 final class MoveReport {
   /// More moves than this share their lines.
   private static final int LINES_MAX = 500;

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What holds of partitions that are to be made or moved, whichever way. Checked before anything as
-/// large as the request's numbers is made.
+/// Validates partition counts and replica assignments for creation and reassignment. It runs before
+/// anything is allocated in proportion to the requested numbers.
 final class PartitionRules {
   private PartitionRules() {}
 

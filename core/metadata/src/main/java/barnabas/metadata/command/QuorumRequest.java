@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A request that the quorum's leader answers without a look at the image.
+/// A request that the quorum's leader answers without reading the metadata image.
 public sealed interface QuorumRequest<A> extends ControllerRequest<A> {
   /// Asks the consensus of the node that leads.
   void ask(Consensus consensus, Consumer<A> answer);

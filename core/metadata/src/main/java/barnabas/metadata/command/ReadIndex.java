@@ -2,8 +2,8 @@ package barnabas.metadata.command;
 
 import barnabas.metadata.config.Verdict;
 
-/// Changes nothing. Like every answer, its own comes once the asker's image has all that was
-/// committed when it asked.
+/// A read barrier that changes nothing. Like every command, it is answered once the requester's
+/// image has everything that was committed when it was sent.
 public record ReadIndex() implements Command<Verdict> {
   @Override
   public Decision<Verdict> decide(Situation situation) {

@@ -26,19 +26,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A broker's process announces itself when it starts, and is active at once.
+/// Registers a starting broker process, which is unfenced at once.
 ///
-/// It leaves the ISR and the lead of every replicated partition, and stays eligible where it has
-/// lost nothing. It keeps the lead of partitions that only it has; after an unclean stop their
-/// leader epoch grows, so that nobody takes what the last process had not yet synced for what this
-/// one serves. For the only broker that is one event, however many partitions there are: a start on
-/// a full disk has to find room for it. Internal topics that have too few replicas get one on this
-/// broker.
+/// The broker leaves the ISR and the leadership of every replicated partition, and stays eligible
+/// where it has lost nothing. It remains the leader of partitions without other replicas. After an
+/// unclean shutdown their leader epoch rises, so that clients do not confuse the previous process's
+/// unsynced records with the new ones. For a cluster's only broker this is one event, whatever the
+/// number of partitions, since it must fit on a full disk. Internal topics with too few replicas
+/// get one on this broker.
 ///
 /// @param directories the ids of the log directories that it has
-/// @param missed log directories of earlier processes that are gone, and whose logs it misses
+/// @param missed the log directories of earlier processes that are missing, together with their
+///   logs
 /// @param cleanStart whether the last process on its data stopped cleanly
-/// @param previousEpoch of the registration that it has compared its directories with; -1 if none
+/// @param previousEpoch the epoch of the registration that it has compared its directories with; -1
+///   if none
 /// @param shortened replicas that lack synced records at the end of their logs
 /// @param absent replicas whose folder is missing on the same disks
 /// @param lost replicas whose disk is empty or an older copy

@@ -11,11 +11,11 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Chooses the brokers of new partitions: leaders go round all brokers from a random one on, the
-/// other replicas follow at a distance that grows with every round, so that the partitions which
-/// share a leader don't all share the next broker too. Where brokers have racks, each replica goes
-/// to a rack that has the fewest so far. Fenced brokers are taken only where the others are too
-/// few, cordoned ones never.
+/// Assigns the replicas of new partitions to brokers. Leaders are assigned round-robin from a
+/// random start. Followers are placed at an offset that grows with every round, so that partitions
+/// with the same leader do not all share a follower too. If brokers have racks, each replica goes
+/// to a rack with the fewest replicas so far. Fenced brokers are used only if there are too few
+/// others, cordoned brokers never.
 final class ReplicaPlacement {
   private final List<Broker> ring;
   private final List<Broker> fenced;

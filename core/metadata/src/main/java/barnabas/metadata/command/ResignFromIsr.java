@@ -5,8 +5,8 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import java.util.List;
 
-/// Replicas of a broker can't do their work. They leave their ISRs, and give up the lead where
-/// another replica can take it without a loss.
+/// A broker's request to take its degraded replicas out of their ISRs. They also give up leadership
+/// where another replica can take over without data loss.
 ///
 /// @param reason for the controller's log
 public record ResignFromIsr(int brokerId, long brokerEpoch, List<Replica> replicas, String reason)

@@ -5,7 +5,7 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import java.util.List;
 
-/// The controller gives partitions back to their preferred leaders. `PreferredLeaders` says when.
+/// Moves leadership back to the preferred replicas. `PreferredLeaders` schedules it.
 public record ReturnLeaders(List<PartitionId> partitions) implements Command<Verdict> {
   public ReturnLeaders {
     partitions = List.copyOf(partitions);

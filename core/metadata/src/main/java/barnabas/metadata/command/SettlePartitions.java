@@ -3,8 +3,8 @@ package barnabas.metadata.command;
 import barnabas.metadata.config.Verdict;
 import java.util.List;
 
-/// A new controller holds the elections that are due: those that the last one left half done, and
-/// those that its own configuration allows.
+/// Holds the pending elections when a controller becomes active: those that its predecessor left
+/// unfinished, and those that its own configuration allows.
 public record SettlePartitions() implements Command<Verdict> {
   @Override
   public Decision<Verdict> decide(Situation situation) {

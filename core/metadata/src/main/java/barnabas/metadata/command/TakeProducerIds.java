@@ -5,7 +5,7 @@ import barnabas.metadata.schema.ProducerIdsTaken;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 
-/// A broker takes a block of producer ids, which nobody is ever given again.
+/// Allocates a block of producer ids to a broker. An id is never allocated twice.
 public record TakeProducerIds(int brokerId, long brokerEpoch)
     implements Command<TakeProducerIds.Answer> {
 

@@ -6,10 +6,10 @@ import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.MinIsr;
 import java.util.Map;
 
-/// A topic's configs as what they mean: typed, and with every default filled in. Immutable.
+/// A topic's effective configs, parsed and with all defaults filled in. Immutable.
 ///
-/// Sizes are in bytes, times in milliseconds. `Long.MAX_VALUE` is for ever where the config says
-/// so, -1 is no limit for `retentionMs` and `retentionBytes`.
+/// Sizes are in bytes, times in milliseconds. `Long.MAX_VALUE` means forever where the config
+/// defines it so; -1 means no limit for `retentionMs` and `retentionBytes`.
 ///
 /// @param minInsyncReplicas the setting for [MinIsr#inForce]
 public record TopicSettings(

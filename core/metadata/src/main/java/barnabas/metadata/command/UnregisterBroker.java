@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// A broker leaves for good. Its replicas stay assigned to its id, but no election waits for them
-/// any more, and moves to it are cancelled. If its process still runs, that stops.
+/// Removes a broker permanently. Its replicas stay assigned to its id, but elections no longer wait
+/// for them, and reassignments to it are cancelled. If its process is still running, it stops.
 public record UnregisterBroker(int brokerId) implements Command<Verdict> {
   @Override
   public Decision<Verdict> decide(Situation situation) {

@@ -16,9 +16,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Finalizes features at other levels, all of them or none.
+/// Atomically changes the finalized levels of features.
 ///
-/// @param validateOnly whether to say what would happen, and do nothing
+/// @param validateOnly whether to validate the request without applying it
 public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     implements Command<Verdict> {
 

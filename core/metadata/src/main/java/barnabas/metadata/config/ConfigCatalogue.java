@@ -15,9 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Every key that the config of a topic, a group or a broker may have. Immutable. The table is a
-/// resource; the topics' and groups' keys are read at once, the some 400 of brokers each when it is
-/// asked for, since a start has no time for them.
+/// The catalogue of all topic, group and broker config keys, loaded from a resource. Immutable.
+/// Topic and group keys are parsed at once; the roughly 400 broker keys are parsed on first use, to
+/// keep startup fast.
 public final class ConfigCatalogue {
   /// What the keys for one listener begin with.
   public static final String LISTENER_PREFIX = "listener.name.";

@@ -3,11 +3,10 @@ package barnabas.metadata.config;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A config as DescribeConfigs shows it: the value that counts, where it comes from, and what would
-/// count if it were not set there.
+/// A config as DescribeConfigs returns it: the effective value, its source, and its synonyms.
 ///
 /// @param value null if there is none, or if it is hidden
-/// @param synonyms every place where a value is set, the one that counts first
+/// @param synonyms every source that sets a value, in order of precedence
 public record ConfigEntry(
     ConfigKey key,
     @Nullable String value,

@@ -5,14 +5,14 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A key that a config may have, and what its values must be.
+/// The definition of a config key: its type, default and valid values.
 ///
 /// @param defaultValue null if it has none
-/// @param valid what [ConfigRange] reads; empty if every value of the type will do
-/// @param fallbacks of a topic's or a group's key: the broker's keys that give its default, first
-///   one that is set wins
-/// @param scope of a broker's key: whether it may be changed while the broker runs
-/// @param mark what becomes of it here
+/// @param valid a [ConfigRange] expression; empty if every value of the type is valid
+/// @param fallbacks for a topic or group key: the broker keys that supply its default; the first
+///   that is set wins
+/// @param scope for a broker key: whether it can be changed at runtime
+/// @param mark whether the key has an effect in Barnabas
 /// @param documentation one short sentence; may be empty
 public record ConfigKey(
     ConfigResource.Kind kind,

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Checks a value against the type and the range of its key: `1..`, `0..1`, `{a,b}` (with `i:` in
-/// front: in any case), `replicas`, `host:count`, `id` (of a broker, or empty).
+/// Validates a config value against its key's type and range. A range is `1..`, `0..1`, `{a,b}`
+/// (case-insensitive with the prefix `i:`), `replicas`, `host:count`, or `id` (a broker id, or
+/// empty).
 public final class ConfigRange {
   private static final int SHOWN_CHARACTERS_MAX = 200;
 

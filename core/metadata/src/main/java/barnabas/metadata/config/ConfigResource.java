@@ -2,7 +2,7 @@ package barnabas.metadata.config;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a config belongs to.
+/// The topic, broker or group that a config belongs to.
 ///
 /// @param name a topic's name, a broker's id in decimal, empty for the default of all brokers, or a
 ///   group's id

@@ -5,11 +5,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What there is to say of a broker's configuration before it starts: a line for each key.
+/// The result of validating a broker's static configuration before startup, with one line for each
+/// problematic key.
 ///
-/// @param faults values that can't be: the broker must not start
-/// @param unknown keys that nobody knows
-/// @param idle Kafka's keys that do nothing here
+/// @param faults invalid values: the broker must not start
+/// @param unknown unknown keys
+/// @param idle Kafka's keys that have no effect here
 public record ConfigReview(
     SortedMap<String, String> faults,
     SortedMap<String, String> unknown,

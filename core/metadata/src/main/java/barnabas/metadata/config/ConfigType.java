@@ -1,6 +1,6 @@
 package barnabas.metadata.config;
 
-/// The types of config values, as Kafka has them.
+/// Kafka's types of config values.
 public enum ConfigType {
   /// `true` or `false`.
   BOOLEAN(1),

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Keys of brokers that older versions of Apache Kafka had and 4.4 does not, which people's files
-/// still name. `port` and its kind are not among them: they are served.
+/// The broker keys that Apache Kafka removed before 4.4, but that existing config files still
+/// contain. `port` and similar keys are not among them, since they are supported.
 final class FormerKeys {
   private static final Map<String, String> RENAMED =
       Map.of(

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the key or option that somebody meant who has mistyped it.
+/// Suggests the intended key or option for a mistyped name.
 public final class NearName {
   private static final int TYPING_ERRORS_MAX = 2;
 

@@ -4,12 +4,13 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Whose quotas: those of a user, of a client id, of a user's client id, or of an address. Each
-/// part is a name, [#DEFAULT] for all that have none of their own, or null if it has no say.
+/// The entity that a quota applies to: a user, a client id, a user's client id, or an IP address.
+/// Each part is a name, [#DEFAULT] for all names without a quota of their own, or null if the
+/// entity lacks that part.
 ///
 /// @param user the user's name
-/// @param clientId what the client calls itself
-/// @param ip an address, alone
+/// @param clientId the client id
+/// @param ip an IP address; never combined with the other parts
 public record QuotaEntity(@Nullable String user, @Nullable String clientId, @Nullable String ip)
     implements Comparable<QuotaEntity> {
 

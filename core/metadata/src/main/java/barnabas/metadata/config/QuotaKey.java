@@ -2,7 +2,7 @@ package barnabas.metadata.config;
 
 import org.jspecify.annotations.Nullable;
 
-/// What can be limited.
+/// The kinds of quota, such as the produce rate.
 public enum QuotaKey {
   /// Bytes per second that a client writes.
   PRODUCER_BYTE_RATE("producer_byte_rate", false, false),

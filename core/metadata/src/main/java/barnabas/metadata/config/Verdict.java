@@ -4,10 +4,10 @@ import barnabas.wire.ErrorCode;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Whether something was done, and if not why: Kafka's error code and words for people.
+/// The result of an operation: a Kafka error code and a message.
 ///
-/// @param code [ErrorCode#NONE] if it was done
-/// @param message null if it was done
+/// @param code [ErrorCode#NONE] on success
+/// @param message null on success
 public record Verdict(ErrorCode code, @Nullable String message) {
 
   /// Done.

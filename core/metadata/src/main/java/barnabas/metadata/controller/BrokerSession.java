@@ -3,8 +3,8 @@ package barnabas.metadata.controller;
 import barnabas.metadata.schema.Heartbeat;
 import org.jspecify.annotations.Nullable;
 
-/// What the controller has heard of one broker's process, and what it concludes. Time is what the
-/// controller's ticks add up to, so a controller that was paused blames nobody. Owned by
+/// The heartbeat state of one broker process, from which the controller judges its health. Time is
+/// the sum of the controller's ticks, so a pause of the controller fences no broker. Owned by
 /// [BrokerSessions].
 final class BrokerSession {
   /// A broker whose image is behind and stands still for so many session timeouts is fenced.

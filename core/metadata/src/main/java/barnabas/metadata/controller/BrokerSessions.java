@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Hears the brokers' heartbeats and, while this node is the active controller, fences and unfences
-/// them. Owned by the quorum's loop.
+/// Receives the brokers' heartbeats and, while this node is the active controller, fences and
+/// unfences them. Owned by the quorum's loop.
 public final class BrokerSessions implements LinkHandler {
 
   /// A session lasts for at least so many heartbeats, whatever is configured.

@@ -37,15 +37,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides on changes of the cluster's metadata, while this node leads the quorum. Owned by the
-/// quorum's loop.
+/// Executes the commands that change the cluster's metadata, while this node leads the quorum.
+/// Owned by the quorum's loop.
 ///
-/// A command is decided on the newest state: the committed image and, on it, what was decided
-/// since. Its answer waits until everything that it was decided upon is committed. If it has no
-/// events, a majority confirms instead that no other controller has been deciding meanwhile.
+/// A command runs on the latest state: the committed image plus the pending events. Its response
+/// waits until all of that state is committed. If the command produces no events, a majority
+/// confirms instead that this controller is still the leader.
 ///
-/// Commands are decided one at a time, off the loop (see [Offload]): urgent ones first, else in
-/// order.
+/// Commands run one at a time, off the loop (see [Offload]): urgent ones first, otherwise in
+/// arrival order.
 public final class Controller {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
 

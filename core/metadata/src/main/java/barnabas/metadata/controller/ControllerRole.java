@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a node does around its [Controller] while that is the active one: it begins the cluster,
-/// watches the brokers, returns leaders, and holds back requests that come too early. Owned by the
+/// The duties of the active controller around its [Controller]: it bootstraps the cluster, monitors
+/// the brokers, restores preferred leaders, and delays requests that arrive too early. Owned by the
 /// quorum's loop.
 public final class ControllerRole {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerRole.class);

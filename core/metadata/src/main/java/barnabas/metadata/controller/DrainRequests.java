@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks leaders to drain before a planned leader change, over the links that bring their brokers'
-/// heartbeats (ADR 21). Owned by the quorum's loop.
+/// Asks partition leaders to drain before a planned leader change, over their brokers' heartbeat
+/// connections (ADR 21). Owned by the quorum's loop.
 final class DrainRequests {
   private static final Logger LOG = LoggerFactory.getLogger(DrainRequests.class);
 

@@ -28,8 +28,8 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the active controller that this broker is alive. Owned by the quorum's loop, so that
-/// heartbeats wait for no client and no disk.
+/// Sends this broker's heartbeats to the active controller. Owned by the quorum's loop, so that
+/// heartbeats never wait for a client or a disk.
 public final class HeartbeatSender implements LinkHandler {
 
   /// The controller is asked for an echo after so many heartbeats without one.

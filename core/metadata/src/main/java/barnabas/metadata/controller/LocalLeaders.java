@@ -4,9 +4,8 @@ import barnabas.metadata.command.Handover;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The partition leaders on this node, before a planned leader change (ADR 21). To drain a leader
-/// is to pause its appends until its successor has its whole log. Called and answered on the
-/// quorum's loop.
+/// Drains this node's partition leaders before a planned leader change (ADR 21). A draining leader
+/// pauses appends until its successor has the whole log. Called and answered on the quorum's loop.
 public interface LocalLeaders {
 
   /// A drain before an election or the end of a reassignment takes at most so long.

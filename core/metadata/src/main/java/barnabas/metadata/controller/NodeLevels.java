@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Which levels of [Features#BARNABAS_VERSION] the nodes know, as the active controller sees it.
-/// Only brokers register theirs, but every running node has a link to each voter, and tells its
-/// level there. Owned by the quorum's loop.
+/// The active controller's view of the levels of [Features#BARNABAS_VERSION] that the nodes
+/// support. Only brokers register their levels, but every running node connects to each voter and
+/// announces its level there. Owned by the quorum's loop.
 final class NodeLevels {
   private final Links links;
   private final Consensus consensus;

@@ -18,11 +18,11 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the lead back to preferred replicas that have been in sync for a while
+/// Moves leadership back to preferred replicas that have been in sync for a while
 /// (`auto.leader.rebalance.enable`). Owned by the quorum's loop, for one term of the controller.
 ///
-/// It reads the whole image once, and then only what changes. It ticks only while a partition
-/// waits. A broker that fails again after it got partitions back waits twice as long.
+/// It scans the whole image once, and then follows the changes. Its timer runs only while a
+/// partition waits. A broker that fails again after regaining leadership waits twice as long.
 final class PreferredLeaders {
   static final String KEY = "auto.leader.rebalance.enable";
   private static final String WAIT_MAX_KEY = "leader.imbalance.check.interval.seconds";

@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out within milliseconds that a broker's process is dead: its link for heartbeats is
-/// closed, and its inter-broker address refuses connections. Owned by [BrokerSessions].
+/// Detects within milliseconds that a broker's process is dead: its heartbeat connection is closed,
+/// and its inter-broker address refuses connections. Owned by [BrokerSessions].
 ///
-/// A dying process may still accept a connection, so it dials several times. An address that
-/// refuses while heartbeats come is wrong from here, and says nothing until it has worked again.
+/// A dying process may still accept a connection, so the probe connects several times. An address
+/// that refuses connections while heartbeats arrive is unreachable from this node, and is ignored
+/// until it has worked again.
 final class ProcessProbe implements LinkHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessProbe.class);
   private static final Backoff BACKOFF = new Backoff(1, 128);

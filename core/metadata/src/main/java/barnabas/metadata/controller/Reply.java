@@ -1,6 +1,7 @@
 package barnabas.metadata.controller;
 
-/// What became of one attempt at a request. One of the two is called, once.
+/// The callback for one attempt of a controller request. Exactly one of its methods is called,
+/// once.
 public interface Reply<A> {
   /// The controller has done it, or has refused it for good.
   ///

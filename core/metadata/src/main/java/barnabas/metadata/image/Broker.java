@@ -8,15 +8,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A broker as it registered last.
+/// A broker's latest registration.
 ///
 /// @param epoch grows with every registration of any broker
-/// @param incarnationId drawn by the process when it started
+/// @param incarnationId a random id that the process chose at startup
 /// @param rack null if it has none
 /// @param directories the ids of its log directories
-/// @param absent those that it had before, and whose logs it misses
-/// @param interBrokerListener where other brokers reach it; null if it lets none in
-/// @param features the levels that its release knows
+/// @param absent its earlier log directories that are missing, together with their logs
+/// @param interBrokerListener the listener for other brokers; null if it accepts none
+/// @param features the feature levels that its release supports
 /// @param settings those keys of its static configuration that every controller needs
 public record Broker(
     int id,

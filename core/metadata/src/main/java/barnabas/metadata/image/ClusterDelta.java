@@ -19,15 +19,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What changed from one image to the next, so that nobody has to compare the two.
+/// The difference between two consecutive metadata images, so that listeners need not compare them.
 ///
-/// @param index the entry of the log that `after` is the state of
+/// @param index the log entry that produced `after`
 /// @param createdTopics as they are in `after`; all their partitions are in `changedPartitions` too
 /// @param deletedTopics as they were in `before`; no partition of theirs is in `changedPartitions`
 /// @param changedPartitions new and changed ones
 /// @param changedConfigs resources whose configs changed, also by a new default of
 ///   `min.insync.replicas`; deleted topics are not among them
-/// @param changedBrokers registered anew, fenced, unfenced or removed
+/// @param changedBrokers those that were registered, fenced, unfenced or removed
 public record ClusterDelta(
     long index,
     ClusterImage before,

@@ -14,23 +14,23 @@ import org.pcollections.PMap;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// All of the cluster's metadata at one moment. Immutable and persistent: the next image shares
-/// with this one whatever did not change, so that a change costs what changed and every loop can
-/// hold an image of its own.
+/// An immutable snapshot of all cluster metadata. Consecutive images share their unchanged parts,
+/// so a change costs only in proportion to its size, and every loop can hold its own image.
 ///
-/// @param clusterId empty before the cluster begins
+/// @param clusterId empty until the cluster is bootstrapped
 /// @param brokers by id
 /// @param topics by name, in order
 /// @param topicsById the same topics
 /// @param legibleNames the topics whose names have `.` or `_`, by the name with `_` for each `.`
-/// @param configs what was set dynamically, by resource, then by key
+/// @param configs the dynamic configs, by resource, then by key
 /// @param features finalized levels
-/// @param quotas limits of clients, by whose they are, then by key
+/// @param quotas the client quotas, by entity, then by key
 /// @param partitionCount over all topics
-/// @param leaders of all partitions
+/// @param leaders the number of partitions that each broker leads
 /// @param nextBrokerEpoch larger than every broker epoch that was given
 /// @param nextProducerId larger than every producer id that was given
-/// @param unknownTags what a newer release wrote into events, by what it is about
+/// @param unknownTags the tagged fields that a newer release wrote into events, by the object that
+///   they describe
 public record ClusterImage(
     String clusterId,
     PSortedMap<Integer, Broker> brokers,

@@ -2,7 +2,7 @@ package barnabas.metadata.image;
 
 import barnabas.quorum.NodeFailure;
 
-/// Who follows the cluster's metadata. Called on the quorum's loop.
+/// Receives the changes of the cluster's metadata, and fatal failures. Called on the quorum's loop.
 public interface ClusterListener {
   /// The image changed. The first call gives all of it; it may be an old one, see
   /// `Metadata.upToDate`.

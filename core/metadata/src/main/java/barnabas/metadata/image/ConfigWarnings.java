@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What to warn of when a config is set that is legal and does not do yet what it says.
+/// Builds the warnings for configs that are valid but have no effect yet.
 final class ConfigWarnings {
   /// Lines that are given at once; what goes beyond is only counted.
   private static final int LINES_MAX = 10;

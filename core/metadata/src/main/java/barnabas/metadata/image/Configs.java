@@ -16,11 +16,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What counts: of a topic's or group's own configs, a broker's dynamic ones, those of all brokers,
-/// this broker's configuration and the defaults, in this order. Immutable.
+/// Resolves effective config values. In order of precedence: a topic's or group's own configs, a
+/// broker's dynamic configs, the dynamic defaults of all brokers, this broker's static
+/// configuration, and the built-in defaults. Immutable.
 ///
 /// @param nodeId this broker
-/// @param fixed this broker's configuration, by key; keys that are not in the catalogue do nothing
+/// @param fixed this broker's static configuration, by key; keys that are not in the catalogue have
+///   no effect
 public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, String> fixed) {
 
   /// The replicas of a topic where nothing is configured, and there are so many brokers.

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// `cordoned.log.dirs` (KIP-1066): log directories that get no new replicas. A broker is cordoned
 /// if all of its directories are.
 ///
-/// Only a broker knows the paths of its directories. It checks them, and the controller counts.
+/// Only a broker knows the paths of its directories. So the broker validates the paths, and the
+/// controller only counts them.
 public final class Cordons {
   /// A key of one broker: paths, or `*` for all.
   public static final String KEY = "cordoned.log.dirs";

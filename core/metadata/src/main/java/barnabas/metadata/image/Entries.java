@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/// Events as the bytes of one entry of the metadata log, or of one piece of a snapshot.
+/// Encodes and decodes events as one entry of the metadata log, or as one chunk of a snapshot.
 ///
 /// ```
 /// version  int8             0

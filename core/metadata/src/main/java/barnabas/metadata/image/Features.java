@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a cluster may agree to do in a newer way (KIP-584): each feature has levels that this
-/// release knows, and one that is finalized.
+/// The cluster's feature flags (KIP-584). Each feature has a range of levels that this release
+/// supports, and one finalized level.
 public final class Features {
 
   /// Which release's metadata the cluster has; tools read the version of the cluster from it. That

@@ -32,8 +32,8 @@ import org.pcollections.PVector;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
-/// An image in the making: where events are applied, live, at replay and on what is pending. Owned
-/// by whoever made it, for the length of a method.
+/// The builder of the next metadata image. It applies committed, replayed and pending events. Owned
+/// by the method that creates it.
 final class ImageDraft {
   private String clusterId;
   private PSortedMap<Integer, Broker> brokers;

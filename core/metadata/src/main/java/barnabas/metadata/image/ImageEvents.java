@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The events that make an image of the empty one: what a snapshot holds.
+/// The contents of a metadata snapshot: the events that rebuild an image from an empty one.
 ///
 /// @param index the last entry that the image has
 public record ImageEvents(ClusterImage image, long index) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes this node's image of the committed entries, and says what changed. Owned by the quorum's
-/// loop.
+/// Applies committed log entries to this node's metadata image, and publishes the changes. Owned by
+/// the quorum's loop.
 public final class ImageFollower {
   private static final Logger LOG = LoggerFactory.getLogger(ImageFollower.class);
 

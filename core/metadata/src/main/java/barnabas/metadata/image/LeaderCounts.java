@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 
-/// How many partitions each broker leads while a command is decided, so that new leaders are spread
-/// evenly: first within their topic, then over all topics. Owned by its `Elections`.
+/// Tracks how many partitions each broker leads while a command runs, so that new leaders are
+/// spread evenly: first within their topic, then over all topics. Owned by its `Elections`.
 public final class LeaderCounts {
   private final Map<String, LeaderTally> changedTopics = new HashMap<>();
   private LeaderTally overall;

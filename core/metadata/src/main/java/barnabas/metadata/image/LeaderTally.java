@@ -4,8 +4,8 @@ import java.util.Map;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// How many of some partitions each broker leads. It is kept up with each change, so that an
-/// election counts nothing. A value.
+/// The number of partitions that each broker leads, in some set of partitions. It is updated with
+/// each change, so that an election need not count. Immutable.
 ///
 /// @param counts above 0, by broker id or [PartitionState#NO_LEADER]
 public record LeaderTally(PSortedMap<Integer, Integer> counts) {

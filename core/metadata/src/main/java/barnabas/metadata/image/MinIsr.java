@@ -11,12 +11,12 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The `min.insync.replicas` of topics. It is read from the image alone, because eligible leader
-/// replicas are safe only while leader and controller agree on it (KIP-966). Brokers register their
-/// static values; where brokers differ, the largest counts.
+/// Resolves a topic's `min.insync.replicas`. It reads only the image, because eligible leader
+/// replicas are safe only while leader and controller agree on the value (KIP-966). Brokers
+/// register their static values; if they differ, the largest applies.
 ///
-/// A topic has a setting. What is in force for a partition also depends on its replicas, so it
-/// changes in the same event as they do.
+/// The setting belongs to a topic. A partition's effective value also depends on its replicas, so
+/// it changes in the same event as they do.
 public final class MinIsr {
   /// The setting of a topic for which nothing is configured.
   private static final int UNSET = 0;

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
-/// A reassignment of a partition that is under way (KIP-455, ADR 17), and the rules by which it
-/// lets replicas go.
+/// A partition reassignment in progress (KIP-455, ADR 17), and the rules for removing replicas
+/// during it.
 ///
-/// @param original the replicas before it began. They stay until it ends, whatever its targets
+/// @param original the replicas before it started; they stay until it ends, even if its target
+///   changes
 /// @param target the replicas that the partition is to have; the original ones once it is cancelled
 public record Move(List<Integer> original, List<Integer> target) {
   public Move {

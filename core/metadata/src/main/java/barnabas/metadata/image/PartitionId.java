@@ -2,8 +2,8 @@ package barnabas.metadata.image;
 
 import barnabas.wire.Uuid;
 
-/// The identity of a partition, for as long as its topic exists. A topic that is made anew under
-/// the same name has another id.
+/// The identity of a partition: topic id and index. A topic that is recreated under the same name
+/// has another id.
 public record PartitionId(Uuid topicId, int index) implements Comparable<PartitionId> {
   @Override
   public int compareTo(PartitionId other) {

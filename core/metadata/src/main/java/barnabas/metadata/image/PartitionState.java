@@ -4,13 +4,13 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One partition of a topic, as the cluster has agreed on it.
+/// The committed state of one partition: its replicas, ISR, leader and epochs.
 ///
 /// @param replicas broker ids, the preferred leader first. While it moves: the target, then the
 ///   others
 /// @param isr the in-sync replicas, in the order of `replicas`
 /// @param leader the leading broker, or [#NO_LEADER]
-/// @param leaderEpoch grows whenever leadership is taken anew
+/// @param leaderEpoch increases with each new term of leadership
 /// @param partitionEpoch grows with every change
 /// @param elr eligible leader replicas outside the ISR (KIP-966)
 /// @param lastKnownElr replicas that would be eligible, but may lack their newest records

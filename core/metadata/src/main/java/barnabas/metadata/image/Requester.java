@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The node that a request comes from.
+/// The node that sent a controller request.
 ///
-/// @param settings its static configuration, as far as that has an effect and is no secret
-/// @param features the levels that its release knows
+/// @param settings its static configuration, without secrets and keys that have no effect
+/// @param features the feature levels that its release supports
 public record Requester(
     int nodeId, SortedMap<String, String> settings, List<Features.Feature> features) {
   public Requester {

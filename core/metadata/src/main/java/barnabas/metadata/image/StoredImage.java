@@ -4,7 +4,7 @@ import barnabas.wire.MalformedMessageException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Makes an image of what a stopped node has stored, for those who only look.
+/// Builds an image from a stopped node's metadata log, for inspection tools.
 public final class StoredImage {
 
   private StoredImage() {}

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pcollections.PSortedMap;
 
-/// Carries tagged fields that a newer release wrote from the log into snapshots, so that a node
-/// which is sent this release's snapshot misses nothing. The last event about a thing says which
-/// tags it has. Owned by whoever made it.
+/// Preserves tagged fields from a newer release when the log is compacted into a snapshot, so that
+/// a node which receives this release's snapshot loses nothing. The last event about an object
+/// determines its tags. Owned by its creator.
 final class UnknownTags {
   /// By subject: a path whose parts each end with a slash.
   private PSortedMap<String, List<UnknownTag>> kept;

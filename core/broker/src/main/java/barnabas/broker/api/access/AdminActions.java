@@ -37,10 +37,10 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Puts a request for administration into words, one action for each thing that needs a right of
-/// its own. No secret is among them.
+/// Describes an admin request for the audit log, as one action for each item that is authorized
+/// separately. Secrets are left out.
 ///
-/// @param actions takes each action with its outcome
+/// @param actions receives each action with its outcome
 record AdminActions(ConfigCatalogue catalogue, BiConsumer<String, ErrorCode> actions) {
 
   void describe(RequestMessage request, ResponseMessage response) {

@@ -12,8 +12,8 @@ import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 
-/// Tells the audit log what clients have administered, and with which outcome. That is left out
-/// where nobody is known and everything is allowed.
+/// Writes admin requests and their outcomes to the audit log, unless clients are neither
+/// authenticated nor authorized.
 public final class AdminAudit {
   private static final Set<ApiKey> ADMINISTERING =
       EnumSet.of(

@@ -27,7 +27,7 @@ import java.util.TreeMap;
 
 /// AlterUserScramCredentials, key 51, version 0: sets and deletes SCRAM credentials (KIP-554).
 ///
-/// A salted password is enough to log in with, so it goes no further than here.
+/// A salted password is enough to authenticate, so this handler never passes it on.
 final class AlterUserScramCredentialsHandler implements Handler {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;

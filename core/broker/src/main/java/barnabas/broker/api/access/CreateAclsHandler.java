@@ -21,7 +21,7 @@ import java.util.List;
 /// CreateAcls, key 30, versions 1 to 3: adds ACLs (KIP-140).
 ///
 /// - 2 is flexible.
-/// - 3 knows users as resources.
+/// - 3 adds users as resources.
 final class CreateAclsHandler implements Handler {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;

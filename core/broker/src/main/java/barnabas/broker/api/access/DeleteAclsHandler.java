@@ -24,7 +24,7 @@ import java.util.List;
 /// DeleteAcls, key 31, versions 1 to 3: removes the ACLs that match filters (KIP-140).
 ///
 /// - 2 is flexible.
-/// - 3 knows users as resources.
+/// - 3 adds users as resources.
 final class DeleteAclsHandler implements Handler {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;

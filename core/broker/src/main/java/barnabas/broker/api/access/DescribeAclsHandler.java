@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// DescribeAcls, key 29, versions 1 to 3: lists ACLs (KIP-140).
 ///
 /// - 2 is flexible.
-/// - 3 knows users as resources.
+/// - 3 adds users as resources.
 ///
 /// Without `authorizer.class.name`, the three APIs for ACLs answer SECURITY_DISABLED.
 final class DescribeAclsHandler implements Handler {

@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 
 /// ACLs by pattern, as DescribeAcls lists them. Immutable.
 ///
-/// An element is made when it is written. All at once would take nearly as much heap as the ACLs
-/// themselves, on each loop that is asked.
+/// Each element is created when it is encoded. Creating all at once would take nearly as much heap
+/// as the ACLs themselves, on each loop that serves such a request.
 final class DescribedAcls extends AbstractList<DescribeAclsResource> {
   private final List<Acl> acls;
 

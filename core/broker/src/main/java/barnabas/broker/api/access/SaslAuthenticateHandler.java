@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 
 /// SaslAuthenticate, key 36, versions 0 to 2: sends SASL credentials (KIP-152).
 ///
-/// - 1 answers how long that counts (KIP-368).
+/// - 1 returns the session lifetime (KIP-368).
 /// - 2 is flexible.
 ///
 /// On a listener without SASL the answer is ILLEGAL_SASL_STATE. It is advertised there because

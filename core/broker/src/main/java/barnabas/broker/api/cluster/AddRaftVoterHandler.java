@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - 1 may ask for the answer before the change is committed.
 ///
-/// The answer always waits for the commit. Of several listeners, the first counts.
+/// The response always waits for the commit. Of several listeners, the first is used.
 final class AddRaftVoterHandler implements Handler {
 
   private final ControllerClient controller;

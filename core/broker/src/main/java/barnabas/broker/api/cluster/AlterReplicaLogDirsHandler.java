@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// - 2 is flexible.
 ///
-/// The answer comes when the moves are accepted. DescribeLogDirs shows how far they are.
+/// The response is sent when the moves are accepted. DescribeLogDirs shows their progress.
 final class AlterReplicaLogDirsHandler implements Handler {
   private static final Logger LOG = LoggerFactory.getLogger(AlterReplicaLogDirsHandler.class);
 

@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
 /// DescribeCluster, key 60, versions 0 to 2: describes the cluster and its brokers.
 ///
 /// - 1 says whether brokers or controllers are asked (KIP-919).
-/// - 2 can ask for fenced brokers and answers which are (KIP-1073).
+/// - 2 can ask for fenced brokers and returns which are (KIP-1073).
 ///
 /// Controllers are described on the controller listener. That also serves the APIs for configs, log
 /// levels, ACLs, SCRAM users, quotas, reassignments, elections, features and the quorum, as well as

@@ -35,11 +35,12 @@ import org.jspecify.annotations.Nullable;
 /// DescribeLogDirs, key 35, versions 1 to 5: lists log directories and partition sizes (KIP-113).
 ///
 /// - 2 is flexible.
-/// - 3 has an error of the whole response.
-/// - 4 answers the size of the volume and what is free of it (KIP-827).
-/// - 5 answers whether a directory is cordoned (KIP-1066).
+/// - 3 has a top-level error.
+/// - 4 returns the size of the volume and what is free of it (KIP-827).
+/// - 5 returns whether a directory is cordoned (KIP-1066).
 ///
-/// A replica that moves is listed twice: where it is, and as a future one where it goes.
+/// A replica that is moving is listed twice: in its current directory, and as a future replica in
+/// the target directory.
 final class DescribeLogDirsHandler implements Handler {
   private final ApiContext parts;
 

@@ -30,11 +30,11 @@ import java.util.stream.Stream;
 /// DescribeQuorum, key 55, versions 0 to 2: describes the voters and observers of the metadata log
 /// (KIP-595).
 ///
-/// - 1 tells when each was heard of last (KIP-836).
-/// - 2 says errors in words, and tells directories and addresses (KIP-853).
+/// - 1 adds the time of each replica's last contact (KIP-836).
+/// - 2 adds error messages, directory ids and addresses (KIP-853).
 ///
-/// The log is partition 0 of `__cluster_metadata`. The answer is the leader's. If none answers, it
-/// is this node's, with leader -1.
+/// The log is partition 0 of `__cluster_metadata`. The response is the leader's view. If no leader
+/// answers, it is this node's view, with leader -1.
 final class DescribeQuorumHandler implements Handler {
 
   private static final String UNKNOWN = "This server does not host this topic-partition.";

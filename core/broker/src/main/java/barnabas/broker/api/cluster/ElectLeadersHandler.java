@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// ElectLeaders, key 43, versions 0 to 2: elects partition leaders (KIP-183).
 ///
-/// - 1 says which of the two, and has an error of the whole response (KIP-460).
+/// - 1 adds the election type and a top-level error (KIP-460).
 /// - 2 is flexible.
 ///
 /// An unclean election may lose acknowledged records. It happens only to a partition without a

@@ -27,9 +27,9 @@ import java.util.stream.IntStream;
 /// ListPartitionReassignments, key 46, version 0: lists partitions that are moving to other brokers
 /// (KIP-455).
 ///
-/// Tools take a move that is not listed for finished, so the broker first catches up with the
-/// controller. A request without a timeout gets what the broker knows, also without a quorum. So
-/// does, after 3 s, one that names its partitions, as `kafka-topics --describe` sends it.
+/// Tools treat an unlisted reassignment as finished, so the broker first catches up with the
+/// controller. A request without a timeout gets the broker's own view, even without a quorum. So
+/// does, after 3 s, a request that names its partitions, as `kafka-topics --describe` sends it.
 final class ListPartitionReassignmentsHandler implements Handler {
   /// Longer than a change of the controller takes.
   private static final int NAMED_WAIT_MS_MAX = 3_000;

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Connects to each other active broker with this node's credentials, and reports the failures.
-/// Brokers connect only when they share a partition, so a refusal would otherwise first show as a
-/// write that times out. Owned by a shard's loop.
+/// Brokers connect only when they share a partition, so a rejected connection would otherwise first
+/// show as a write that times out. Owned by a shard's loop.
 final class PeerCheck {
   private static final Logger LOG = LoggerFactory.getLogger(PeerCheck.class);
   private static final long TIMEOUT_MS = 2_000;

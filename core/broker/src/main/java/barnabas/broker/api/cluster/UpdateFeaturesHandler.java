@@ -20,8 +20,8 @@ import java.util.List;
 
 /// UpdateFeatures, key 57, versions 0 to 2: changes feature levels (KIP-584).
 ///
-/// - 1 tells a safe downgrade from an unsafe one, and can only check (KIP-778).
-/// - 2 answers for all features together, as they succeed or fail together (KIP-1022).
+/// - 1 distinguishes safe and unsafe downgrades, and can validate only (KIP-778).
+/// - 2 returns one result for all features, which succeed or fail together (KIP-1022).
 final class UpdateFeaturesHandler implements Handler {
   private static final short UPGRADE_TYPE_SINCE = 1;
 

@@ -16,10 +16,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The parts for handlers that need only the metadata. Brokers and controllers both serve these
-/// (KIP-919).
+/// The dependencies of the handlers that need only the metadata. Both brokers and controllers serve
+/// those APIs (KIP-919).
 ///
-/// @param images gives the metadata as the handlers' loop has it
+/// @param images supplies the metadata image of the handlers' loop
 /// @param disks all log directories
 /// @param worker only on a controller listener, whose handlers run on the quorum's loop
 public record AdminContext(

@@ -17,12 +17,12 @@ import barnabas.world.LogLevels;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// What the handlers of one loop work with.
+/// The dependencies of one loop's request handlers.
 ///
 /// @param disks all log directories
-/// @param coordinators those of each loop, by the number of its shard; each is asked on its own
-///   loop
-/// @param firstFetchSessionId where the ids of fetch sessions begin, drawn at random
+/// @param coordinators the coordinators of each loop, by shard number; each must be called on its
+///   own loop
+/// @param firstFetchSessionId the first fetch session id, drawn at random
 public record ApiContext(
     Shard shard,
     int brokerId,

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// The levels of this broker's loggers as configs (KIP-412): each logger is a config, its value the
-/// level. They are this process's alone, and are forgotten when it ends. Immutable.
+/// Exposes this broker's log levels as configs (KIP-412): the key is a logger, the value its level.
+/// Changes apply to this process only, and are not stored. Immutable.
 ///
 /// @param levels the process's loggers
-/// @param brokerId whose they are
+/// @param brokerId this broker
 public record BrokerLoggers(LogLevels levels, int brokerId) {
   /// The type of such resources in requests.
   public static final byte TYPE = 8;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's brokers as the clients of one listener see them. A value.
+/// The cluster's brokers as the clients of one listener see them. Immutable.
 ///
 /// @param hiddenId a broker that is shown as fenced although the image has it active, or -1
 public record BrokerView(ClusterImage image, String listener, int hiddenId) {

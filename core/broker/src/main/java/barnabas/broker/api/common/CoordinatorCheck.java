@@ -16,10 +16,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Keeps a group's coordinator that is deposed, and does not know it, from answering out of its old
-/// state. Owned by the asking loop.
+/// Confirms that a group coordinator is still the leader, so that a replaced one does not answer
+/// from stale state. Owned by the calling loop.
 ///
-/// The quorum can confirm a coordinator. While there is none, the replicas of its partition can.
+/// The quorum confirms the leadership. While there is no quorum, the partition's replicas do.
 public final class CoordinatorCheck {
   private static final long LEASE_NANOS = GroupCoordinator.LEASE_MS * 1_000_000L;
 

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A partition as a fetch names it: by the topic's name up to version 12, by its id from then on.
 ///
-/// @param topic empty where the id counts
-/// @param topicId zero where the name counts
+/// @param topic empty if the id is used
+/// @param topicId zero if the name is used
 public record FetchKey(String topic, Uuid topicId, int partition) {
 
   // Spelled out: what the JVM would make of it costs a cold start some 20 ms at the first fetch.

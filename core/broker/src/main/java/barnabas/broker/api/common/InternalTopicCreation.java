@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Creates an internal topic for the first requests that need it. Owned by the asking loop.
+/// Creates an internal topic when the first requests need it. Owned by the handlers' loop.
 public final class InternalTopicCreation {
   private static final int TIMEOUT_MS = 30_000;
   private static final int WAITING_MAX = 10_000;

@@ -20,8 +20,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the current leaders to an answer that sends its client elsewhere, so that it goes there
-/// without a pause (KIP-951). Made for one answer.
+/// Adds the current leaders to a response that redirects its client, so that the client retries
+/// without a backoff (KIP-951). Used for one response.
 public final class LeaderHints {
   private final BrokerView brokers;
   private final Session session;

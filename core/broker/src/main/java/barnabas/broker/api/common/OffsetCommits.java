@@ -19,8 +19,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What offset commits in and outside of transactions have in common: only partitions that exist,
-/// and that the client may read, reach the coordinator.
+/// The checks that transactional and plain offset commits share: only partitions that exist, and
+/// that the client may read, reach the coordinator.
 public final class OffsetCommits {
   private OffsetCommits() {}
 

@@ -14,8 +14,8 @@ import barnabas.wire.RebalanceTag;
 import barnabas.wire.UnknownTag;
 import java.util.List;
 
-/// What a client may do: the questions that several handlers ask, and the bits of the fields of
-/// authorized operations (KIP-430).
+/// The authorization checks that several handlers share, and the bit fields of authorized
+/// operations (KIP-430).
 public final class Operations {
   /// The client did not ask.
   public static final int NOT_ASKED = Integer.MIN_VALUE;

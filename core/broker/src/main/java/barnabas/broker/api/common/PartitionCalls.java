@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The same question to many partitions, wherever they are placed: one message to each other loop
-/// and one back. Owned by the asking loop.
+/// Runs one call on many partitions and collects the results, with one message to each other loop
+/// and one back. Owned by the calling loop.
 public final class PartitionCalls<A> {
   private final Shard asking;
   private final RequestContext context;

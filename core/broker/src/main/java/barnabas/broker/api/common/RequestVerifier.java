@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// partition uses it on its own loop.
 ///
 /// @param joins whether the request's version lets partitions join implicitly
-/// @param knowsAbortable whether that version knows TRANSACTION_ABORTABLE
+/// @param knowsAbortable whether that version supports TRANSACTION_ABORTABLE
 /// @param retry the error that makes the client send the request again
 public record RequestVerifier(
     ApiContext parts,

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The configs in the answer to one DescribeConfigs request. Administrators ask for all topics at
-/// once, so that resources with the same configs share one list, and all of them have a bound.
+/// Builds the config lists of one DescribeConfigs response. Admin clients ask for all topics at
+/// once, so resources with equal configs share one list, and the total size is limited.
 final class ConfigAnswers {
   /// What one answer may take, roughly: the configs of more than 10,000 topics.
   static final long BYTES_MAX = 24L << 20;

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The changes that one request asks for, and what became of each resource in the order of the
-/// request. Owned by the call that serves it.
+/// The config changes of one request, and each resource's result in request order. Owned by the
+/// call that serves it.
 final class ConfigChanges {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;

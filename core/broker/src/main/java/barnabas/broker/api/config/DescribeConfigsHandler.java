@@ -28,9 +28,8 @@ import java.util.Map;
 /// DescribeConfigs, key 32, versions 0 to 4: describes configurations of topics, brokers and
 /// groups.
 ///
-/// - 1 answers where a value comes from and what would count otherwise, instead of whether it is
-///   the default (KIP-226).
-/// - 3 answers types and, if asked, documentation (KIP-569).
+/// - 1 returns each value's source and synonyms, instead of whether it is the default (KIP-226).
+/// - 3 returns types and, if asked, documentation (KIP-569).
 /// - 4 is flexible.
 ///
 /// Apache Kafka 4 starts at version 1. Older sarama clients use version 0 without asking which

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 
 /// ListConfigResources, key 74, versions 0 to 1: lists resources with configurations.
 ///
-/// - 0 tells of client metrics only, which nobody can subscribe to here (KIP-1000).
-/// - 1 tells of resources of any type (KIP-1142).
+/// - 0 lists only client metrics subscriptions, which are not supported here (KIP-1000).
+/// - 1 lists resources of any type (KIP-1142).
 ///
 /// An empty list of types means all types.
 final class ListConfigResourcesHandler implements Handler {

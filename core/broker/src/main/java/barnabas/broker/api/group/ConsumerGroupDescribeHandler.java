@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// ConsumerGroupDescribe, key 69, versions 0 to 1: describes groups of the consumer protocol
 /// (KIP-848).
 ///
-/// - 0 and on answer a group's last rebalances to our own tools (ADR 8).
-/// - 1 answers which protocol each member speaks.
+/// - All versions return a group's last rebalances to Barnabas's own tools (ADR 8).
+/// - 1 returns which protocol each member speaks.
 ///
 /// Needs `group.version` 1, the default.
 final class ConsumerGroupDescribeHandler implements Handler {

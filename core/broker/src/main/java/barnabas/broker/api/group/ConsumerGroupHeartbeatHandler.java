@@ -20,7 +20,7 @@ import java.util.List;
 /// ConsumerGroupHeartbeat, key 68, versions 0 to 1: joins, keeps and leaves a group of the consumer
 /// protocol (KIP-848).
 ///
-/// - 1 brings regular expressions, and has members make their ids themselves (KIP-1082).
+/// - 1 adds regular expressions, and members generate their own ids (KIP-1082).
 ///
 /// Needs `group.version` 1, the default.
 final class ConsumerGroupHeartbeatHandler implements Handler {

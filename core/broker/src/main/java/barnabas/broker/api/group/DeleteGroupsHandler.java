@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// DeleteGroups, key 42, versions 0 to 3: deletes groups without members.
 ///
-/// - 1 is the same.
+/// - 1 is unchanged.
 /// - 2 is flexible.
-/// - 3 answers a message with an error.
+/// - 3 returns error messages.
 final class DeleteGroupsHandler implements Handler {
   private final GroupCalls groups;
 

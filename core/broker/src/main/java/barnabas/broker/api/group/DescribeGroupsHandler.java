@@ -16,11 +16,12 @@ import barnabas.wire.ResponseMessage;
 
 /// DescribeGroups, key 15, versions 0 to 6: describes groups and their members.
 ///
-/// - 3 answers what the client may do (KIP-430).
-/// - 4 answers the names of static members (KIP-345).
+/// - 3 returns authorized operations (KIP-430).
+/// - 4 returns the instance ids of static members (KIP-345).
 /// - 5 is flexible.
-/// - 5 and on answer a group's last rebalances to our own tools (ADR 8).
-/// - 6 answers GROUP_ID_NOT_FOUND for a group that there isn't (KIP-1043); before that it is dead.
+/// - 5 and later return a group's last rebalances to Barnabas's own tools (ADR 8).
+/// - 6 returns GROUP_ID_NOT_FOUND for an unknown group (KIP-1043); earlier versions report it as
+///   dead.
 final class DescribeGroupsHandler implements Handler {
   private final GroupCalls groups;
 

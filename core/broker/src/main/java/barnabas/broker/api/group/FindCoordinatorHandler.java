@@ -25,10 +25,10 @@ import java.util.function.Function;
 /// FindCoordinator, key 10, versions 0 to 6: finds the coordinator of a group or a transactional
 /// id.
 ///
-/// - 1 may ask for the coordinator of transactions, and answers a message with an error.
+/// - 1 may ask for the coordinator of transactions, and returns error messages.
 /// - 3 is flexible.
 /// - 4 asks for many at once (KIP-699).
-/// - 5 may answer TRANSACTION_ABORTABLE (KIP-890).
+/// - 5 may return TRANSACTION_ABORTABLE (KIP-890).
 /// - 6 may ask for share groups (KIP-932).
 ///
 /// The first request creates `__consumer_offsets` or `__transaction_state`.

@@ -16,8 +16,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The way from the handlers of one loop to the coordinators of groups, on whatever loop those are,
-/// and back. Owned by the asking loop.
+/// Routes the requests of one loop's handlers to group coordinators on any loop, and the results
+/// back. Owned by the handlers' loop.
 final class GroupCalls {
   private final ApiContext parts;
   private final CoordinatorCheck check;

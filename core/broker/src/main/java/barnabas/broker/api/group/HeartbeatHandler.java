@@ -14,7 +14,7 @@ import barnabas.wire.ResponseMessage;
 
 /// Heartbeat, key 12, versions 0 to 4: keeps a group member alive and announces rebalances.
 ///
-/// - 3 brings static members (KIP-345).
+/// - 3 adds static members (KIP-345).
 /// - 4 is flexible.
 final class HeartbeatHandler implements Handler {
   private final GroupCalls groups;

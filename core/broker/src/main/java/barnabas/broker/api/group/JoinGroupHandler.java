@@ -15,12 +15,12 @@ import barnabas.wire.ResponseMessage;
 
 /// JoinGroup, key 11, versions 0 to 9: joins a group and waits for the rebalance.
 ///
-/// - 1 brings the rebalance timeout, apart from the session's (KIP-62).
-/// - 4 has a new member come back with the id that it is given (KIP-394).
-/// - 5 brings static members (KIP-345).
+/// - 1 adds the rebalance timeout, apart from the session's (KIP-62).
+/// - 4 makes a new member rejoin with its assigned id (KIP-394).
+/// - 5 adds static members (KIP-345).
 /// - 6 is flexible.
-/// - 7 answers the protocol's type (KIP-559).
-/// - 8 brings the reason of a member (KIP-800).
+/// - 7 returns the protocol's type (KIP-559).
+/// - 8 adds the member's reason for joining (KIP-800).
 /// - 9 may tell a leader not to assign (KIP-814).
 final class JoinGroupHandler implements Handler {
   private static final int FIRST_NULLABLE_PROTOCOL = 7;

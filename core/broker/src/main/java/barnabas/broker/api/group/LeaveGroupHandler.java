@@ -14,9 +14,9 @@ import barnabas.wire.ResponseMessage;
 
 /// LeaveGroup, key 13, versions 0 to 5: removes members from a group.
 ///
-/// - 3 lets several leave, static ones by their names (KIP-345).
+/// - 3 removes several members at once, static ones by instance id (KIP-345).
 /// - 4 is flexible.
-/// - 5 brings the reason of each (KIP-800).
+/// - 5 adds each member's reason (KIP-800).
 final class LeaveGroupHandler implements Handler {
   private final GroupCalls groups;
 

@@ -16,10 +16,10 @@ import java.util.List;
 
 /// ListGroups, key 16, versions 0 to 5: lists groups.
 ///
-/// - 1 answers the throttle time.
+/// - 1 returns the throttle time.
 /// - 3 is flexible.
-/// - 4 asks for and answers states (KIP-518).
-/// - 5 asks for and answers types (KIP-848).
+/// - 4 asks for and returns states (KIP-518).
+/// - 5 asks for and returns types (KIP-848).
 final class ListGroupsHandler implements Handler {
   private final ApiContext parts;
 

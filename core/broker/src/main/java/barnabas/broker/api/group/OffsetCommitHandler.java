@@ -13,13 +13,13 @@ import barnabas.wire.ResponseMessage;
 
 /// OffsetCommit, key 8, versions 1 to 10: commits a group's offsets.
 ///
-/// - 2 has a retention for all instead of a time for each offset.
-/// - 3 answers the throttle time.
-/// - 5 has no retention of its own any more: versions 2 to 4 may say one.
-/// - 6 brings the leader epoch of the record read last (KIP-320).
-/// - 7 brings static members (KIP-345).
+/// - 2 has one retention time instead of a timestamp for each offset.
+/// - 3 returns the throttle time.
+/// - 5 drops the retention time of versions 2 to 4.
+/// - 6 adds the leader epoch of the record read last (KIP-320).
+/// - 7 adds static members (KIP-345).
 /// - 8 is flexible.
-/// - 9 may answer GROUP_ID_NOT_FOUND where before it was ILLEGAL_GENERATION (KIP-848).
+/// - 9 may return GROUP_ID_NOT_FOUND where before it was ILLEGAL_GENERATION (KIP-848).
 /// - 10 names topics by their ids alone (KIP-848).
 ///
 /// Apache Kafka 4 starts at version 2. Older sarama clients commit with version 1 without asking

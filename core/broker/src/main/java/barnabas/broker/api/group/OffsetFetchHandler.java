@@ -28,13 +28,13 @@ import java.util.function.Consumer;
 
 /// OffsetFetch, key 9, versions 1 to 10: reads a group's committed offsets.
 ///
-/// - 2 lets the topics be null, which means all, and answers an error of the whole group.
-/// - 3 answers the throttle time.
-/// - 5 answers the leader epoch of the record read last (KIP-320).
+/// - 2 lets the topics be null, which means all, and returns a group-level error.
+/// - 3 returns the throttle time.
+/// - 5 returns the leader epoch of the record read last (KIP-320).
 /// - 6 is flexible.
 /// - 7 may ask for stable offsets only (KIP-447).
 /// - 8 asks for many groups at once (KIP-709).
-/// - 9 says who asks, which only the newer group protocol checks (KIP-848).
+/// - 9 identifies the member, which only the consumer protocol checks (KIP-848).
 /// - 10 names topics by their ids alone (KIP-848).
 ///
 /// The offsets are never older than a commit that was acknowledged before, by whichever broker.

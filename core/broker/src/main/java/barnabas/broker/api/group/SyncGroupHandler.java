@@ -14,9 +14,9 @@ import barnabas.wire.SyncGroupResponse;
 
 /// SyncGroup, key 14, versions 0 to 5: distributes the assignment that the group leader made.
 ///
-/// - 3 brings static members (KIP-345).
+/// - 3 adds static members (KIP-345).
 /// - 4 is flexible.
-/// - 5 must say the protocol, which must be the group's (KIP-559).
+/// - 5 adds the protocol, which must match the group's (KIP-559).
 final class SyncGroupHandler implements Handler {
   private static final int FIRST_WITH_PROTOCOL = 5;
 

@@ -23,11 +23,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A produce request under way: an append for each partition, answered together. Owned by the
+/// An in-flight produce request: one append for each partition, answered together. Owned by the
 /// connection's loop.
 ///
-/// Appends of partitions on this loop are made at once; for each other loop there is one message
-/// there and one back.
+/// Partitions on this loop are appended to directly; each other loop gets one message and sends one
+/// back.
 final class Appends implements AppendListener {
   private static final short ZSTD_SINCE = 7;
 

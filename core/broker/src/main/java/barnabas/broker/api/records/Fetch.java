@@ -21,11 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A fetch under way: rounds of reading, and waiting between them until there is enough or the time
-/// is over (long polling). Owned by the connection's loop.
+/// An in-flight fetch request: it reads in rounds, and waits between them until it has enough data
+/// or times out (long polling). Owned by the connection's loop.
 ///
-/// Each round reads every partition as if it were alone; what goes into the response is then chosen
-/// in the order of the request. So the answer is the same wherever the partitions are placed.
+/// Each round reads every partition independently; the response is then filled in request order. So
+/// it does not depend on which loops own the partitions.
 final class Fetch {
   private static final int WAIT_MS_MAX = 300_000;
 

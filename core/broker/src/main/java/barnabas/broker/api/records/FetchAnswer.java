@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A fetch response in the making. Owned by its fetch.
+/// The builder of a fetch response. Owned by its fetch.
 final class FetchAnswer {
   static final byte READ_COMMITTED = 1;
 

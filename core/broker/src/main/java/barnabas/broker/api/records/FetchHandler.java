@@ -18,19 +18,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Fetch, key 1, versions 4 to 18: reads records.
 ///
-/// - 4 brings the isolation level.
-/// - 5 answers the log's start offset.
-/// - 7 brings sessions, in which only what changes is said (KIP-227).
-/// - 9 brings the leader's epoch as the client knows it (KIP-320).
+/// - 4 adds the isolation level.
+/// - 5 returns the log's start offset.
+/// - 7 adds incremental fetch sessions (KIP-227).
+/// - 9 adds the leader's epoch as the client knows it (KIP-320).
 /// - 10 means that the client reads zstd (KIP-110).
-/// - 11 brings the client's rack and answers a preferred replica (KIP-392).
-/// - 12 is flexible, brings the last fetched epoch and answers where logs diverge (KIP-595).
+/// - 11 adds the client's rack and returns a preferred replica (KIP-392).
+/// - 12 is flexible, adds the last fetched epoch and returns where logs diverge (KIP-595).
 /// - 13 names topics by their ids (KIP-516).
-/// - 14 may answer OFFSET_MOVED_TO_TIERED_STORAGE (KIP-405).
+/// - 14 may return OFFSET_MOVED_TO_TIERED_STORAGE (KIP-405).
 /// - 15 moves the replica id into a tagged field with its epoch (KIP-903).
-/// - 16 may answer the current leaders' endpoints (KIP-951).
-/// - 17 brings the fetching replica's directory (KIP-853).
-/// - 18 brings the high watermark that a replica knows (KIP-1166).
+/// - 16 may return the current leaders' endpoints (KIP-951).
+/// - 17 adds the fetching replica's directory (KIP-853).
+/// - 18 adds the high watermark that a replica knows (KIP-1166).
 ///
 /// Only consumers may fetch; followers have a link of their own. A replica id of 0 or more is
 /// refused, because nothing proves that the client is a broker (CVE-2018-1288).

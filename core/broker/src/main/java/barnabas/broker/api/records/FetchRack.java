@@ -8,10 +8,11 @@ import barnabas.replica.model.ReadAnswer;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 
-/// The rack of a consumer that may read from followers (KIP-392). A value.
+/// The rack of a consumer that may read from followers (KIP-392). Immutable.
 ///
-/// @param brokers those in it that the consumer can use
-/// @param ignoredRefusal whether it was just sent to a leader with an error, and has come again
+/// @param brokers the brokers in that rack that the consumer can use
+/// @param ignoredRefusal whether the consumer was just redirected to a leader with an error, and
+///   has come back
 record FetchRack(int ownId, List<Integer> brokers, boolean ignoredRefusal) {
 
   /// Clients of later versions act on the error, and need it for the leader's epoch.

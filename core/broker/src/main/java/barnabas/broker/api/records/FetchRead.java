@@ -9,7 +9,7 @@ import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The part of a fetch's round that one loop reads: one message there, one back. Made on the
+/// The reads of one fetch round on one loop, with one message there and one back. Created on the
 /// connection's loop, then handed over to the partitions' loop.
 final class FetchRead {
   private final Shard asking;

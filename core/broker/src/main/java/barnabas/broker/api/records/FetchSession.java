@@ -14,8 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a client fetches again and again, so that it need not say it each time (KIP-227). Owned by
-/// the loop of the connection that began it, and known to that connection only.
+/// An incremental fetch session (KIP-227): the partitions that a client fetches, so that it need
+/// not list them in each request. Owned by the loop of the connection that created it, and visible
+/// only to that connection.
 final class FetchSession implements Attachment {
   private final int id;
   private final FetchSessions sessions;

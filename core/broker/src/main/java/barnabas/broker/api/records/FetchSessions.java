@@ -3,11 +3,10 @@ package barnabas.broker.api.records;
 import barnabas.broker.shard.HeapShares;
 import org.jspecify.annotations.Nullable;
 
-/// How many fetch sessions and waiting fetches there are on one loop and how much they hold. Owned
-/// by that loop.
+/// Limits the number and size of one loop's fetch sessions and waiting fetches. Owned by that loop.
 ///
-/// A session lives with its connection. Whoever finds no room is served without one, which only
-/// makes its requests longer.
+/// A session ends with its connection. Beyond the limit, a client is served without a session,
+/// which only makes its requests longer.
 final class FetchSessions {
   private final int sessionsMax;
   private final int partitionsMax;

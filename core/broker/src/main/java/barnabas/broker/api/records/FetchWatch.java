@@ -7,8 +7,8 @@ import barnabas.replica.model.Watch;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Waits until any of a fetch's partitions has more to read, on whatever loops they are. Owned by
-/// the connection's loop; the parts on other loops belong to those.
+/// Waits until any partition of a fetch has new data, on whichever loop it is. Owned by the
+/// connection's loop; its parts on other loops are owned by those.
 final class FetchWatch {
   private final Shard asking;
   private final Runnable moved;

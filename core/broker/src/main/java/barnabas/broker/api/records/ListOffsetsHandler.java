@@ -26,15 +26,15 @@ import java.util.Set;
 /// ListOffsets, key 2, versions 1 to 11: finds the offset for a timestamp, or the first and last
 /// offsets.
 ///
-/// - 2 brings the isolation level.
-/// - 4 brings the leader's epoch and answers that of the record (KIP-320).
-/// - 5 may answer OFFSET_NOT_AVAILABLE; before, that is LEADER_NOT_AVAILABLE (KIP-207).
+/// - 2 adds the isolation level.
+/// - 4 adds the leader's epoch and returns that of the record (KIP-320).
+/// - 5 may return OFFSET_NOT_AVAILABLE; before, that is LEADER_NOT_AVAILABLE (KIP-207).
 /// - 6 is flexible.
-/// - 7 knows -3, the largest timestamp (KIP-734).
-/// - 8 knows -4, the earliest local offset (KIP-405).
-/// - 9 knows -5, the latest tiered offset (KIP-1005).
-/// - 10 brings a timeout (KIP-1075).
-/// - 11 knows -6, the earliest offset that is to be tiered (KIP-1023).
+/// - 7 supports -3, the largest timestamp (KIP-734).
+/// - 8 supports -4, the earliest local offset (KIP-405).
+/// - 9 supports -5, the latest tiered offset (KIP-1005).
+/// - 10 adds a timeout (KIP-1075).
+/// - 11 supports -6, the earliest offset that is to be tiered (KIP-1023).
 ///
 /// The replica id is ignored: kafka-python 3 sends 0. There is no tiered storage, so -4 (earliest
 /// local offset) means -2 (earliest), and -5 and -6 find nothing.

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Produce requests that name a partition several times, which no client means to send. As with
-/// Apache Kafka the last time counts, at the place of the first, and the answer names it once.
+/// Normalizes a produce request that lists a partition several times. As in Apache Kafka, the last
+/// entry is used at the position of the first, and the response lists the partition once.
 final class NamedTwice {
   private NamedTwice() {}
 

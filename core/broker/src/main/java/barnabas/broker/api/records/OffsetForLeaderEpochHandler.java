@@ -26,7 +26,7 @@ import java.util.List;
 /// OffsetForLeaderEpoch, key 23, versions 2 to 4: finds where a leader epoch ended, so that
 /// consumers notice a truncated log (KIP-320).
 ///
-/// - 3 brings the replica id, which changes nothing: clients are answered as consumers.
+/// - 3 adds the replica id, which changes nothing: clients are answered as consumers.
 /// - 4 is flexible.
 final class OffsetForLeaderEpochHandler implements Handler {
   private final ApiContext parts;

@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Produce, key 0, versions 3 to 13, advertised from 0: writes batches of records.
 ///
-/// - 3 brings batches of format 2 and the transactional id.
-/// - 4 may answer KAFKA_STORAGE_ERROR.
-/// - 5 answers the log's start offset.
+/// - 3 adds batches of format 2 and the transactional id.
+/// - 4 may return KAFKA_STORAGE_ERROR.
+/// - 5 returns the log's start offset.
 /// - 7 lets batches be compressed with zstd (KIP-110).
-/// - 8 answers what was wrong with which record (KIP-467).
+/// - 8 returns errors for single records (KIP-467).
 /// - 9 is flexible.
-/// - 10 may answer the current leader (KIP-951).
-/// - 11 may answer TRANSACTION_ABORTABLE (KIP-890).
+/// - 10 may return the current leader (KIP-951).
+/// - 11 may return TRANSACTION_ABORTABLE (KIP-890).
 /// - 12 lets partitions join a transaction by being written to (KIP-890).
 /// - 13 names topics by their ids (KIP-516).
 ///

@@ -5,12 +5,12 @@ import barnabas.wire.MalformedMessageException;
 import barnabas.world.Loop;
 import java.util.ArrayDeque;
 
-/// Admits fetches of many partitions to a loop, a few at a time, each until it has read all of them
-/// once. Owned by that loop.
+/// Limits how many fetches of many partitions a loop serves at a time. A fetch counts until it has
+/// read each partition once. Owned by that loop.
 ///
-/// What is made of a partition to read takes some twenty times its bytes in the request, and the
-/// reads of partitions that nobody has read lately wait for the disk. Those that are not admitted
-/// yet keep nothing but their bytes, which are counted where they were received.
+/// A decoded partition takes some twenty times its bytes in the request, and reads of cold
+/// partitions wait for the disk. A queued fetch holds only its undecoded bytes, which count against
+/// the buffer pool.
 final class WideFetches {
   /// Requests up to this size go on at once.
   private static final int SMALL_BYTES = 4 << 10;

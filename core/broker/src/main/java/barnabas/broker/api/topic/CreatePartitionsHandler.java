@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// CreatePartitions, key 37, versions 0 to 3: adds partitions to topics.
 ///
 /// - 2 is flexible.
-/// - 3 may answer THROTTLING_QUOTA_EXCEEDED (KIP-599).
+/// - 3 may return THROTTLING_QUOTA_EXCEEDED (KIP-599).
 final class CreatePartitionsHandler implements Handler {
   private static final int REFUSABLE_SINCE = 3;
 

@@ -28,13 +28,13 @@ import java.util.TreeMap;
 
 /// CreateTopics, key 19, versions 0 to 7: creates topics.
 ///
-/// - 1 lets a topic only be checked, and answers in words what is wrong.
-/// - 2 answers the throttle time.
-/// - 3 may answer quota errors.
+/// - 1 can validate only, and returns error messages.
+/// - 2 returns the throttle time.
+/// - 3 may return quota errors.
 /// - 4 lets the number of partitions and replicas be -1, the broker's default (KIP-464).
-/// - 5 is flexible and answers the topic's configs (KIP-525).
-/// - 6 may answer THROTTLING_QUOTA_EXCEEDED (KIP-599).
-/// - 7 answers the topic's id (KIP-516).
+/// - 5 is flexible and returns the topic's configs (KIP-525).
+/// - 6 may return THROTTLING_QUOTA_EXCEEDED (KIP-599).
+/// - 7 returns the topic's id (KIP-516).
 ///
 /// Apache Kafka 4 starts at version 2. Older Go clients use versions 0 and 1 without asking which
 /// versions there are.

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /// DeleteTopics, key 20, versions 1 to 6: deletes topics.
 ///
-/// - 3 may answer TOPIC_DELETION_DISABLED; before, that is INVALID_REQUEST.
+/// - 3 may return TOPIC_DELETION_DISABLED; before, that is INVALID_REQUEST.
 /// - 4 is flexible.
-/// - 5 says why in words, and may answer THROTTLING_QUOTA_EXCEEDED (KIP-599).
+/// - 5 returns error messages, and may return THROTTLING_QUOTA_EXCEEDED (KIP-599).
 /// - 6 may name topics by id (KIP-516).
 final class DeleteTopicsHandler implements Handler {
   private static final short KNOWS_DISABLED = 3;

@@ -35,19 +35,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Metadata, key 3, versions 0 to 13: lists brokers, topics and partition leaders.
 ///
-/// - 1 lets the topics be null, which means all (an empty list does in version 0), and answers the
+/// - 1 lets the topics be null, which means all (an empty list does in version 0), and returns the
 ///   controller, racks and which topics are internal.
-/// - 2 answers the cluster's id.
+/// - 2 returns the cluster's id.
 /// - 4 says whether unknown topics may be created.
-/// - 5 answers offline replicas.
-/// - 6 may answer LISTENER_NOT_FOUND; before, that is LEADER_NOT_AVAILABLE.
-/// - 7 answers leader epochs (KIP-320).
-/// - 8 asks for and answers what the client may do.
+/// - 5 returns offline replicas.
+/// - 6 may return LISTENER_NOT_FOUND; before, that is LEADER_NOT_AVAILABLE.
+/// - 7 returns leader epochs (KIP-320).
+/// - 8 asks for and returns authorized operations.
 /// - 9 is flexible.
-/// - 10 brings topic ids (KIP-516).
-/// - 11 no longer asks what the client may do with the cluster.
+/// - 10 adds topic ids (KIP-516).
+/// - 11 no longer asks for the cluster's authorized operations.
 /// - 12 may ask by id alone.
-/// - 13 has an error of the whole response (KIP-1102).
+/// - 13 has a top-level error (KIP-1102).
 ///
 /// The addresses are the advertised ones of the listener that was asked. If the request creates a
 /// topic, the answer waits until the topic is ready.

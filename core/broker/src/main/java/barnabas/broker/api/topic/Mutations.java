@@ -7,7 +7,7 @@ import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
 import java.util.Objects;
 
-/// Requests that make or delete partitions, for which a client may have a quota (KIP-599).
+/// Applies the controller mutation quota to requests that create or delete partitions (KIP-599).
 final class Mutations {
   private Mutations() {}
 

@@ -21,9 +21,9 @@ import java.util.List;
 /// AddOffsetsToTxn, key 25, versions 0 to 4: adds the partition with a group's offsets to a
 /// transaction.
 ///
-/// - 2 may answer PRODUCER_FENCED.
+/// - 2 may return PRODUCER_FENCED.
 /// - 3 is flexible.
-/// - 4 may answer TRANSACTION_ABORTABLE (KIP-890).
+/// - 4 may return TRANSACTION_ABORTABLE (KIP-890).
 final class AddOffsetsToTxnHandler implements Handler {
   private static final int FENCED_SINCE = 2;
 

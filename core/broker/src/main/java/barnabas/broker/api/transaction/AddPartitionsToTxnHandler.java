@@ -35,10 +35,10 @@ import java.util.function.Function;
 /// AddPartitionsToTxn, key 24, versions 0 to 5: adds partitions to a transaction, all of them or
 /// none.
 ///
-/// - 2 may answer PRODUCER_FENCED.
+/// - 2 may return PRODUCER_FENCED.
 /// - 3 is flexible.
 /// - 4 is for brokers: it names many transactions, and may only verify (KIP-890).
-/// - 5 may answer TRANSACTION_ABORTABLE (KIP-890).
+/// - 5 may return TRANSACTION_ABORTABLE (KIP-890).
 final class AddPartitionsToTxnHandler implements Handler {
   private static final int FENCED_SINCE = 2;
   private static final int FOR_BROKERS_SINCE = 4;

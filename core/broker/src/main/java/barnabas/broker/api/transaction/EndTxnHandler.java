@@ -16,10 +16,10 @@ import java.util.List;
 
 /// EndTxn, key 26, versions 0 to 5: commits or aborts a transaction.
 ///
-/// - 2 may answer PRODUCER_FENCED.
+/// - 2 may return PRODUCER_FENCED.
 /// - 3 is flexible.
-/// - 4 may answer TRANSACTION_ABORTABLE (KIP-890).
-/// - 5 raises the producer's epoch and answers it (KIP-890).
+/// - 4 may return TRANSACTION_ABORTABLE (KIP-890).
+/// - 5 raises the producer's epoch and returns it (KIP-890).
 ///
 /// Once the outcome is synced, the answer waits up to 500 ms for the markers.
 final class EndTxnHandler implements Handler {

@@ -18,9 +18,9 @@ import java.util.List;
 /// InitProducerId, key 22, versions 0 to 5: gives a producer its id and epoch.
 ///
 /// - 2 is flexible.
-/// - 3 brings the id and epoch that the producer had (KIP-360).
-/// - 4 may answer PRODUCER_FENCED.
-/// - 5 may answer TRANSACTION_ABORTABLE (KIP-890).
+/// - 3 adds the id and epoch that the producer had (KIP-360).
+/// - 4 may return PRODUCER_FENCED.
+/// - 5 may return TRANSACTION_ABORTABLE (KIP-890).
 ///
 /// An open transaction of the same transactional id is aborted within the request.
 final class InitProducerIdHandler implements Handler {

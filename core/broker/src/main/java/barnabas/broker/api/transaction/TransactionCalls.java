@@ -11,8 +11,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The way from the handlers of one loop to the coordinators of transactions and back. Owned by the
-/// asking loop.
+/// Routes the requests of one loop's handlers to transaction coordinators on any loop, and the
+/// results back. Owned by the handlers' loop.
 record TransactionCalls(ApiContext parts) {
   /// Asks the coordinator of a transactional id.
   ///

@@ -34,11 +34,11 @@ import java.util.function.Function;
 
 /// TxnOffsetCommit, key 28, versions 0 to 6: commits a group's offsets with a transaction.
 ///
-/// - 2 brings the leader epoch of the record read last (KIP-320).
+/// - 2 adds the leader epoch of the record read last (KIP-320).
 /// - 3 is flexible, and names the member, so that the group can fence it (KIP-447).
-/// - 4 may answer TRANSACTION_ABORTABLE (KIP-890).
+/// - 4 may return TRANSACTION_ABORTABLE (KIP-890).
 /// - 5 needs no AddOffsetsToTxn before it (KIP-890).
-/// - 6 names topics by their ids, and may answer GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH.
+/// - 6 names topics by their ids, and may return GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH.
 final class TxnOffsetCommitHandler implements Handler {
   private static final int ABORTABLE_SINCE = 4;
   private static final int JOINS_SINCE = 5;

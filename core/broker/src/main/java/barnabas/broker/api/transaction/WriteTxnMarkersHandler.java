@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// - 2 says whether the transaction raised its producer's epoch (KIP-1228).
 ///
-/// A commit is taken only on the inter-broker listener, where there is one.
+/// If the broker has an inter-broker listener, a commit is accepted only there.
 final class WriteTxnMarkersHandler implements Handler {
   private static final Logger LOG = LoggerFactory.getLogger(WriteTxnMarkersHandler.class);
   private static final int RAISES_EPOCH = 2;
