@@ -53,7 +53,7 @@ final class AutoJoin {
   private void retry(String reason) {
     if (!reason.equals(logged)) {
       logged = reason;
-      LOG.info("node {} is not a voter yet, and tries again: {}", node.id(), reason);
+      LOG.info("node {} is not a voter yet, retrying: {}", node.id(), reason);
     }
     node.world().quorumLoop().after(RETRY_MS, this::request);
   }

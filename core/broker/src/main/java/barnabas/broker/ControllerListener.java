@@ -87,7 +87,7 @@ final class ControllerListener {
 
   void close() {
     for (ListenerContext desk : desks.values()) {
-      desk.closeAll("the node stops");
+      desk.closeAll("the node is stopping");
     }
   }
 

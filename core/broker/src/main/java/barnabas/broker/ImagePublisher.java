@@ -50,7 +50,7 @@ final class ImagePublisher implements ClusterListener {
 
   @Override
   public void bug(RuntimeException bug) {
-    bugs.met("deciding on a change of the metadata", bug);
+    bugs.met("executing a metadata command", bug);
   }
 
   @Override

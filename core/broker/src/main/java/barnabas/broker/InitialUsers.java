@@ -144,7 +144,7 @@ final class InitialUsers {
     if (verdict.refused()) {
       LOG.warn("the initial user {} can't be created: {}", user, verdict.message());
     } else {
-      LOG.info("the initial user {} is created, since the cluster has had none", user);
+      LOG.info("the initial user {} was created, since the cluster had no users", user);
     }
   }
 }

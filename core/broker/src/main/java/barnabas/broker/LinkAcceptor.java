@@ -63,7 +63,7 @@ record LinkAcceptor(Node node, NodeSettings.Listener listener) {
     Gate gate = gate(links, trust);
     if (warns && gate.letsAnybodyIn()) {
       LOG.warn(
-          "whoever reaches the listener {} at {} can act as a node, and so read and change everything; give it SASL or ssl.client.auth=required",
+          "anyone who can connect to the listener {} at {} can act as a node, and so read and change everything; enable SASL or set ssl.client.auth=required",
           listener.name(),
           listener.bind());
     }

@@ -47,7 +47,7 @@ record LogLosses(
           AbsentLogs.of(image, node, current, each -> !each.adding().contains(node));
       if (!unexpected.ids().isEmpty()) {
         LOG.warn(
-            "no log directory has a folder for {}: an empty log takes the place of each",
+            "no log directory has a folder for {}: replacing each with an empty log",
             unexpected.inWords());
       }
       return new LogLosses(

@@ -436,9 +436,9 @@ public final class Node {
       return;
     }
     if (reason.kind() == NodeFailure.Kind.UNREGISTERED) {
-      LOG.info("node {} ends: {}", id, reason.getMessage());
+      LOG.info("node {} is stopping: {}", id, reason.getMessage());
     } else {
-      LOG.error("node {} can't go on: {}", id, reason.getMessage());
+      LOG.error("node {} cannot continue: {}", id, reason.getMessage());
     }
     failed.accept(reason);
   }

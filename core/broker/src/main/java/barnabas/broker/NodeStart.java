@@ -168,7 +168,7 @@ final class NodeStart {
                     .forEach(
                         each ->
                             LOG.warn(
-                                "{}: the configs that keep its records were missing; they are {}",
+                                "{}: the required configs of this internal topic were missing; they are {}",
                                 each.resource().name(),
                                 each.refusal().refused()
                                     ? "in force, but can't be stored: " + each.refusal().message()

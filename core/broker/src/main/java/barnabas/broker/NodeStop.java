@@ -70,7 +70,7 @@ final class NodeStop {
       shard.loop().after(DRAIN_CHECK_MS, () -> drain(shard, sinceNanos, all));
       return;
     }
-    desks.forEach(desk -> desk.closeAll("the broker stops"));
+    desks.forEach(desk -> desk.closeAll("the broker is stopping"));
     node.stopReplication(shard);
     shard.partitions().stop();
     shard.links().close();

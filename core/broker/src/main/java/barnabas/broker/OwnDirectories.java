@@ -149,7 +149,7 @@ final class OwnDirectories {
       }
       if (!before.directories().contains(each.getValue().id()) && repeatsLogs(number)) {
         return where(number)
-            + " was away, and its logs have been made anew in another directory: empty it, or take it out of log.dirs";
+            + " was missing, and its logs have been recreated in another directory: empty it, or remove it from log.dirs";
       }
     }
     noteThoseBehind(before);
@@ -160,7 +160,7 @@ final class OwnDirectories {
       return null;
     }
     String directory = where(outdated.firstKey());
-    return "what is in %s is older than %s: it was restored from an older copy, and records acknowledged since are not in it; put the newer one back, or delete %s in %s to go on without them"
+    return "the data in %s is older than %s: it was restored from an older copy, and records acknowledged since are not in it; put the newer one back, or delete %s in %s to continue without them"
         .formatted(directory, outdated.firstEntry().getValue(), LifeMark.FILE, directory);
   }
 
@@ -196,7 +196,7 @@ final class OwnDirectories {
   }
 
   private String olderMetadata(int number) {
-    return "%s is older than what is in %s: it was restored from an older copy; put the newer one back, or delete %s in %s to go on without what was made since"
+    return "%s is older than the data in %s: it was restored from an older copy; put the newer one back, or delete %s in %s to continue without the later changes"
         .formatted(metadata(), where(number), LifeMark.FILE, where(number));
   }
 

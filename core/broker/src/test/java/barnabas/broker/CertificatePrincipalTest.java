@@ -46,7 +46,7 @@ class CertificatePrincipalTest {
     Session session = open(new SaslNodes(1, 0, Map.of()).nodes, "CN=Alice");
 
     assertThat(session.principal()).isEqualTo(Principal.ANONYMOUS);
-    assertThat(closed).containsExactly("no login within 10000 ms");
+    assertThat(closed).containsExactly("not authenticated within 10000 ms");
   }
 
   private Session open(Nodes nodes, String subject) {

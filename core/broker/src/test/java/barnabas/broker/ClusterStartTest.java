@@ -141,7 +141,7 @@ class ClusterStartTest {
     nodes.launch(3);
     world.runFor(5_000);
 
-    assertThat(nodes.failures.get(3)).startsWith("log directory second was away");
+    assertThat(nodes.failures.get(3)).startsWith("log directory second was missing");
   }
 
   @Test

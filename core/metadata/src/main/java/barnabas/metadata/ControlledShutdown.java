@@ -32,7 +32,7 @@ final class ControlledShutdown {
   void begin(int brokerId, long brokerEpoch, int timeoutMs) {
     loop.after(LOOK_MS, this::look);
     metadata.submit(
-        new ChangeBrokerState(brokerId, brokerEpoch, Broker.State.STOPPED, "it shuts down"),
+        new ChangeBrokerState(brokerId, brokerEpoch, Broker.State.STOPPED, "it is shutting down"),
         timeoutMs,
         verdict -> end(verdict.message()));
   }

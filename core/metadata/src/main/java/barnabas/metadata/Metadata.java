@@ -294,7 +294,7 @@ public final class Metadata {
       role.leaveOffice();
       follower.publish();
       if (next.leaderId() != Leadership.NOBODY) {
-        LOG.info("node {} leads the cluster's metadata in term {}", next.leaderId(), next.term());
+        LOG.info("node {} is the active controller in term {}", next.leaderId(), next.term());
         if (next.leads(links.nodeId()) && !stopped) {
           role.takeOffice(lastControllerId);
         }

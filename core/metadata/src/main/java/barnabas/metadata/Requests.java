@@ -66,7 +66,7 @@ final class Requests {
     } else if (errands.size() >= (ofBroker ? 2 : 1) * UNDER_WAY_MAX) {
       answer.accept(
           request.refused(
-              Verdict.of(ErrorCode.REQUEST_TIMED_OUT, "Too many changes wait already.")));
+              Verdict.of(ErrorCode.REQUEST_TIMED_OUT, "Too many metadata changes are pending.")));
     } else {
       Errand<A> errand = new Errand<>(request, Math.max(0, timeoutMs), answer);
       errands.add(errand);
@@ -91,7 +91,7 @@ final class Requests {
       errand.refuse(stopping());
     }
     if (forwarder != null) {
-      forwarder.hangUp("the node stops");
+      forwarder.hangUp("the node is stopping");
     }
   }
 
@@ -113,7 +113,7 @@ final class Requests {
   }
 
   private static Verdict stopping() {
-    return Verdict.of(ErrorCode.NOT_CONTROLLER, "This node stops.");
+    return Verdict.of(ErrorCode.NOT_CONTROLLER, "This node is stopping.");
   }
 
   private boolean hasReached(long index) {

@@ -124,7 +124,7 @@ class SwapSceneTest {
       medium.become(copy);
       scene.run(5_000);
 
-      assertThat(scene.lastWords()).contains("what is in log directory data" + number, "older");
+      assertThat(scene.lastWords()).contains("the data in log directory data" + number, "older");
       whileDown(() -> medium.become(newest));
       scene.serves();
     }

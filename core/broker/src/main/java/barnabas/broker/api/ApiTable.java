@@ -149,7 +149,7 @@ public final class ApiTable implements Requests {
     if (context.key() == ApiKey.API_VERSIONS) {
       versions.refuseVersion(context);
     } else {
-      context.refuse("this version is not served");
+      context.refuse("this API version is not supported");
     }
   }
 }

@@ -130,13 +130,13 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
     commitTimer = null;
     if (loads == began && leading && partition.highWatermark() < end) {
       LOG.warn(
-          "{}-{}: its coordinator pauses until offset {} is committed, which takes more than {} ms",
+          "{}-{}: coordinator paused until offset {} is committed, which has taken more than {} ms",
           partition.topic(),
           partition.id().partition(),
           end - 1,
           COMMIT_MS_MAX);
       stalled = true;
-      undone(new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the replicas commit nothing"));
+      undone(new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the partition is not committing records"));
     } else {
       watchCommits();
     }
@@ -145,7 +145,7 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
   private void failed(RuntimeException bug) {
     bugs.met("coordinating " + partition.topic() + "-" + partition.id().partition(), bug);
     List<Once<?>> asked = List.copyOf(unanswered);
-    undone(new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "a bug was met"));
+    undone(new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "an internal error occurred"));
     asked.forEach(Once::drop);
   }
 

@@ -39,7 +39,7 @@ final class LagWarnings {
       if (lag.endangered()) {
         warn(lag, earlier, found.nowMs());
       } else if (warnedMs.remove(lag.place()) != null && lag.lost() == 0) {
-        lines.accept(lag.place() + " is out of retention's way again, at " + lag.committed());
+        lines.accept(lag.place() + " is no longer at risk from retention, at " + lag.committed());
       }
     }
     warnedMs.keySet().retainAll(found.lags().keySet());
@@ -57,7 +57,7 @@ final class LagWarnings {
             : 0;
     if (lost > 0) {
       lines.accept(
-          "%s has lost %s: retention deleted those before %d, it had read those before %d"
+          "%s has lost %s: retention deleted the records before offset %d, and the group had read only up to %d"
               .formatted(
                   lag.place(),
                   TransactionWarnings.records(lost),

@@ -56,7 +56,7 @@ final class TransactionWarnings {
     }
     for (BlockingTransaction each : ended) {
       endings.accept(
-          "%s no longer holds readers back, after more than %d s"
+          "%s no longer blocks consumers, after more than %d s"
               .formatted(name(each), each.openMs() / 1_000));
     }
   }
@@ -86,7 +86,7 @@ final class TransactionWarnings {
                   outlook(one, nowMs)));
     } else if (inPeriod == WARNINGS_MAX + 1) {
       warnings.accept(
-          ("more transactions hold readers back (%d now), and none is named until %s:"
+          ("more transactions block consumers (%d now); warnings are suppressed until %s:"
                   + " see `barnabas transactions list` and `barnabas transactions find-hanging`")
               .formatted(count, Instant.ofEpochMilli(periodBeganMs + PERIOD_MS)));
     }
@@ -126,7 +126,7 @@ final class TransactionWarnings {
           + "`";
     }
     if (holder.equals(BlockingTransaction.UNKNOWN)) {
-      return "its coordinator may be one that can't be asked now; see `barnabas cluster`";
+      return "its coordinator may be unreachable; see `barnabas cluster`";
     }
     if (!holder.state().equals("Ongoing")) {
       return "it is in state " + holder.state() + " and ends when its markers are written";

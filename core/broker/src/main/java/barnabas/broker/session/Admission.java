@@ -48,12 +48,12 @@ final class Admission {
       arriving = false;
       session.admissionOpened();
     } else if (waited) {
-      session.refuse("too many connections come from its address");
+      session.refuse("its address exceeds the connection rate quota");
     } else {
       long delayMs = Math.min(waitMs, desk.throttle().longestWaitMs());
       if (LOG.isDebugEnabled()) {
         LOG.debug(
-            "{}: is let in after {} ms: too many came before", session.whoAndWhere(), delayMs);
+            "{}: admitted after {} ms because of the connection rate quota", session.whoAndWhere(), delayMs);
       }
       desk.loop().after(delayMs, () -> arrive(true));
     }

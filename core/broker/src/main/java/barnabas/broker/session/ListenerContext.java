@@ -165,7 +165,7 @@ public final class ListenerContext {
       refusals.closed(
           slowest.whoAndWhere(),
           slowest.unsentMemoryBytes() + " bytes wait to be sent to it, and memory is short");
-      slowest.close("too much waits to be sent");
+      slowest.close("too many unsent response bytes");
       dismiss(slowest);
     }
   }

@@ -121,7 +121,7 @@ public final class Login {
       clientId = request.clientId();
       fault = earlyFault(key, sasl);
     } else if (!sasl && grant.hasExpired(nowNanos)) {
-      fault = "its login has expired, and it has not logged in again";
+      fault = "its authentication has expired, and it has not re-authenticated";
     }
     if (fault != null) {
       fail(fault);
@@ -198,9 +198,9 @@ public final class Login {
 
   private @Nullable String earlyFault(ApiKey key, boolean sasl) {
     if (!sasl && key != ApiKey.API_VERSIONS) {
-      return key + " before a login; the client needs security.protocol=" + security.protocol();
+      return key + " before authentication; the client needs security.protocol=" + security.protocol();
     }
-    return ++earlyRequests > EARLY_REQUESTS_MAX ? "too many requests before a login" : null;
+    return ++earlyRequests > EARLY_REQUESTS_MAX ? "too many requests before authentication" : null;
   }
 
   private void outOfTurn(RequestContext request, ResponseMessage answer) {
@@ -227,9 +227,9 @@ public final class Login {
   private void timeOut() {
     ListenerSecurity.Limits limits = security.limits();
     if (failed) {
-      afterDelay(() -> session.close("its login has failed"));
+      afterDelay(() -> session.close("its authentication failed"));
     } else if (session.desk().isOpen()) {
-      String reason = "no login within " + limits.timeoutMs() + " ms";
+      String reason = "not authenticated within " + limits.timeoutMs() + " ms";
       fail(reason);
       session.close(reason);
     } else {

@@ -55,7 +55,7 @@ final class LoginAttempt {
   /// The connection has ended.
   void abandon() {
     exchange.close();
-    login.fail("", mechanism(), "the connection ended during the login");
+    login.fail("", mechanism(), "the connection closed during authentication");
     if (owed != null) {
       takeOwed().drop();
     }

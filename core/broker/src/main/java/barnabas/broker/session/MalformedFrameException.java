@@ -24,7 +24,7 @@ public final class MalformedFrameException extends RuntimeException {
     String letters = new String(first, StandardCharsets.ISO_8859_1);
     return new MalformedFrameException(
         letters.matches("GET |POST|HEAD|PUT |OPTI")
-            ? "it speaks HTTP, and this is no web server"
+            ? "it speaks HTTP, but this is a Kafka listener"
             : "a frame of %d bytes; allowed are %d to %d".formatted(length, min, max));
   }
 }

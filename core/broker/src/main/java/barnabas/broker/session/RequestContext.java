@@ -450,7 +450,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     }
     if (throttleMs > 0) {
       if (LOG.isDebugEnabled()) {
-        LOG.debug("{}: over a quota, held back for {} ms", describe(), throttleMs);
+        LOG.debug("{}: quota exceeded, throttled for {} ms", describe(), throttleMs);
       }
       session.mute(throttleMs);
     }

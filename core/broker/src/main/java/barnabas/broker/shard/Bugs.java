@@ -38,7 +38,7 @@ public final class Bugs {
     }
     logged++;
     if (logged <= LOGGED_MAX) {
-      LOG.error("a bug met while {}", doing, bug);
+      LOG.error("internal error while {}", doing, bug);
     }
   }
 }

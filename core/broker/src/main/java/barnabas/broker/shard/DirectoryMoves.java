@@ -81,7 +81,7 @@ public final class DirectoryMoves {
     } else if (target.offline() != null || logs.isOffline(log) || stopped) {
       answer.accept(ErrorCode.KAFKA_STORAGE_ERROR);
     } else if (target == home) {
-      cancel(log, "a client asked for that");
+      cancel(log, "a client requested it");
       answer.accept(ErrorCode.NONE);
     } else if (before != null && before.shelf() == target) {
       answer.accept(ErrorCode.NONE);
@@ -102,7 +102,7 @@ public final class DirectoryMoves {
     if (futures.containsKey(log)) {
       future.discard();
     } else {
-      LOG.info("log {} was being moved to {}; the copy begins anew", log, path);
+      LOG.info("log {} was being moved to {}; restarting the copy", log, path);
       accept(future, _ -> {});
     }
   }
@@ -187,7 +187,7 @@ public final class DirectoryMoves {
 
   private void begin(PartitionLog log, LogRegistry home, FutureLog future) {
     LOG.info(
-        "{}: moves from {} to {} with {} bytes, as a client asked",
+        "{}: moves from {} to {} with {} bytes, as a client requested",
         log.name(),
         home.disk().path(),
         future.path(),
@@ -227,7 +227,7 @@ public final class DirectoryMoves {
   }
 
   private void giveUp(FutureLog future, String reason) {
-    LOG.error("{}: its move to {} is given up: {}", name(future.log()), future.path(), reason);
+    LOG.error("{}: abandoned its move to {}: {}", name(future.log()), future.path(), reason);
     drop(future);
   }
 

@@ -245,7 +245,7 @@ public final class Shard {
     try {
       task.run();
     } catch (RuntimeException bug) {
-      bugs.met("looking at what there is", bug);
+      bugs.met("collecting metrics", bug);
     }
   }
 

@@ -143,7 +143,7 @@ public final class ShardLogs implements Logs {
           LogRegistry home = homeOf.get(id);
           if (home != null && stale.has(id)) {
             LOG.warn(
-                "{}: is in two log directories; the folder in {} lacks nothing, the other one is deleted",
+                "{}: found in two log directories; keeping the complete copy in {}, deleting the other",
                 listener.name(id),
                 home.disk().path());
           }
@@ -212,7 +212,7 @@ public final class ShardLogs implements Logs {
         outcome.done(copy);
       }
       case FileSlice slice -> read(id, slice, outcome);
-      default -> throw new IllegalArgumentException("a payload of a strange kind");
+      default -> throw new IllegalArgumentException("an unexpected payload type");
     }
   }
 

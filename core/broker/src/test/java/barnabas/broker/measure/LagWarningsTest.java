@@ -62,7 +62,7 @@ class LagWarningsTest {
     assertThat(lines)
         .hasSize(2)
         .last()
-        .isEqualTo("group readers in flights-3 is out of retention's way again, at 10");
+        .isEqualTo("group readers in flights-3 is no longer at risk from retention, at 10");
   }
 
   @Test
@@ -95,10 +95,10 @@ class LagWarningsTest {
 
     assertThat(lines.subList(1, 3))
         .containsExactly(
-            "group readers in flights-3 has lost 3 records: retention deleted those before 10, it"
-                + " had read those before 7",
-            "group readers in flights-3 has lost 2 records: retention deleted those before 12, it"
-                + " had read those before 7");
+            "group readers in flights-3 has lost 3 records: retention deleted the records before"
+                + " offset 10, and the group had read only up to 7",
+            "group readers in flights-3 has lost 2 records: retention deleted the records before"
+                + " offset 12, and the group had read only up to 7");
     assertThat(report.lostRecords()).isEqualTo(3);
     assertThat(later.lostRecords()).isEqualTo(5);
   }

@@ -26,7 +26,7 @@ class TransactionWarningsTest {
     look(31, List.of(), new Hold(7, new Start("flights", 0, 40), 1, 31_000));
 
     assertThat(lines.getFirst())
-        .contains("holds 1 record back", "can't be asked")
+        .contains("holds 1 record back", "may be unreachable")
         .doesNotContain("abort");
   }
 
@@ -44,7 +44,7 @@ class TransactionWarningsTest {
                 + " from read_committed consumers, in flights-0 from offset 40, flights-1 from"
                 + " offset 40: it times out at 1970-01-01T00:01:00Z, in 29 s; `barnabas"
                 + " transactions abort ID` ends it now",
-            "transaction 'billing' of producer 7 no longer holds readers back, after more than 31 s");
+            "transaction 'billing' of producer 7 no longer blocks consumers, after more than 31 s");
   }
 
   @Test

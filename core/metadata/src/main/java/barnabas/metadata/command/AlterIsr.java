@@ -48,7 +48,7 @@ public record AlterIsr(int brokerId, long brokerEpoch, List<Change> changes)
       }
       codes.add(code);
     }
-    return elections.decision(List.copyOf(codes), "broker " + brokerId + " says who is in sync");
+    return elections.decision(List.copyOf(codes), "broker " + brokerId + " changed the ISR");
   }
 
   @Override

@@ -99,12 +99,12 @@ public record AlterQuotas(List<Change> changes, boolean validateOnly)
     }
     String ip = entity.ip();
     if (ip != null && entity.parts().size() > 1) {
-      return Verdict.of(INVALID_REQUEST, "An ip has no user and no client-id beside it.");
+      return Verdict.of(INVALID_REQUEST, "An ip entity cannot be combined with a user or a client-id.");
     }
     if (ip != null && !ip.equals(QuotaEntity.DEFAULT) && IpAddress.canonical(ip) == null) {
       return Verdict.of(
           INVALID_REQUEST,
-          "'%s' is not an IP address; names of hosts are not looked up.",
+          "'%s' is not an IP address; host names are not resolved.",
           ConfigRange.shortened(ip));
     }
     for (QuotaEntity.Part part : entity.parts()) {

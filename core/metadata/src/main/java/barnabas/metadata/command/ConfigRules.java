@@ -140,7 +140,7 @@ final class ConfigRules {
     if ((key.type() == ConfigType.CLASS || name.equals("metric.reporters"))
         && !ConfigRange.elements(value).stream()
             .allMatch(each -> each.startsWith("org.apache.kafka."))) {
-      return name + " takes only Kafka's own classes, since no plug-ins are loaded.";
+      return name + " accepts only Kafka's own classes, since no plug-ins are loaded.";
     }
     return key.fault(value);
   }
@@ -185,13 +185,13 @@ final class ConfigRules {
                     && configs.catalogue().broker(name) != null
                     && isWithin(set.get(name), 0))) {
       return Verdict.of(
-          INVALID_REQUEST, "max.connections can't be 0: nobody could connect to change it again.");
+          INVALID_REQUEST, "max.connections can't be 0: no client could connect to change it again.");
     }
     String key = "max.connections.per.ip.overrides";
     boolean excepted = !set.getOrDefault(key, configs.fixed().getOrDefault(key, "")).isBlank();
     return isWithin(set.get("max.connections.per.ip"), 0) && !excepted
         ? Verdict.of(
-            INVALID_REQUEST, "max.connections.per.ip can be 0 only where %s excepts somebody.", key)
+            INVALID_REQUEST, "max.connections.per.ip can be 0 only if %s lists an exception.", key)
         : Verdict.NONE;
   }
 

@@ -80,7 +80,7 @@ public record CreateAcls(List<Acl> acls) implements Command<CreateAcls.Answer> {
     if (added.isEmpty()) {
       return List.of();
     }
-    String created = "ACLs created, as a client asked: " + added.size();
+    String created = "ACLs created by a client: " + added.size();
     long useless = added.stream().filter(acl -> !acl.hasUsableHost()).count();
     long misspelt =
         added.stream()

@@ -86,7 +86,7 @@ public record CreatePartitions(List<Wanted> topics, boolean validateOnly)
     if (topic.internal()) {
       return Verdict.of(
           INVALID_PARTITIONS,
-          "The number of partitions of %s can't change: what it keeps would not be found again.",
+          "The number of partitions of %s can't change: its existing keys would map to other partitions.",
           wanted.name());
     }
     Verdict limits =

@@ -51,7 +51,7 @@ public record DeleteAcls(List<AclFilter> filters) implements Command<DeleteAcls.
         new Answer(Verdict.NONE, deleted),
         events.isEmpty()
             ? List.of()
-            : List.of(Note.info("ACLs deleted, as a client asked: " + events.size())));
+            : List.of(Note.info("ACLs deleted by a client: " + events.size())));
   }
 
   /// Null if it is too much.

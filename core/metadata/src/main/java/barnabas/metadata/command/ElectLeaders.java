@@ -34,7 +34,7 @@ public record ElectLeaders(boolean unclean, @Nullable List<PartitionId> partitio
     }
     return elections.decision(
         new Answer(Verdict.NONE, List.copyOf(results)),
-        unclean ? "unclean elections were asked for" : "the preferred leaders were asked for");
+        unclean ? "unclean elections were requested" : "preferred leader elections were requested");
   }
 
   @Override

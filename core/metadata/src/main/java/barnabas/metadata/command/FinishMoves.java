@@ -19,7 +19,7 @@ public record FinishMoves(List<PartitionId> partitions) implements Command<Verdi
         elections.change(id, _ -> {});
       }
     }
-    return elections.decision(Verdict.NONE, "the leaders that leave are drained");
+    return elections.decision(Verdict.NONE, "the departing leaders are drained");
   }
 
   @Override

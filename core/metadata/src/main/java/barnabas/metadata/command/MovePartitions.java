@@ -57,7 +57,7 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
     }
     return elections.decision(
         new Answer(Verdict.NONE, List.copyOf(verdicts)),
-        reason.isBlank() ? "a reassignment was asked for" : ConfigRange.shortened(reason));
+        reason.isBlank() ? "a reassignment was requested" : ConfigRange.shortened(reason));
   }
 
   @Override

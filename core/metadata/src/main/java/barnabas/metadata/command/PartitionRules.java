@@ -97,7 +97,7 @@ final class PartitionRules {
   /// @param present those that it has; they may stay whatever has become of their brokers
   static Verdict replicas(ClusterImage image, List<Integer> replicas, List<Integer> present) {
     if (replicas.isEmpty()) {
-      return Verdict.of(INVALID_REPLICA_ASSIGNMENT, "A partition must have one replica at least.");
+      return Verdict.of(INVALID_REPLICA_ASSIGNMENT, "A partition must have at least one replica.");
     }
     Set<Integer> added = new TreeSet<>(replicas);
     if (added.size() != replicas.size()) {

@@ -10,7 +10,7 @@ public record SettlePartitions() implements Command<Verdict> {
   public Decision<Verdict> decide(Situation situation) {
     Elections elections = new Elections(situation, List.of());
     elections.settleAll();
-    return elections.decision(Verdict.NONE, "the new controller holds the elections that are due");
+    return elections.decision(Verdict.NONE, "the new controller holds the pending elections");
   }
 
   @Override

@@ -24,7 +24,7 @@ public record TakeProducerIds(int brokerId, long brokerEpoch)
     if (first > Long.MAX_VALUE - BLOCK_IDS) {
       return new Decision<>(
           List.of(),
-          refused(Verdict.of(ErrorCode.UNKNOWN_SERVER_ERROR, "All producer ids are given out.")));
+          refused(Verdict.of(ErrorCode.UNKNOWN_SERVER_ERROR, "The producer ids are exhausted.")));
     }
     return new Decision<>(
         List.of(new ProducerIdsTaken(first + BLOCK_IDS, brokerId, brokerEpoch, List.of())),

@@ -85,7 +85,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
         events.add(new FeatureSet(update.feature(), update.level(), List.of()));
         notes.add(
             Note.info(
-                "%s is at level %d, as a client asked"
+                "%s was set to level %d by a client"
                     .formatted(update.feature(), update.level())));
       }
     }

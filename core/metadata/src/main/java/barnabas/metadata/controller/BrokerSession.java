@@ -79,9 +79,9 @@ final class BrokerSession {
       return "no heartbeat for " + silentMs + " ms";
     }
     if (stalledMs >= STALLED_SESSIONS * timeoutMs) {
-      return "its metadata has not moved for " + stalledMs + " ms";
+      return "its metadata has not advanced for " + stalledMs + " ms";
     }
-    return healthy ? null : "it says that it can't do its work";
+    return healthy ? null : "it reports that it is unhealthy";
   }
 
   /// Whether it may be unfenced.

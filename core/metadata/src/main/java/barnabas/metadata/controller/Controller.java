@@ -162,7 +162,7 @@ public final class Controller {
   private boolean admits(Reply<?> reply, Queue<Undecided> queue) {
     boolean admitted = active && pending.size() + queue.size() < PENDING_MAX;
     if (!admitted) {
-      reply.failed(active ? "too many changes wait already" : "the controller changed", false);
+      reply.failed(active ? "too many metadata changes are pending" : "the controller changed", false);
     }
     return admitted;
   }
@@ -213,7 +213,7 @@ public final class Controller {
       // Nothing has changed yet, so it costs the command and no more.
       return () -> {
         listener.bug(bug);
-        Verdict refusal = Verdict.of(ErrorCode.UNKNOWN_SERVER_ERROR, "The controller met a bug.");
+        Verdict refusal = Verdict.of(ErrorCode.UNKNOWN_SERVER_ERROR, "The controller had an internal error.");
         reply.answered(command.refused(refusal), 0);
       };
     }
@@ -352,7 +352,7 @@ public final class Controller {
         decision.notes().forEach(this::log);
         reply.answered(decision.answer(), committed.index());
       } else if (proposed > 0) {
-        reply.failed("the metadata log took only a part of it", true);
+        reply.failed("the metadata log accepted only a part of it", true);
       } else {
         reject(rejection);
       }

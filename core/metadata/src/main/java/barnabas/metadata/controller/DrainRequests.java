@@ -93,7 +93,7 @@ final class DrainRequests {
       long requestId = round.expect(handovers);
       local.drain(handovers, drained -> answered(requestId, drained));
     } else if (peer == null || !peer.link.isOpen()) {
-      LOG.info("broker {} has no link here, so its leaders stay", leader);
+      LOG.info("broker {} is not connected to the controller, so it keeps its leaderships", leader);
     } else if (peer.drains) {
       List<DrainRequest.Planned> planned = handovers.stream().map(DrainRequests::planned).toList();
       long requestId = round.expect(handovers);

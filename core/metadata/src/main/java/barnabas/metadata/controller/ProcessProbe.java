@@ -101,7 +101,7 @@ final class ProcessProbe implements LinkHandler {
 
   @Override
   public void received(Link link, ByteBuffer message) {
-    throw new MalformedMessageException("an answer to no question");
+    throw new MalformedMessageException("an unexpected response");
   }
 
   @Override

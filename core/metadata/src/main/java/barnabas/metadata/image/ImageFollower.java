@@ -163,6 +163,6 @@ public final class ImageFollower {
   /// Nothing behind it may be applied.
   private void giveUp(MalformedMessageException cause) {
     unreadable = true;
-    failure.accept("the metadata log holds what this release can't read: " + cause.getMessage());
+    failure.accept("the metadata log contains an entry that this release cannot read: " + cause.getMessage());
   }
 }

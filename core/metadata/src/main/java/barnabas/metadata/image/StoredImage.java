@@ -19,7 +19,7 @@ public final class StoredImage {
     } catch (IllegalStateException e) {
       throw new MalformedMessageException("the entries contradict each other: " + e.getMessage());
     } catch (IllegalArgumentException e) {
-      throw new MalformedMessageException("an entry makes no sense: " + e.getMessage());
+      throw new MalformedMessageException("an entry is invalid: " + e.getMessage());
     }
     return draft.image();
   }

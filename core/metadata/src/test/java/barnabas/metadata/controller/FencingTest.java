@@ -103,7 +103,7 @@ class FencingTest {
       session.tick(250, 6, false);
     }
 
-    assertThat(session.fault()).contains("has not moved");
+    assertThat(session.fault()).contains("has not advanced");
   }
 
   @Test

@@ -102,7 +102,7 @@ class EntriesTest {
     assertThat(house.failures)
         .singleElement()
         .asString()
-        .contains("what this release can't read", "version 7");
+        .contains("that this release cannot read", "version 7");
     node.kill();
     House again = new House(node);
     world.run(100_000);

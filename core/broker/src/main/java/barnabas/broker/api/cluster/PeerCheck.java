@@ -86,7 +86,7 @@ final class PeerCheck {
 
     @Override
     public void received(Link link, ByteBuffer message) {
-      throw new MalformedMessageException("an answer to no question");
+      throw new MalformedMessageException("an unexpected response");
     }
 
     @Override

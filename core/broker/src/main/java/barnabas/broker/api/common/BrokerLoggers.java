@@ -30,7 +30,7 @@ public record BrokerLoggers(LogLevels levels, int brokerId) {
         ? null
         : new Verdict(
             ErrorCode.INVALID_REQUEST,
-            "This is broker " + brokerId + "; ask the other for its loggers.");
+            "This is broker " + brokerId + "; send the request to the broker whose loggers it names.");
   }
 
   /// All loggers, or those of these names.
@@ -63,7 +63,7 @@ public record BrokerLoggers(LogLevels levels, int brokerId) {
       return unknown;
     }
     if (operations == null) {
-      return new Verdict(ErrorCode.INVALID_REQUEST, "There is no such operation.");
+      return new Verdict(ErrorCode.INVALID_REQUEST, "Unknown config operation.");
     }
     SortedMap<String, Level> known = levels.all();
     for (Operation operation : operations) {

@@ -78,7 +78,7 @@ public final class Operations {
   public static boolean refusedUnlessBroker(RequestContext context, Shard shard) {
     String forBrokers = shard.interBrokerListener();
     if (forBrokers != null && !forBrokers.equals(context.session().listener())) {
-      String reason = "only brokers may ask this, on listener " + forBrokers;
+      String reason = "only brokers may send this request, on listener " + forBrokers;
       context.noteRefusal(reason);
       context.auditRefusal(CLUSTER_ACTION, Resource.CLUSTER, reason);
     } else if (context.authorizer().allowsAsBroker(context)) {
@@ -87,7 +87,7 @@ public final class Operations {
       context.auditRefusal(
           CLUSTER_ACTION,
           Resource.CLUSTER,
-          "only super.users or an ACL can allow it, and neither does");
+          "the principal is not in super.users, and no ACL allows it");
     }
     context.fail(Resource.CLUSTER.denied(), Resource.DENIED);
     return true;

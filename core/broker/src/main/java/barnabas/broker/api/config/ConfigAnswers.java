@@ -120,7 +120,7 @@ final class ConfigAnswers {
     }
     return switch (key.mark()) {
       case KNOWN -> "a key of Apache Kafka that has no effect here yet";
-      case ACCEPTED -> "a key of Apache Kafka for which there is nothing to do here";
+      case ACCEPTED -> "an Apache Kafka key that does not apply here";
       case SERVED, INTERNAL, HIDDEN -> "";
     };
   }

@@ -61,7 +61,7 @@ final class ConfigChanges {
     if (kind == null) {
       refuse(type, name, "Resources of type " + type + " have no configs here.");
     } else if (operations == null) {
-      refuse(type, name, "There is no such operation.");
+      refuse(type, name, "Unknown config operation.");
     } else if (fault != null) {
       refuse(type, name, fault);
     } else if (kind == ConfigResource.Kind.BROKER) {
@@ -181,7 +181,7 @@ final class ConfigChanges {
         }
         return Cordons.fault(value, List.of()) == null
             ? null
-            : "Only the broker itself takes paths in " + Cordons.KEY + "; others take *.";
+            : "Only the broker itself accepts paths in " + Cordons.KEY + "; other nodes accept only *.";
       }
     }
     return null;

@@ -94,7 +94,7 @@ final class DescribeClientQuotasHandler implements Handler {
       }
     }
     return seen.contains(Part.IP) && seen.size() > 1
-        ? new Verdict(ErrorCode.INVALID_REQUEST, "An ip has no user and no client-id beside it.")
+        ? new Verdict(ErrorCode.INVALID_REQUEST, "An ip entity cannot be combined with a user or a client-id.")
         : Verdict.NONE;
   }
 

@@ -41,7 +41,7 @@ final class ConsumerGroupHeartbeatHandler implements Handler {
       context.answer(
           ConsumerGroupHeartbeatResponse.DEFAULT
               .withErrorCode(ErrorCode.UNSUPPORTED_VERSION.code())
-              .withErrorMessage("The cluster's group.version is 0: it has no consumer protocol."));
+              .withErrorMessage("The consumer group protocol is disabled: the cluster's group.version is 0."));
       return;
     }
     if (context.refusedWithout(READ, Resource.group(request.groupId()))) {

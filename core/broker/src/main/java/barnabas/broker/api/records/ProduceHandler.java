@@ -136,7 +136,7 @@ final class ProduceHandler implements Handler {
     if (hasTransactionalBatch(request)
         && (id == null || !context.allows(Operation.WRITE, Resource.transactionalId(id)))) {
       context.noteRefusal(
-          "a batch of a transaction comes without a transactional id that it may use");
+          "a transactional batch was sent without an authorized transactional id");
       return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
     return request.acks() < -1 || request.acks() > 1
