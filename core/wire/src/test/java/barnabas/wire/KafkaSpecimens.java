@@ -6,8 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Field;
@@ -20,6 +22,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /// Seeded random messages of kafka-clients' own classes. The fields of each version come from
 /// kafka-clients' schemas, so nothing here depends on ours.
 final class KafkaSpecimens {
+  private static final Map<Class<?>, Map<String, Method>> SETTERS = new ConcurrentHashMap<>();
+
   private static final String LETTERS = "abcdefghijkXYZ0189-._ äß\u20ac\u4e2d\ufffd";
 
   private final Random random;
@@ -162,6 +166,12 @@ final class KafkaSpecimens {
   }
 
   static Method setter(Class<?> type, String field) {
+    return SETTERS
+        .computeIfAbsent(type, _ -> new ConcurrentHashMap<>())
+        .computeIfAbsent(field, _ -> findSetter(type, field));
+  }
+
+  private static Method findSetter(Class<?> type, String field) {
     String name = "set" + Character.toUpperCase(field.charAt(0)) + field.substring(1);
     for (Method method : type.getMethods()) {
       if (method.getName().equals(name) && method.getParameterCount() == 1) {

@@ -1,5 +1,7 @@
 package barnabas.wire;
 
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -7,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -16,21 +20,32 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /// Converts a kafka-clients object into our record, field by field and by name, without serializing
 /// it.
 final class Twin {
+  private static final Map<Class<?>, Shape> SHAPES = new ConcurrentHashMap<>();
+
+  /// The result of reflection on one of our records and its kafka-clients class.
+  ///
+  /// @param getters by component; null where kafka-clients has no getter
+  private record Shape(
+      RecordComponent[] components, Method[] getters, Constructor<?> constructor) {}
+
   private Twin() {}
 
   static <R> R of(Message kafka, Class<R> type) {
     try {
-      RecordComponent[] components = type.getRecordComponents();
-      Object[] values = new Object[components.length];
-      Class<?>[] types = new Class<?>[components.length];
-      for (int i = 0; i < components.length; i++) {
-        types[i] = components[i].getType();
-        values[i] =
-            isOnlyOurs(components[i])
-                ? components[i].getAccessor().invoke(type.getField("DEFAULT").get(null))
-                : component(kafka, components[i]);
+      Shape shape = SHAPES.get(type);
+      if (shape == null) {
+        shape = shape(kafka.getClass(), type);
+        SHAPES.put(type, shape);
       }
-      return type.getDeclaredConstructor(types).newInstance(values);
+      Object[] values = new Object[shape.components().length];
+      for (int i = 0; i < values.length; i++) {
+        RecordComponent component = shape.components()[i];
+        values[i] =
+            isOnlyOurs(component)
+                ? component.getAccessor().invoke(type.getField("DEFAULT").get(null))
+                : component(kafka, component, shape.getters()[i]);
+      }
+      return type.cast(shape.constructor().newInstance(values));
     } catch (ReflectiveOperationException e) {
       throw new AssertionError(type.getName(), e);
     }
@@ -49,13 +64,26 @@ final class Twin {
     return kafka;
   }
 
+  private static Shape shape(Class<?> kafka, Class<?> type) throws NoSuchMethodException {
+    RecordComponent[] components = type.getRecordComponents();
+    Class<?>[] types = new Class<?>[components.length];
+    Method[] getters = new Method[components.length];
+    for (int i = 0; i < components.length; i++) {
+      types[i] = components[i].getType();
+      if (!isOnlyOurs(components[i]) && !components[i].getName().equals("unknownTags")) {
+        getters[i] = kafka.getMethod(components[i].getName());
+      }
+    }
+    return new Shape(components, getters, type.getDeclaredConstructor(types));
+  }
+
   private static boolean isOnlyOurs(RecordComponent component) {
     return KeptVersions.FIELDS.contains(component.getName())
         || (component.getDeclaringRecord() == AlterPartitionReassignmentsRequest.class
             && component.getName().equals("reason"));
   }
 
-  private static Object component(Message kafka, RecordComponent component)
+  private static Object component(Message kafka, RecordComponent component, Method getter)
       throws ReflectiveOperationException {
     if (component.getName().equals("unknownTags")) {
       List<UnknownTag> tags = new ArrayList<>();
@@ -64,8 +92,7 @@ final class Twin {
       }
       return tags;
     }
-    Object value = kafka.getClass().getMethod(component.getName()).invoke(kafka);
-    return value(value, component.getGenericType());
+    return value(getter.invoke(kafka), component.getGenericType());
   }
 
   private static Object value(Object value, Type type) {

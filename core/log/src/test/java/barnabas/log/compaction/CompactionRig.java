@@ -209,7 +209,7 @@ final class CompactionRig {
   boolean await(int life, BooleanSupplier condition) {
     boolean came =
         world.runUntil(() -> condition.getAsBoolean() || node.lives() != life, PATIENCE_MS);
-    assertThat(came).as("seed %s: %s", world.seed(), world.lastEvents()).isTrue();
+    assertThat(came).as(() -> "seed " + world.seed() + ": " + world.lastEvents()).isTrue();
     return node.lives() == life;
   }
 

@@ -193,7 +193,9 @@ final class CrashRig {
   boolean await(int life, java.util.function.BooleanSupplier condition) {
     boolean held =
         world.runUntil(() -> node.lives() != life || condition.getAsBoolean(), PATIENCE_MS);
-    assertThat(held).as("seed %s comes to an end\n%s", world.seed(), world.lastEvents()).isTrue();
+    assertThat(held)
+        .as(() -> "seed " + world.seed() + " comes to an end\n" + world.lastEvents())
+        .isTrue();
     return node.lives() == life;
   }
 

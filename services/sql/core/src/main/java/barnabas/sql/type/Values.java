@@ -40,6 +40,10 @@ public final class Values {
 
   /// The approximate size of a value in bytes. A shared part is counted at each occurrence.
   public static long size(@Nullable Object value) {
+    // Large arrays are mostly numbers, and a switch over types is slow until it is fully compiled.
+    if (value instanceof Number) {
+      return VALUE_BYTES;
+    }
     return VALUE_BYTES
         + switch (value) {
           case String text -> text.length();
