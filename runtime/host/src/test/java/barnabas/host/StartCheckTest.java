@@ -57,7 +57,7 @@ class StartCheckTest {
         .containsPattern("\n {2}node.id=7 +\\(KAFKA_NODE_ID\\)\n")
         .contains("ssl.key.password=[hidden]")
         .containsPattern("\n {2}num.partitions=1 +\\(server.properties, line 3\\)\n")
-        .contains("\n  PLAINTEXT at 127.0.0.1:0, clients are told 127.0.0.1:0\n")
+        .contains("\n  PLAINTEXT at 127.0.0.1:0, advertised as 127.0.0.1:0\n")
         .contains("\n  data: not there yet, would be made\n")
         .contains("\n  500 partitions, ")
         .contains("ssl.key.password is set, but no listener has TLS")
