@@ -65,7 +65,8 @@ final class ScriptedSql implements Sql, Cursor, Gate, Caller {
     }
     executed.add(statement);
     if (statement.contains("IF NOT EXISTS")) {
-      return new Answer.Done("stream/`S`/create", "Cannot add stream 'S'.", null, 1);
+      return new Answer.Done(
+          "stream/`S`/create", "Cannot add stream 'S'.", null, 1, List.of(), true);
     }
     if (statement.contains("doubtful")) {
       String commandId = statement.startsWith("INSERT") ? "" : "stream/`S`/create";
