@@ -41,7 +41,7 @@ record AbsentLogs(Set<LogId> ids, List<String> names) {
     return new AbsentLogs(ids, names);
   }
 
-  /// How many they are, and which: "7 partitions (a-0, a-1, a-2, b-0, b-1, …)".
+  /// The count and the first names: "7 partitions (a-0, a-1, a-2, b-0, b-1, …)".
   String inWords() {
     return "%d partition%s (%s%s)"
         .formatted(

@@ -48,7 +48,7 @@ public record ClusterSettings(
         Map.of());
   }
 
-  /// The one that other nodes are told of, null if this node has none.
+  /// The controller listener that is advertised to other nodes; null if this node has none.
   public NodeSettings.@Nullable Listener controllerListener() {
     return controllerListeners.isEmpty() ? null : controllerListeners.getFirst();
   }

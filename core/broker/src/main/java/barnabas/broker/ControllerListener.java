@@ -70,8 +70,8 @@ final class ControllerListener {
     return new Session(desk);
   }
 
-  /// Serves the requests that were held back, unless their clients have logged in by settings that
-  /// no longer count.
+  /// Serves the deferred requests, unless their clients authenticated under settings that no longer
+  /// apply.
   ///
   /// @param changed whether the stored configs differ from the file
   void securityApplied(boolean changed) {
@@ -120,7 +120,7 @@ final class ControllerListener {
         new RequestCounts());
   }
 
-  /// Holds back the admin requests of a secured listener until [#securityApplied].
+  /// Defers the admin requests of a secured listener until [#securityApplied].
   private final class HeldAtStart implements Requests {
     private final Requests apis;
 

@@ -52,7 +52,7 @@ public final class HttpAccess {
         verdict -> then.accept(verdict, ""));
   }
 
-  /// Only finds out who somebody is.
+  /// Authenticates a user, without checking permissions.
   ///
   /// @param then also gets the principal; empty unless the verdict is ALLOWED
   public void login(Address from, byte[] token, BiConsumer<Verdict, String> then) {
@@ -209,7 +209,7 @@ public final class HttpAccess {
     return new Audit.Who(principal, from.toString(), listener, null);
   }
 
-  /// What a request needs.
+  /// A permission that a request needs.
   ///
   /// @param api its name in the audit log
   /// @param operation on the cluster
@@ -217,12 +217,12 @@ public final class HttpAccess {
     public static final Need METRICS = new Need("Metrics", Operation.DESCRIBE);
   }
 
-  /// What a statement needs.
+  /// A topic permission that a statement needs.
   ///
   /// @param audited whether a refusal is
   public record TopicNeed(String api, Operation operation, String topic, boolean audited) {}
 
-  /// What becomes of a request.
+  /// The access decision for a request.
   public enum Verdict {
     ALLOWED,
     /// Its sender has not proven who they are.

@@ -85,13 +85,13 @@ public final class Node {
   private SecurityUpdates securityUpdates = new SecurityUpdates.None();
   private final Consumer<NodeFailure> failed;
 
-  /// @param failed hears, on the quorum's loop, why the node can't go on
+  /// @param failed called on the quorum's loop when the node cannot continue
   public Node(Ports world, NodeSettings settings, Consumer<NodeFailure> failed) {
     this(world, settings, Interception.NONE, failed);
   }
 
   /// @param interception sees each request before it is handled
-  /// @param failed hears, on the quorum's loop, why the node can't go on
+  /// @param failed called on the quorum's loop when the node cannot continue
   public Node(
       Ports world, NodeSettings settings, Interception interception, Consumer<NodeFailure> failed) {
     this.world = world;
@@ -165,7 +165,7 @@ public final class Node {
         loop, new AuthenticationContext(loop, world.work(), world.randomness(), users, audit));
   }
 
-  /// That of a shard's loop, or of the quorum's.
+  /// The authentication context of a shard's loop, or of the quorum's loop.
   AuthenticationContext reception(Loop loop) {
     return Objects.requireNonNull(receptions.get(loop));
   }
@@ -265,7 +265,7 @@ public final class Node {
     world.quorumLoop().post(() -> start.begin(outcome));
   }
 
-  /// Stops cleanly, see [NodeStop]. A start under way ends without an outcome.
+  /// Shuts down cleanly, see [NodeStop]. A startup in progress ends without an outcome.
   ///
   /// @param stopped called on the quorum's loop, last
   public void stop(Runnable stopped) {
@@ -277,7 +277,7 @@ public final class Node {
     world.quorumLoop().post(() -> new NodeStop(this, stopped).begin(start, false));
   }
 
-  /// Gathers what it tells of itself. Callable anywhere.
+  /// Collects a snapshot of the node's metrics. Callable from any thread.
   ///
   /// @param done called on the first loop
   public void survey(Consumer<NodeReading> done) {
@@ -295,8 +295,8 @@ public final class Node {
     return readiness;
   }
 
-  /// Lets a listener hear the metadata on the quorum's loop whenever configs of brokers may have
-  /// changed. To be called before the start.
+  /// Registers a listener that receives the image, on the quorum's loop, whenever broker configs
+  /// may have changed. Call it before the start.
   public void onConfigs(Consumer<ClusterImage> listener) {
     feed.onConfigs(listener);
   }
@@ -316,7 +316,8 @@ public final class Node {
     coordinators.forEach(each -> each.intercept(wrap));
   }
 
-  /// Where it listens, in the order of the settings. On the quorum's loop, once it has started.
+  /// The open listeners, in the order of the settings. Call it on the quorum's loop, after the
+  /// start.
   public List<Network.Listener> listeners() {
     return listening.all();
   }
@@ -343,7 +344,8 @@ public final class Node {
     controllerClient(world.quorumLoop()).submit(command, timeoutMs, answer);
   }
 
-  /// What is seen of the node's logs when it starts. On the quorum's loop, once it has started.
+  /// The log directories that the node opened at startup. Call it on the quorum's loop, after the
+  /// start.
   public List<LogDirectory> directories() {
     return nodeLogs.directories();
   }
@@ -401,7 +403,7 @@ public final class Node {
     return listening;
   }
 
-  /// What stands on each loop, to be used there.
+  /// The shard of each loop. Each must be used on its own loop.
   public List<Shard> shards() {
     return shards;
   }
@@ -418,7 +420,7 @@ public final class Node {
     return logs.get(shard.number());
   }
 
-  /// The desks of a shard, one for each listener.
+  /// A shard's listener contexts, one for each listener.
   List<ListenerContext> desks(Shard shard) {
     return desks.get(shard.number());
   }

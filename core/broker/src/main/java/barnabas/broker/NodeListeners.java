@@ -37,7 +37,7 @@ final class NodeListeners {
     this.world = node.world();
   }
 
-  /// Those for clients and brokers, in the order of the settings.
+  /// The listeners for clients and brokers, in the order of the settings.
   List<Network.Listener> all() {
     return List.copyOf(listeners.values());
   }
@@ -69,7 +69,7 @@ final class NodeListeners {
     }
   }
 
-  /// Opens the controller listeners, if the node has any. Other nodes are told of the first.
+  /// Opens the controller listeners, if the node has any. The first is advertised to other nodes.
   void openController(Runnable opened, Consumer<IOException> failed) {
     List<NodeSettings.Listener> wanted = node.settings().cluster().controllerListeners();
     if (wanted.isEmpty()) {
@@ -105,7 +105,7 @@ final class NodeListeners {
     }
   }
 
-  /// What clients and other brokers are told.
+  /// The endpoints that are advertised to clients and other brokers.
   List<Broker.Endpoint> endpoints() {
     List<Broker.Endpoint> endpoints = new ArrayList<>();
     listeners.forEach(

@@ -48,7 +48,7 @@ final class NodeLogs {
     }
   }
 
-  /// Keeps logs from being begun anew that were in a directory which is gone.
+  /// Prevents the logs of a missing directory from being recreated empty.
   void keepOffline(Set<LogId> missing) {
     for (Shard shard : node.shards()) {
       shard.loop().post(() -> node.logs(shard).keepOffline(missing));
@@ -69,7 +69,7 @@ final class NodeLogs {
     }
   }
 
-  /// Begins the moves between directories anew that the last life did not end.
+  /// Restarts the moves between log directories that the previous process did not finish.
   void resumeMoves() {
     for (LogDirectory directory : directories.values()) {
       for (LogId log : directory.futures()) {

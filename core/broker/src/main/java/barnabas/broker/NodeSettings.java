@@ -127,12 +127,12 @@ public record NodeSettings(
         changed);
   }
 
-  /// Where clients come in.
+  /// A listener for clients.
   ///
   /// @param name the listener's name, such as `PLAINTEXT`
   /// @param network the one that speaks TLS for it; null for the world's
   /// @param bind where it listens; port 0 asks for a free one
-  /// @param advertised what clients are told, null for the address that it listens at
+  /// @param advertised the address that clients are given; null for the bound address
   public record Listener(
       String name,
       ListenerSecurity security,

@@ -65,7 +65,7 @@ final class NodeStart {
     return admitted;
   }
 
-  /// The node stops: a start under way goes no further, and nobody hears of it.
+  /// Abandons a startup in progress because the node is stopping. Its outcome is never reported.
   void abandon() {
     outcome = null;
     registration.stop();
@@ -175,7 +175,7 @@ final class NodeStart {
                                     : "restored")));
   }
 
-  /// Gives the loops the metadata, and opens the desks behind it.
+  /// Publishes the metadata to the loops, then starts to serve requests.
   private void serve() {
     admitted = true;
     node.feed().begin();

@@ -14,8 +14,9 @@ final class NodeStop {
   /// Without a quorum nothing can be handed over, as when all nodes stop together.
   private static final int HAND_OVER_MS_MAX = 3_000;
 
-  /// For so long after the hand-over, clients are told the new leaders. One that is cut off instead
-  /// tries this node again, with growing pauses, until its next Metadata answer comes.
+  /// For this long after the hand-over, the node still redirects clients to the new leaders. A
+  /// client that is disconnected instead retries this node, with backoff, until its next Metadata
+  /// response.
   private static final long REDIRECT_MS = 200;
 
   private static final long DRAIN_CHECK_MS = 5;
@@ -34,7 +35,8 @@ final class NodeStop {
   void begin(NodeStart start, boolean handOver) {
     start.abandon();
     if (!start.isAdmitted()) {
-      // The logs get no mark of a clean stop: the controller has yet to hear of an earlier crash.
+      // No clean-shutdown marker is written: the controller has not yet learned of an earlier
+      // crash.
       node.listening().close();
       leave();
     } else if (handOver) {

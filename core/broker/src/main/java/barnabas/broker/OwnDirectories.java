@@ -48,7 +48,7 @@ final class OwnDirectories {
   private LifeMark mark = new LifeMark(Uuid.ZERO, Uuid.ZERO, 0, 0);
   private boolean turning;
 
-  /// What a directory says of itself.
+  /// The identity and mark that a directory holds.
   private record Found(Uuid id, @Nullable LifeMark mark) {}
 
   OwnDirectories(Node node) {
@@ -60,8 +60,8 @@ final class OwnDirectories {
     return found.values().stream().map(Found::id).toList();
   }
 
-  /// Reads what the directories say of themselves, gives fresh ones an identity, and holds all of
-  /// it against the metadata.
+  /// Reads each directory's identity and mark, gives new directories an identity, and compares all
+  /// with the metadata.
   ///
   /// @param checked called once they may be used; fails if one of them may not
   void check(Outcome<OwnDirectories> checked) {
@@ -164,7 +164,7 @@ final class OwnDirectories {
         .formatted(directory, outdated.firstEntry().getValue(), LifeMark.FILE, directory);
   }
 
-  /// Of the directories that were used in the last life, those that are behind by more than a turn.
+  /// Notes the directories of the last life whose marks lag by more than one turn.
   private void noteThoseBehind(Broker before) {
     SortedMap<Integer, Long> turns = new TreeMap<>();
     found.forEach(
@@ -276,8 +276,8 @@ final class OwnDirectories {
     turning = false;
   }
 
-  /// A turn begins only once all directories bear the last one. One that fails ends the turns: it
-  /// would be behind from then on, and yet of today.
+  /// A turn starts only once all directories hold the previous mark. A failed write ends the turns:
+  /// that directory would then look like an older copy although it is current.
   private void turnLater() {
     if (turning) {
       node.world().quorumLoop().after(TURN_MS, this::turn);
@@ -314,7 +314,7 @@ final class OwnDirectories {
                     Outcome.of(
                         _ -> all.arrived(),
                         cause -> {
-                          // Only the first mark of all takes room that a full disk may not have.
+                          // Only the very first mark needs disk space, which a full disk may lack.
                           if (each.mark() == null && OutOfRoom.causedBy(cause)) {
                             turning = false;
                             all.arrived();

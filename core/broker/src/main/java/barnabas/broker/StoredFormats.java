@@ -22,7 +22,7 @@ final class StoredFormats {
     this.world = world;
   }
 
-  /// Looks at all log directories.
+  /// Checks all log directories.
   ///
   /// @param accepted called once they may be opened; fails if a newer release has written to one
   void accept(Outcome<Ports> accepted) {
@@ -35,9 +35,9 @@ final class StoredFormats {
         Outcome.of(_ -> inEach(DirectoryFormat::upgrade, accepted), accepted::failed));
   }
 
-  /// Does a task in each directory, and goes on when all have done it, or the first has failed.
+  /// Runs a task in each directory, and continues when all have finished or one has failed.
   ///
-  /// @param task says whether it has upgraded the directory
+  /// @param task returns whether it has upgraded the directory
   private void inEach(Disk.Task<Boolean> task, Outcome<Ports> outcome) {
     int[] left = {world.directories().size()};
     for (Ports.Directory directory : world.directories()) {

@@ -18,7 +18,7 @@ import java.util.List;
 
 /// Sends requests to the [ForwardedRequests] of one other node. Owned by the quorum's loop.
 final class Forwarder {
-  /// More than what a message takes besides the asker and the request.
+  /// An upper bound for the size of a message without the requester and the request.
   private static final int ENVELOPE_BYTES = 64;
 
   private final Caller caller;
@@ -38,7 +38,7 @@ final class Forwarder {
     caller.hangUp(reason);
   }
 
-  /// @param leftMs how long the asker will go on trying
+  /// @param leftMs the time for which the requester will keep retrying
   /// @param timeoutMs how long this attempt may take
   <A> void send(
       ControllerRequest<A> request, long term, int leftMs, long timeoutMs, Reply<A> reply) {

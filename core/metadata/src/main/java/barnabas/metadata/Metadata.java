@@ -93,7 +93,7 @@ public final class Metadata {
     consensus.start(new Entrance());
   }
 
-  /// Ends heartbeats and requests, and decides nothing more. The consensus is closed by its owner.
+  /// Stops heartbeats, requests and the controller. The consensus is closed by its owner.
   public void stop() {
     stopped = true;
     stopHeartbeats();
@@ -185,7 +185,7 @@ public final class Metadata {
   /// Keeps this node's broker registered, from the answer to its `RegisterBroker` on. The node
   /// fails if it is unregistered, or another process takes its id.
   ///
-  /// @param healthy asked for each heartbeat; while it says no, the broker is fenced
+  /// @param healthy called for each heartbeat; while it returns false, the broker is fenced
   public void beginHeartbeats(long brokerEpoch, BooleanSupplier healthy) {
     registration = new Registration(brokerEpoch, healthy);
     keepRegistered();
@@ -308,7 +308,7 @@ public final class Metadata {
     requests.controllerChanged();
   }
 
-  /// The listener hears the cause before the refusals that follow from it.
+  /// The listener receives the cause before the errors that follow from it.
   private void fail(NodeFailure reason) {
     if (!stopped) {
       stopped = true;
@@ -320,7 +320,7 @@ public final class Metadata {
   /// This node's broker.
   private record Registration(long brokerEpoch, BooleanSupplier healthy) {}
 
-  /// Where the consensus calls.
+  /// The callbacks of the consensus.
   private final class Entrance implements Consensus.Listener {
     @Override
     public void restored(long index, List<ByteBuffer> pieces) {

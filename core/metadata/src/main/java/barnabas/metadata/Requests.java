@@ -84,7 +84,7 @@ final class Requests {
     List.copyOf(answered).forEach(Errand::deliver);
   }
 
-  /// Ends all requests, and refuses later ones.
+  /// Fails all pending requests, and rejects later ones.
   void stop() {
     stopped = true;
     for (Errand<?> errand : List.copyOf(errands)) {
@@ -95,8 +95,8 @@ final class Requests {
     }
   }
 
-  /// The way to the controller, if that is another node. While none is known, the last one may
-  /// still answer what it was asked.
+  /// The forwarder to the controller, if that is another node. While no controller is known, the
+  /// last one may still answer its pending requests.
   private @Nullable Forwarder route() {
     Peer peer = consensus.leader();
     if (peer == null && !local.isActive()) {

@@ -143,7 +143,7 @@ final class ValueCodec {
     throw new MalformedMessageException("an unknown " + type.getSimpleName());
   }
 
-  /// How a record is taken apart and made.
+  /// The accessors and constructor of a record class.
   private record Shape(List<RecordComponent> components, Constructor<?> constructor) {
     static Shape of(Class<?> type) {
       List<RecordComponent> components = List.of(type.getRecordComponents());

@@ -107,7 +107,7 @@ public final class ApiTable implements Requests {
     }
   }
 
-  /// Tells the client once, so that it does not come back for ever with what can't be served.
+  /// Sends an error before closing, so that the client does not retry forever.
   @Override
   public void failed(RequestContext context, RuntimeException bug) {
     bugs.met("serving " + context.describe(), bug);

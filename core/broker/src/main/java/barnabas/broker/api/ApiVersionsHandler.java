@@ -74,8 +74,8 @@ final class ApiVersionsHandler implements Handler {
     return ApiVersionsResponse.DEFAULT.withErrorCode(error.code());
   }
 
-  /// Only Barnabas's client hears of Barnabas's own APIs. Some proxies look each key up among
-  /// Kafka's, and close the connection at one that is not there.
+  /// Barnabas's own APIs are advertised only to its own client. Some proxies close the connection
+  /// when they see a key that Kafka does not have.
   private List<ApiVersionsResponse.ApiVersion> advertisedTo(String softwareName) {
     return served.stream()
         .filter(key -> key.id() < OWN_KEYS_FROM || softwareName.equals(OWN_SOFTWARE_NAME))

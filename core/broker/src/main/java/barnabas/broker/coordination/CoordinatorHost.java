@@ -84,15 +84,16 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
     return isElected() && !partition.isOffline();
   }
 
-  /// Tells the coordinator something that needs no answer.
+  /// Sends the coordinator a notification, which has no answer.
   void tell(Consumer<T> news) {
     loop.run(() -> news.accept(coordinator));
   }
 
-  /// Puts a question to the coordinator.
+  /// Sends a request to the coordinator.
   ///
-  /// @param refused makes the answer if this broker is not the coordinator, or a bug is met
-  /// @param answer hears once
+  /// @param refused builds the answer if this broker is not the coordinator, or on an internal
+  ///   error
+  /// @param answer called once
   <A> void ask(
       BiConsumer<T, Consumer<A>> question, Function<ErrorCode, A> refused, Consumer<A> answer) {
     if (!leading || stalled) {
@@ -157,8 +158,8 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
     }
   }
 
-  /// Loads the state, again and again while that can't be done: the log may be out of room, and be
-  /// cut at this moment.
+  /// Loads the state, and retries until it succeeds: the disk may be full, and the log being
+  /// truncated.
   ///
   /// @param againMs when to try again, if it can't be done now
   private void load(long againMs) {
@@ -226,7 +227,7 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
       this.answer = answer;
     }
 
-    /// Answers for a coordinator that may have lost the question to a bug.
+    /// Answers for a coordinator that may have lost the request in an internal error.
     void drop() {
       accept(refused.apply(ifDropped));
     }

@@ -126,8 +126,8 @@ public final class Coordinators {
     return verifications;
   }
 
-  /// The groups of the next coordinator here, in the order of `__consumer_offsets` partitions; null
-  /// behind the last.
+  /// The groups of the next coordinator on this loop, in the order of `__consumer_offsets`
+  /// partitions; null after the last.
   ///
   /// @param partition of the coordinator before
   public @Nullable Surveyed surveyBehind(int partition) {
@@ -143,7 +143,7 @@ public final class Coordinators {
   /// @param partition the `__consumer_offsets` partition that they belong to
   public record Surveyed(int partition, List<GroupSurvey> groups) {}
 
-  /// How the transactions stand that are coordinated here.
+  /// A snapshot of the transactions that this loop coordinates.
   public TransactionSurvey surveyTransactions() {
     return TransactionSurvey.sum(
         transactions.here().values().stream().map(host -> host.coordinator().survey()).toList());
@@ -155,8 +155,8 @@ public final class Coordinators {
     verifications = new VerificationSender(shard.loop(), link);
   }
 
-  /// What the image lacks is deleted: whichever coordinator added the partition to a transaction
-  /// knew it, and its successors know more.
+  /// A partition that the image lacks has been deleted: the coordinator that added it to a
+  /// transaction knew it, and its successors have newer metadata.
   private @Nullable Destination destination(PartitionName name) {
     Topic topic = shard.image().topic(name.topic());
     if (topic == null || name.index() >= topic.partitions().size()) {

@@ -9,7 +9,7 @@ final class GuardedLoop implements Loop {
   private final Loop loop;
   private final Consumer<RuntimeException> met;
 
-  /// @param met hears of a bug in place of the loop
+  /// @param met receives an exception in place of the loop
   GuardedLoop(Loop loop, Consumer<RuntimeException> met) {
     this.loop = loop;
     this.met = met;

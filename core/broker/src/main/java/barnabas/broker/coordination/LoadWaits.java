@@ -33,7 +33,7 @@ final class LoadWaits {
     waiting.addLast(task);
   }
 
-  /// Lets all go on. Nobody waits any more, until [#expect].
+  /// Releases all waiting requests. No request waits again until [#expect].
   void release() {
     expected = false;
     Timers.cancel(timer);
@@ -42,7 +42,7 @@ final class LoadWaits {
     released.forEach(Runnable::run);
   }
 
-  /// Says that the next load is worth waiting for.
+  /// Announces that the next load is worth waiting for.
   void expect() {
     expected = true;
   }

@@ -61,7 +61,7 @@ public final class TopicCoordinators<T extends Coordinator> {
         : new PartitionId(known.id(), Coordinator.partitionFor(key, known.partitions().size()));
   }
 
-  /// Who leads and holds that partition; null likewise.
+  /// The leader and replicas of that partition; null likewise.
   public @Nullable PartitionState stateOf(String key) {
     PartitionId id = partitionOf(key);
     return id == null ? null : shard.image().partition(id);
@@ -126,7 +126,7 @@ public final class TopicCoordinators<T extends Coordinator> {
         byLoop -> answers.accept(byLoop.stream().flatMap(List::stream).toList()));
   }
 
-  /// Those on this loop, by their partitions.
+  /// The coordinators on this loop, by partition.
   NavigableMap<Integer, CoordinatorHost<T>> here() {
     return hosts;
   }

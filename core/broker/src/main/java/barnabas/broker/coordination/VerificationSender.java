@@ -38,11 +38,11 @@ public final class VerificationSender {
     this.link = link;
   }
 
-  /// The transaction that a question is about.
+  /// The transaction that a verification is about.
   public record Subject(
       String transactionalId, ProducerIdentity producer, Verification.Kind kind) {}
 
-  /// @param answer hears once, after this call has returned
+  /// @param answer called once, after this call has returned
   public void verify(Subject subject, PartitionName partition, Consumer<Verified> answer) {
     loop.requireCurrent();
     if (gathered.isEmpty()) {

@@ -38,7 +38,7 @@ public final class Durations {
     private final long[] counts;
     private final long sumNanos;
 
-    /// Counts that somebody else made, in groups by powers of two.
+    /// Wraps counts that another component recorded in power-of-two buckets.
     ///
     /// @param byPower how many durations took from 2^i to less than 2^(i+1) ns, for each i
     public static Reading ofPowers(long[] byPower, long sumNanos) {
@@ -54,19 +54,19 @@ public final class Durations {
       this.sumNanos = sumNanos;
     }
 
-    /// How many buckets there are; the last one has no bound.
+    /// The number of buckets; the last one has no upper bound.
     public int buckets() {
       return counts.length;
     }
 
-    /// What a bucket's durations are at most; of the last one without end.
+    /// A bucket's upper bound; infinite for the last one.
     public double boundSeconds(int bucket) {
       return bucket == BUCKETS
           ? Double.POSITIVE_INFINITY
           : (1L << (FIRST_POWER + bucket)) / 1_000_000_000.0;
     }
 
-    /// How many durations are in a bucket and in none before it.
+    /// The number of durations in one bucket, not cumulative.
     public long inBucket(int bucket) {
       return counts[bucket];
     }
@@ -80,7 +80,7 @@ public final class Durations {
       return count;
     }
 
-    /// How long all took together.
+    /// The sum of all durations.
     public double sumSeconds() {
       return sumNanos / 1_000_000_000.0;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestCounts {
   private final @Nullable ApiCounts[] counts = new ApiCounts[ApiKey.values().length];
 
-  /// Those of one API.
+  /// The counters of one API.
   public ApiCounts of(ApiKey key) {
     ApiCounts known = counts[key.ordinal()];
     if (known == null) {
@@ -19,7 +19,7 @@ public final class RequestCounts {
     return known;
   }
 
-  /// As they are now, of the APIs that somebody used.
+  /// A snapshot of the APIs that have been used.
   public List<ApiReading> read() {
     List<ApiReading> readings = new ArrayList<>();
     for (ApiCounts each : counts) {

@@ -27,7 +27,7 @@ public final class TopicReads {
     return readings;
   }
 
-  /// What was given to read of a topic.
+  /// The data that was fetched from one topic.
   ///
   /// @param records as many as there are offsets in what was given; of a compacted topic fewer were
   ///   really there

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 /// @param holds the partitions in which it is open, oldest first; at least one
 public record BlockingTransaction(TransactionSurvey.@Nullable Open holder, List<Hold> holds) {
 
-  /// Stands for the holder while some coordinator can't be asked.
+  /// A placeholder for the holder while some coordinator is unreachable.
   static final TransactionSurvey.Open UNKNOWN = new TransactionSurvey.Open("", -1, "", -1, -1);
 
   /// A transaction in one partition.
   ///
-  /// @param records the offsets from its first one to the high watermark, whoever wrote them
+  /// @param records the number of offsets from its first one to the high watermark, of any producer
   /// @param openMs for how long it has been open there, at most since this process started
   public record Hold(long producerId, Start start, long records, long openMs) {}
 
-  /// Where a transaction begins, which tells it from the next one of its producer.
+  /// The start of a transaction, which distinguishes it from its producer's next one.
   public record Start(String topic, int partition, long offset) {
     @Override
     public String toString() {
@@ -46,7 +46,7 @@ public record BlockingTransaction(TransactionSurvey.@Nullable Open holder, List<
     return holds.getFirst().openMs();
   }
 
-  /// How many records it holds back, in all its partitions.
+  /// The number of records that it blocks, in all its partitions.
   public long records() {
     return holds.stream().mapToLong(Hold::records).sum();
   }

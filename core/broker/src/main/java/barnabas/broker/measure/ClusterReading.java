@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// @param nowMs the wall clock at that moment
 public record ClusterReading(
     ClusterImage image, long appliedIndex, QuorumStatus quorum, long nowMs) {
-  /// That of a node that knows nothing yet.
+  /// The snapshot of a node that has no metadata yet.
   public static final ClusterReading NONE =
       new ClusterReading(
           ClusterImage.EMPTY, 0, new QuorumStatus(-1, 0, 0, List.of(), List.of()), 0);

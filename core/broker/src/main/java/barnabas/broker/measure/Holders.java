@@ -23,7 +23,7 @@ final class Holders {
 
   private final Map<Long, Holder> byProducer = new HashMap<>();
 
-  /// The producers of which every coordinator has told.
+  /// The producers for which every coordinator has answered.
   private final Set<Long> certain;
 
   private final long nowMs;
@@ -66,7 +66,7 @@ final class Holders {
         List.of());
   }
 
-  /// The transaction behind a hold, null if it hangs. What has been open for longer than the
+  /// The transaction that causes a hold; null if it hangs. A hold that is older than the
   /// coordinator's transaction of that producer is left over from an earlier one.
   @Nullable Open of(Hold hold) {
     Holder holder = byProducer.get(hold.producerId());

@@ -33,18 +33,18 @@ public record Lag(
     }
   }
 
-  /// How many records it has not read, of those that are kept; less than 0 if it has committed an
-  /// offset that the partition has not come to.
+  /// The number of retained records that the group has not read; negative if its committed offset
+  /// is beyond the end.
   public long records() {
     return highWatermark - oldest.offset();
   }
 
-  /// Whether the committed offset lies beyond the end, as after a topic was restored or made anew.
+  /// Whether the committed offset is beyond the end, as after a topic was restored or recreated.
   public boolean beyondEnd() {
     return committed > highWatermark;
   }
 
-  /// For how long the oldest record that it has not read has waited; 0 if it has read all.
+  /// The age of the oldest unread record; 0 if the group has read everything.
   public double seconds(long nowMs) {
     long oldestMs = oldest.timestampMs();
     return records() <= 0 || oldestMs < 0 ? 0 : Math.max(0, nowMs - oldestMs) / 1_000.0;

@@ -35,8 +35,8 @@ final class LagPoll {
   /// The most partitions of groups that are looked at; each takes some 200 bytes.
   static final int LAGS_MAX = 20_000;
 
-  /// The most records of a loop's partitions that are read to learn their age. What a look finds
-  /// out, the next one knows.
+  /// The most records of a loop's partitions that one poll reads to learn their age. The next poll
+  /// reuses the results.
   static final int READS_MAX = 1_000;
 
   private final Shard asking;
@@ -47,7 +47,7 @@ final class LagPoll {
   private final List<GroupSurvey> groups = new ArrayList<>();
   private final Map<Lag.Place, Lag> lags = new LinkedHashMap<>();
 
-  /// What the questions are about, by their slots.
+  /// The subject of each query, by slot.
   private final List<Subject> subjects = new ArrayList<>();
 
   private final Map<Integer, Integer> readsByBroker = new HashMap<>();
@@ -58,8 +58,8 @@ final class LagPoll {
   private int asked;
 
   /// @param coordinators those of each loop
-  /// @param before the last look's report, which spares this one some reads
-  /// @param done hears which look has found what
+  /// @param before the last poll's report, which saves this one some reads
+  /// @param done receives the poll and its report
   LagPoll(
       Shard asking,
       List<Coordinators> coordinators,
@@ -78,7 +78,7 @@ final class LagPoll {
   }
 
   /// @param loop whose coordinators' turn it is
-  /// @param behind the partition of the one that was asked last, -1 for none
+  /// @param behind the partition of the coordinator that was polled last, -1 for none
   private void askCoordinator(int loop, int behind) {
     if (loop == coordinators.size()) {
       done.accept(this, report());
@@ -130,7 +130,7 @@ final class LagPoll {
         });
   }
 
-  /// What has to be asked of each broker.
+  /// The queries for each broker.
   private SortedMap<Integer, List<Question>> questions(List<GroupSurvey> of) {
     SortedMap<Integer, List<Question>> questions = new TreeMap<>();
     for (GroupSurvey group : of) {

@@ -83,9 +83,8 @@ final class LagQuestions {
     done.accept(new LagsFound(reads, List.copyOf(findings), List.of()));
   }
 
-  /// Reads on while batches don't count, and leaves half of the reads for the first batches of
-  /// other questions. Goes on by a message, so that records that are at hand don't make the stack
-  /// grow.
+  /// Skips batches that do not count as lag, and leaves half of the reads for the first batches of
+  /// other queries. It continues by a message, so that cached records do not grow the stack.
   private void read(Question question, Partition partition, long offset, Runnable then) {
     reads++;
     Consumer<OldestUnread> goOn =
@@ -141,7 +140,7 @@ final class LagQuestions {
             List.of()));
   }
 
-  /// What the last look found out, if that still holds.
+  /// The last poll's result, if it is still valid.
   private static OldestUnread knownOldest(Question question, long startOffset) {
     Known known = question.known();
     long first = Math.max(question.committed(), startOffset);

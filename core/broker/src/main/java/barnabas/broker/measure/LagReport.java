@@ -27,7 +27,7 @@ public record LagReport(
     return new LagReport(groups, lags, leftOut, nowMs, nanos, records);
   }
 
-  /// Those that retention is about to meet.
+  /// The lags whose unread records retention will soon delete.
   public List<Lag> endangered() {
     return lags.values().stream().filter(Lag::endangered).toList();
   }

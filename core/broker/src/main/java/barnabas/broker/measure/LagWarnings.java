@@ -24,12 +24,12 @@ final class LagWarnings {
     this.lines = lines;
   }
 
-  /// The last look's report.
+  /// The last poll's report.
   LagReport last() {
     return last;
   }
 
-  /// Takes a look's report in, and gives it back with all that was lost until now.
+  /// Processes a poll's report, and returns it with the total of lost records.
   LagReport judge(LagReport found) {
     long lost = last.lostRecords();
     for (Lag lag : found.lags().values()) {
@@ -48,8 +48,8 @@ final class LagWarnings {
     return last;
   }
 
-  /// How many records more than before were deleted that the group had not read, as far as that is
-  /// certain: it may have read them and not said so.
+  /// The number of unread records that were deleted since the last poll, as far as that is certain:
+  /// the group may have read them without committing.
   private long lost(Lag lag, @Nullable Lag earlier) {
     long lost =
         earlier != null && earlier.committed() == lag.committed()

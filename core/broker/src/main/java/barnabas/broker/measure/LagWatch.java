@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class LagWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LagWatch.class);
 
-  /// A look that takes longer has met a bug, and another is begun.
+  /// A poll that takes longer has hit a bug, and another is started.
   private static final long LOOK_NANOS_MAX = 300_000_000_000L;
 
   private final Shard shard;
@@ -36,7 +36,7 @@ public final class LagWatch {
     this.inquiries = inquiries;
   }
 
-  /// Looks now. Whoever asks while a look is under way hears of that one.
+  /// Polls now. A caller during a running poll gets that poll's result.
   public void look(Consumer<LagReport> report) {
     waiting.add(report);
     boolean overdue = loop.nanos() - beganNanos > LOOK_NANOS_MAX;

@@ -31,10 +31,10 @@ public record OldestUnread(long offset, long timestampMs, boolean settled) {
     return new OldestUnread(offset, -1, false);
   }
 
-  /// Looks at the batch at an offset, by reading no more than its header.
+  /// Inspects the batch at an offset, reading only its header.
   ///
-  /// @param found hears of that offset, or of the one behind the batch if it does not count; on the
-  ///   shard's loop, perhaps before this call returns
+  /// @param found receives that offset, or the one after the batch if the batch does not count as
+  ///   lag; on the shard's loop, possibly before this call returns
   static void find(Shard shard, Partition partition, long offset, Consumer<OldestUnread> found) {
     boolean stable = offset < partition.lastStableOffset();
     partition.read(

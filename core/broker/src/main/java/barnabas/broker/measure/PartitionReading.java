@@ -60,7 +60,7 @@ public record PartitionReading(
         partition.counts().read());
   }
 
-  /// Whether a replica is not in sync. Only the leader says so, so that it counts once.
+  /// Whether a replica is out of sync. Only the leader reports it, so that it is counted once.
   public boolean underReplicated() {
     return leading && inSync < settledReplicas;
   }

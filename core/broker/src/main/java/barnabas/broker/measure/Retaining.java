@@ -14,12 +14,13 @@ record Retaining(SegmentFate fate, LogSettings settings, long oldestMs) {
   /// Soon is when a fifth of the time, or of the size, is left.
   private static final int SHARE_LEFT = 5;
 
-  /// Looks are 30 s apart; where retention is short, soon begins earlier, so that one is in time.
+  /// Polls are 30 s apart; with a short retention the warning period starts earlier, so that one
+  /// poll falls into it.
   private static final long LEFT_MS_MIN = 60_000;
 
   static final long NEVER = -1;
 
-  /// When it goes and for what, by its age or by what comes behind it, whichever is first.
+  /// The time and cause of its deletion: by age or by size, whichever is first.
   ///
   /// @param bytesPerSecond how fast the partition grows
   End end(long nowMs, double bytesPerSecond) {
@@ -45,7 +46,7 @@ record Retaining(SegmentFate fate, LogSettings settings, long oldestMs) {
         : NEVER;
   }
 
-  /// When it goes for what comes behind it, [#NEVER] if nothing comes.
+  /// The time of its deletion by size; [#NEVER] if the log does not grow.
   ///
   /// @param bytesPerSecond how fast the partition grows
   long bySizeMs(long nowMs, double bytesPerSecond) {
@@ -68,16 +69,16 @@ record Retaining(SegmentFate fate, LogSettings settings, long oldestMs) {
     return atMs != NEVER && atMs - nowMs < Math.min(leftMs, settings.retentionMs() / 2);
   }
 
-  /// Whether it goes soon for what comes behind it.
+  /// Whether it will soon be deleted by size.
   boolean soonBySize() {
     return settings.retentionBytes() >= 0
         && !fate.active()
         && leftBytes() < settings.retentionBytes() / SHARE_LEFT;
   }
 
-  /// What becomes of the record.
+  /// The expected deletion of the record.
   ///
-  /// @param atMs when it goes, [#NEVER] if nothing says that it will
+  /// @param atMs the time of the deletion; [#NEVER] if none is expected
   /// @param reason the setting that takes it
   record End(long atMs, String reason) {
     /// There is no record.

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// @param oldestMs the age of the oldest one in any partition, 0 if none is open
 public record TransactionReport(
     TransactionSurvey coordinated, List<BlockingTransaction> blocking, long oldestMs) {
-  /// That of a node without transactions.
+  /// The report of a node without transactions.
   public static final TransactionReport NONE =
       new TransactionReport(new TransactionSurvey(0, 0, 0, 0, List.of()), List.of(), 0);
 
   /// Half of the clients' default timeout.
   static final long BLOCKING_MS = 30_000;
 
-  /// Puts together what coordinators and partitions say.
+  /// Combines the state of coordinators and partitions.
   ///
-  /// @param holders finds the transaction behind a hold, null if it hangs
+  /// @param holders finds the transaction that causes a hold; null if it hangs
   static TransactionReport of(
       TransactionSurvey coordinated, List<Hold> holds, Function<Hold, @Nullable Open> holders) {
     long oldestMs = holds.stream().mapToLong(Hold::openMs).max().orElse(0);

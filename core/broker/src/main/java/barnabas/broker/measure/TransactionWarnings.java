@@ -72,7 +72,7 @@ final class TransactionWarnings {
     return null;
   }
 
-  /// @return whether the period had room for it
+  /// @return whether the rate limit allowed it
   private boolean warn(BlockingTransaction one, int count, long nowMs) {
     inPeriod++;
     if (inPeriod <= WARNINGS_MAX) {
@@ -93,7 +93,7 @@ final class TransactionWarnings {
     return inPeriod <= WARNINGS_MAX;
   }
 
-  /// So many records, in words.
+  /// Formats a number of records.
   static String records(long count) {
     return count == 1 ? "1 record" : count + " records";
   }
@@ -116,7 +116,7 @@ final class TransactionWarnings {
     return String.join(", ", named) + (more == 0 ? "" : " and " + more + " more");
   }
 
-  /// The id is a client's text, and so is never part of a command that somebody may paste.
+  /// The id is chosen by a client, so it is never part of a command that a user may paste.
   private static String outlook(BlockingTransaction one, long nowMs) {
     TransactionSurvey.Open holder = one.holder();
     if (holder == null) {

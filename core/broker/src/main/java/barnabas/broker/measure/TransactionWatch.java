@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class TransactionWatch {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionWatch.class);
 
-  /// The most producers that coordinators are asked about in one look.
+  /// The most producers that one poll asks the coordinators about.
   private static final int PRODUCERS_MAX = 10_000;
 
   private final Shard asking;
@@ -39,7 +39,7 @@ public final class TransactionWatch {
     this.inquiries = inquiries;
   }
 
-  /// Looks now.
+  /// Polls now.
   public void look(Consumer<TransactionReport> report) {
     Topic state = asking.image().topic(InternalTopic.TRANSACTION_STATE.topicName());
     if (state == null) {
@@ -53,7 +53,7 @@ public final class TransactionWatch {
             askPartitions(holds -> explain(state, TransactionSurvey.sum(surveys), holds, report)));
   }
 
-  /// Says in the log what is new in a report.
+  /// Logs the changes in a report.
   void warn(TransactionReport report) {
     warnings.judge(report.blocking(), asking.loop().wallMs());
   }

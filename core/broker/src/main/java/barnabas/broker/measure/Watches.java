@@ -36,12 +36,12 @@ public final class Watches {
     return transactions;
   }
 
-  /// Begins to look.
+  /// Starts polling.
   public void start() {
     loop.after(LOOK_MS, this::tick);
   }
 
-  /// Looks no more.
+  /// Stops polling.
   public void stop() {
     stopped = true;
   }

@@ -13,6 +13,6 @@ record Limit(QuotaKey key, QuotaEntity whose, double perSecond) {
     return new Measure(key, whose);
   }
 
-  /// What is measured, and of whom.
+  /// A quota key and the entity that it is measured for.
   record Measure(QuotaKey key, QuotaEntity whose) {}
 }

@@ -40,12 +40,12 @@ final class Limits {
     }
   }
 
-  /// Whether anybody is limited in anything.
+  /// Whether any quota is set.
   boolean any() {
     return !set.isEmpty();
   }
 
-  /// Whether anybody is limited in that.
+  /// Whether any quota with this key is set.
   boolean any(QuotaKey key) {
     return set.contains(key);
   }

@@ -141,7 +141,7 @@ public final class Quotas implements Throttle {
     }
   }
 
-  /// Nobody is held back for a part of a millisecond alone.
+  /// A fraction of a millisecond alone causes no throttling.
   private static int whole(double ms) {
     return ms <= 0 ? 0 : (int) Math.min(Math.ceil(ms), Integer.MAX_VALUE);
   }
@@ -150,7 +150,7 @@ public final class Quotas implements Throttle {
     return shard.loop().nanos();
   }
 
-  /// What is asked of a loop's measures.
+  /// A query of one loop's measured rates.
   private interface Question {
     double ask(Quotas there);
   }

@@ -10,9 +10,8 @@ import barnabas.metadata.config.QuotaKey;
 ///   `controller.quota.window.size.seconds`
 public record RateWindows(int count, int seconds, int mutationSeconds) {
 
-  /// So many seconds' worth may be done at once. Bytes are to flow evenly, so there it is one
-  /// window; work and connections come in heaps, so there it is all windows but one, as with Apache
-  /// Kafka.
+  /// The burst, in seconds' worth of the rate. Bytes should flow evenly, so they get one window;
+  /// requests and connections come in bursts, so they get all windows but one, as in Apache Kafka.
   double secondsAtOnce(QuotaKey key) {
     return switch (key) {
       case PRODUCER_BYTE_RATE, CONSUMER_BYTE_RATE -> seconds;
@@ -22,8 +21,8 @@ public record RateWindows(int count, int seconds, int mutationSeconds) {
     };
   }
 
-  /// So many seconds' worth are paid for at most. Work that was slow once is not held against a
-  /// client for longer than one window.
+  /// The largest debt, in seconds' worth of the rate. One slow request throttles a client for at
+  /// most one window.
   double secondsMax(QuotaKey key) {
     return switch (key) {
       case REQUEST_PERCENTAGE -> secondsAtOnce(key) + seconds;

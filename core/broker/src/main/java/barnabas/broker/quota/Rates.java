@@ -19,7 +19,7 @@ final class Rates {
     this.windows = windows;
   }
 
-  /// Notes that something was done, and gives for how many milliseconds to hold back then.
+  /// Records usage, and returns the resulting throttle time in milliseconds.
   double charge(Limit limit, double amount, long nowNanos) {
     LeakyBucket bucket = bucket(limit, nowNanos);
     bucket.add(nowNanos, limit.perSecond(), windows.secondsMax(limit.key()), amount);

@@ -26,7 +26,7 @@ final class Admission {
     return !arriving && muted == null;
   }
 
-  /// Whether the client is held back, and silent for that reason.
+  /// Whether the client is throttled, and therefore silent.
   boolean isMuted() {
     return muted != null;
   }
@@ -59,8 +59,8 @@ final class Admission {
     }
   }
 
-  /// Lets no further request begin for so long. The client knows of it and should hold back itself
-  /// (KIP-219).
+  /// Starts no further request for this long. The client knows the throttle time and should wait
+  /// too (KIP-219).
   void mute(int ms) {
     long untilNanos = desk.loop().nanos() + ms * 1_000_000L;
     if (muted != null) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class AuthenticationContext {
   private static final long MEMORY_BYTES = 4 << 20;
 
-  /// So many logins of one address can't use up a pool, whatever they send.
+  /// This many authentications from one address cannot exhaust a pool, whatever they send.
   private static final int FIRST_LOGINS_PER_HOST = 4;
 
   private final Loop loop;
@@ -45,7 +45,7 @@ public final class AuthenticationContext {
     return audit;
   }
 
-  /// Something that nobody can guess.
+  /// An unguessable random value.
   public Secret drawSecret() {
     return Secret.random(randomness);
   }

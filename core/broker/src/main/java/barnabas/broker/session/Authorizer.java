@@ -10,10 +10,10 @@ import barnabas.metadata.acl.ResourceType;
 /// The default methods implement a node without ACLs.
 public interface Authorizer {
 
-  /// Everybody may do everything.
+  /// Allows every operation.
   Authorizer ALLOW_ALL = (request, operation, resource) -> true;
 
-  /// @param request says who asks, and from where
+  /// @param request identifies the client and its address
   boolean allows(RequestContext request, Operation operation, Resource resource);
 
   /// Whether the client may do this with at least one resource of the type (KIP-679).
@@ -28,7 +28,7 @@ public interface Authorizer {
         && allows(request, Operation.CLUSTER_ACTION, Resource.CLUSTER);
   }
 
-  /// Why [#allows] says no, for the audit log.
+  /// The reason why [#allows] denies, for the audit log.
   default String reason(RequestContext request, Operation operation, Resource resource) {
     return "the authorizer does not allow it";
   }

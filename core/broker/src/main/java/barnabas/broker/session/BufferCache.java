@@ -16,7 +16,7 @@ import java.util.List;
 public final class BufferCache {
   private static final long ALWAYS_KEPT_BYTES = 256 << 10;
 
-  /// For how many trims a reserve may lie unused. They are 5 s apart.
+  /// The number of trims for which a reserve may stay unused. Trims are 5 s apart.
   private static final int RESERVE_TRIMS = 120;
 
   private final List<ArrayDeque<ByteBuffer>> sizes = new ArrayList<>();
@@ -26,10 +26,10 @@ public final class BufferCache {
   private long keptBytes;
   private long unusedBytes;
 
-  /// What a trim leaves of the unused memory.
+  /// The unused memory that a trim keeps.
   private long reserveBytes = ALWAYS_KEPT_BYTES;
 
-  /// Let go of, and not replaced yet.
+  /// Memory that was dropped and not yet allocated again.
   private long droppedBytes;
 
   /// Trims since half of the reserve was last in use.
@@ -37,7 +37,7 @@ public final class BufferCache {
 
   /// @param smallestBytes the smallest size
   /// @param shift each size is the one before it, shifted by so many bits
-  /// @param count how many sizes; what is larger is not kept
+  /// @param count the number of size classes; larger buffers are not cached
   /// @param keptBytesMax what may lie here
   public BufferCache(int smallestBytes, int shift, int count, long keptBytesMax) {
     this.smallestBytes = smallestBytes;
@@ -66,7 +66,7 @@ public final class BufferCache {
     return bytes.clear();
   }
 
-  /// Takes memory back that nobody looks at any more.
+  /// Returns a buffer that is no longer referenced.
   public void put(ByteBuffer bytes) {
     int size = sizeOf(bytes.capacity());
     boolean fits = size < sizes.size() && bytes.capacity() == bytes(size);
@@ -76,9 +76,10 @@ public final class BufferCache {
     }
   }
 
-  /// Lets go of what was not needed since the last call but for a little, the largest first.
+  /// Drops the buffers that were unused since the last call, largest first, except for a small
+  /// reserve.
   ///
-  /// @return whether there may be more to let go of the next time
+  /// @return whether the next call may have more to drop
   public boolean trim() {
     ageReserve();
     long left = unusedBytes - reserveBytes;

@@ -11,14 +11,14 @@ import java.util.ArrayDeque;
 /// that needs a larger chunk waits. One waiting request may exceed the budget, so that one can
 /// always complete.
 public final class BufferPool {
-  /// What a connection reads into when nothing is known of the next request, in bytes.
+  /// The size of a connection's read buffer when nothing is known about the next request.
   static final int SMALL_BYTES = 16 << 10;
 
   /// The same while memory is short.
   static final int TINY_BYTES = 1 << 10;
 
-  /// What a connection reads into after a request that filled much of a small chunk, while there is
-  /// plenty of memory: several such requests come with one call, and none is moved.
+  /// The size of the read buffer after a request that filled much of a small chunk, while memory is
+  /// plentiful: one read takes several such requests, and none is copied.
   private static final int BULK_BYTES = 256 << 10;
 
   private static final int SIZES = 5;
@@ -72,7 +72,7 @@ public final class BufferPool {
     letGrow();
   }
 
-  /// Whether a request may grow to a chunk of `bytes`. If not, it is told once it may.
+  /// Whether a request may grow to a chunk of `bytes`. If not, it is notified once it may.
   Grant grow(int bytes, Growing growing) {
     if (waiting.isEmpty() && takenBytes + bytes <= budgetBytes) {
       return Grant.GRANTED;
@@ -85,7 +85,7 @@ public final class BufferPool {
     return Grant.LATER;
   }
 
-  /// Counts what a request was promised no more, since it takes it now.
+  /// Releases a request's reservation, since it now takes the memory.
   void redeem(int bytes) {
     takenBytes -= bytes;
   }
@@ -129,12 +129,12 @@ public final class BufferPool {
     return takenBytes >= budgetBytes;
   }
 
-  /// Counts a request that is under way from now on.
+  /// Counts a request as in flight.
   void requestBegins() {
     requests++;
   }
 
-  /// Counts out requests that are under way no more.
+  /// Counts requests as completed.
   void requestsEnd(int count) {
     requests -= count;
     assert requests >= 0 : "more requests ended than began";
@@ -146,13 +146,12 @@ public final class BufferPool {
     return requests >= budgetBytes / BYTES_PER_REQUEST;
   }
 
-  /// Whether somebody waits for memory.
+  /// Whether a request waits for memory.
   boolean isPressed() {
     return !waiting.isEmpty();
   }
 
-  /// Lets go of memory that has not been needed for a while; whether there may be more of it is the
-  /// result.
+  /// Drops memory that has been unused for a while. Returns whether the next call may drop more.
   boolean trim() {
     return shelf.trim();
   }
@@ -162,7 +161,7 @@ public final class BufferPool {
     return takenBytes;
   }
 
-  /// What becomes of a wish for a larger chunk.
+  /// The result of a request for a larger chunk.
   enum Grant {
     GRANTED,
     /// Beyond the budget: the chunk is to be marked with [Chunk#favour].
@@ -170,7 +169,7 @@ public final class BufferPool {
     LATER
   }
 
-  /// Who waits to grow.
+  /// A reader that waits for a larger chunk.
   interface Growing {
     /// `bytes` were set aside for it.
     void mayGrow(int bytes, boolean favoured);

@@ -32,8 +32,8 @@ public final class Chunk {
     }
   }
 
-  /// Keeps the memory from being used again: somebody outside may still read it, such as a disk
-  /// that has not said that its write is over. The collector takes it in the end.
+  /// Prevents the memory from being reused, since another component may still read it, such as a
+  /// disk with an unfinished write. The garbage collector frees it.
   void abandon() {
     abandoned = true;
   }

@@ -32,21 +32,21 @@ final class FrameReader {
   private boolean waiting;
   private boolean closed;
 
-  /// @param granted called when a frame that had to wait for memory may go on
+  /// @param granted called when a frame that waited for memory may continue
   FrameReader(BufferPool pool, int frameBytesMax, Runnable granted) {
     this.pool = pool;
     this.frameBytesMax = frameBytesMax;
     this.granted = granted;
   }
 
-  /// Goes on with other memory and another limit, between two frames.
+  /// Switches to another pool and another limit, between two frames.
   void continueWith(BufferPool nextPool, int nextFrameBytesMax) {
     assert !waiting && promisedBytes == 0 : "a frame is growing";
     pool = nextPool;
     frameBytesMax = nextFrameBytesMax;
   }
 
-  /// Where the next bytes go; there is always room, unless the reader [#isWaiting].
+  /// The buffer for the next read. It always has space, unless the reader [#isWaiting].
   ByteBuffer target() {
     if (chunk == null) {
       chunk = pool.first(lastFrameBytes);
@@ -100,7 +100,7 @@ final class FrameReader {
     return chunk != null && chunk.bytes.position() - count > parsed;
   }
 
-  /// How many frames were given.
+  /// The number of frames returned so far.
   long given() {
     return given;
   }
@@ -110,7 +110,7 @@ final class FrameReader {
     return waiting;
   }
 
-  /// Lets go of a chunk of which every byte was given, since it may be long until the next come.
+  /// Releases a fully consumed chunk, since the next bytes may take long to arrive.
   void rest() {
     Chunk current = chunk;
     if (current != null && !waiting && current.bytes.position() == parsed) {
@@ -119,7 +119,7 @@ final class FrameReader {
     }
   }
 
-  /// Lets go of what was read. Frames that were given stay whole.
+  /// Releases the received bytes. Frames that were already returned stay valid.
   void close() {
     closed = true;
     if (chunk != null) {
@@ -140,8 +140,7 @@ final class FrameReader {
     }
   }
 
-  /// Lets go of a chunk of which nothing is left to read, so that an idle connection holds no
-  /// memory.
+  /// Releases a chunk with nothing left to read, so that an idle connection holds no memory.
   private void settle(Chunk current, int available) {
     boolean used = current.room() < Math.min(ROOM_BYTES_MIN, current.bytes.capacity() / 4);
     if (available == 0 && (current.heldOnce() || used)) {
@@ -189,7 +188,8 @@ final class FrameReader {
     moveTo(larger, current, available);
   }
 
-  /// What this connection may get at once, because it has sent a whole frame of that size before.
+  /// The memory that this connection may get at once, because it has sent a complete frame of that
+  /// size before.
   private int trustedBytes() {
     return (int) Math.min(2L * largestFrameBytes, Integer.MAX_VALUE);
   }

@@ -44,7 +44,7 @@ final class InFlight {
         && (unsentMemoryBytes == 0 || !desk.writers().isShort());
   }
 
-  /// The frame of a response. If too much waits to be sent, whoever reads slowest pays for it.
+  /// Encodes a response. If too many bytes wait to be sent, the slowest reader is disconnected.
   ///
   /// @param left gets its memory when its last byte has left, for [#left]
   List<Payload> frame(
@@ -54,7 +54,7 @@ final class InFlight {
     List<Payload> frame = writers.frame(header, message, version, left);
     unsentMemoryBytes += writers.lentBytes() - before;
     if (writers.isOverfull()) {
-      // What can be sent at once is sent at the end of this turn.
+      // The responses that are ready are sent at the end of this loop iteration.
       desk.loop().post(desk::shed);
     }
     return frame;
@@ -91,7 +91,7 @@ final class InFlight {
     List.copyOf(requests).forEach(RequestContext::hurry);
   }
 
-  /// Nobody waits for their answers any more.
+  /// Discards the requests' responses, since the connection is closed.
   void abandon() {
     for (RequestContext request : requests) {
       request.connectionClosed();

@@ -67,7 +67,7 @@ public final class ListenerContext {
     return open;
   }
 
-  /// Connections that stand.
+  /// The number of open connections.
   public int connections() {
     return sessions.size();
   }

@@ -155,7 +155,7 @@ public final class Login {
 
   /// The attempt has succeeded.
   ///
-  /// @return for how many milliseconds the login counts, 0 for no limit
+  /// @return the session lifetime in milliseconds, 0 for no limit
   long succeed(Offer offer, Accepted accepted) {
     long lifetimeMs = lifetimeMs(offer.reauthMs(), accepted.expiresAtMs());
     deadline.cancel();
@@ -167,7 +167,7 @@ public final class Login {
     return lifetimeMs;
   }
 
-  /// Lets nothing more begin, and tells the audit log of the first failure.
+  /// Blocks further requests, and audits the first failure.
   ///
   /// @param user who the client claimed to be, empty if that is not known
   void fail(String user, String mechanism, String reason) {
@@ -188,7 +188,7 @@ public final class Login {
     loop.after(security.limits().failureDelayMs(), tell);
   }
 
-  /// A login ends with its credential, also on a listener that sets no limit.
+  /// An authentication expires with its credential, even on a listener that sets no limit.
   private long lifetimeMs(long reauthMs, long expiresAtMs) {
     if (expiresAtMs == Accepted.NEVER) {
       return Math.max(0, reauthMs);
@@ -238,7 +238,8 @@ public final class Login {
     }
   }
 
-  /// A handshake of version 0 whose tokens are awaited. A bug that they meet counts as its.
+  /// A version 0 handshake that waits for its tokens. An internal error in a token is attributed to
+  /// it.
   ///
   /// @param chunk to which the request refers, and which therefore still counts against its pool
   private record BareHandshake(RequestContext request, Chunk chunk) {}
@@ -251,7 +252,7 @@ public final class Login {
       return lifetimeMs > 0 && (nowNanos - beganNanos) / 1_000_000 >= lifetimeMs;
     }
 
-    /// Bare tokens could not be told from the other requests and responses.
+    /// Bare tokens could not be distinguished from the other requests and responses.
     boolean isRenewableBy(RequestContext handshake) {
       return lifetimeMs > 0 && handshake.version() > 0;
     }

@@ -8,7 +8,7 @@ final class Pace {
   /// A request may come as slowly as that once its first time is over.
   private static final int FRAME_BYTES_PER_MS_MIN = 16;
 
-  /// How fast a request must come while others wait for memory.
+  /// The minimum arrival rate of a request while others wait for memory.
   private static final int PRESSED_FRAME_BYTES_PER_MS_MIN = 256;
 
   private static final long PRESSED_FRAME_MS = 5_000;
@@ -28,12 +28,12 @@ final class Pace {
     heardNanos = nowNanos;
   }
 
-  /// When it was heard last.
+  /// The time at which the last bytes arrived.
   long heardNanos() {
     return heardNanos;
   }
 
-  /// What comes from now on is of another request than before.
+  /// Marks the start of a new request.
   void frameBegins(long nowNanos) {
     frameBeganNanos = nowNanos;
     frameBytes = 0;
@@ -44,7 +44,7 @@ final class Pace {
     frameBytes += bytes;
   }
 
-  /// What is wrong with a request that has begun and not ended; null if it may take longer.
+  /// The timeout message for an incomplete request; null if it still has time.
   @Nullable String slowness(long nowNanos) {
     long ms = frameMs(nowNanos);
     int bytesPerMs =
@@ -54,7 +54,7 @@ final class Pace {
         : null;
   }
 
-  /// What is wrong with a request that waits for memory; null if it may wait longer.
+  /// The timeout message for a request that waits for memory; null if it may wait longer.
   @Nullable String starvation(long nowNanos) {
     long ms = frameMs(nowNanos);
     return ms > firstFrameMs() + desk.limits().frameTimeoutMs()
@@ -62,7 +62,7 @@ final class Pace {
         : null;
   }
 
-  /// Whether nobody has spoken for so long that nobody is there.
+  /// Whether the connection has exceeded its idle timeout.
   boolean isIdle(long nowNanos) {
     return (nowNanos - heardNanos) / 1_000_000 > desk.limits().idleMsMax();
   }

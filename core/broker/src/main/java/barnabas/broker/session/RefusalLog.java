@@ -35,7 +35,7 @@ public final class RefusalLog {
     add("closed " + client + ": " + reason);
   }
 
-  /// A client hears that what it wants is not to be had, whatever it tries.
+  /// Logs a client that received an error which no retry can overcome.
   ///
   /// @param client who, fit for a line of a log
   void refused(String client, String reason) {

@@ -59,7 +59,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
   private long responseBytes;
   private int heldBackMs;
 
-  /// @param body stands behind the header
+  /// @param body positioned after the header
   private RequestContext(
       Session session,
       ApiKey key,
@@ -81,7 +81,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     this.timeline = new Timeline(desk.loop(), counts, session.heardNanos(), beganNanos);
   }
 
-  /// A stranger's client id stays on the heap for the audit log, and could take 64 KiB of it.
+  /// An unauthenticated client's id stays on the heap for the audit log, and could take 64 KiB.
   private static String kept(Session session, String clientId) {
     return clientId.length() > LOGGED_CHARACTERS_MAX && session.isStranger()
         ? printable(clientId)
@@ -100,8 +100,8 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     return new RequestContext(session, key, header, frame, reader, nowNanos);
   }
 
-  /// A header of ApiVersions in a version that nobody knows yet may have any form behind its first
-  /// eight bytes (KIP-511).
+  /// An ApiVersions header of an unknown version may have any format after its first eight bytes
+  /// (KIP-511).
   private static RequestHeader header(ApiKey key, ByteBuffer frame, Reader reader) {
     short version = frame.getShort(2);
     if (key == ApiKey.API_VERSIONS && !key.serves(version)) {
@@ -118,12 +118,12 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     return version;
   }
 
-  /// What the client calls itself, empty if nothing.
+  /// The client id; empty if there is none.
   public String clientId() {
     return clientId;
   }
 
-  /// The request behind its header, to be read once.
+  /// The request's body, to be read once.
   public Reader body() {
     return body;
   }
@@ -145,13 +145,13 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     return session.who(session.principal().toString(), clientId);
   }
 
-  /// Whose quotas count.
+  /// The user whose quotas apply.
   private String user() {
     return session.principal().name();
   }
 
-  /// Whether the client may do this; if not, the audit log is told. Every handler asks, on the
-  /// connection's loop, before it acts or tells whether the resource exists.
+  /// Whether the client may do this; a denial is audited. Every handler calls it, on the
+  /// connection's loop, before it acts or reveals whether the resource exists.
   public boolean allows(Operation operation, Resource resource) {
     boolean allowed = may(operation, resource);
     if (!allowed) {
@@ -197,7 +197,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     onAllowedAnswer = task;
   }
 
-  /// How many bytes the client may read at once.
+  /// The most bytes that the client may fetch at once.
   ///
   /// @param wantedBytes what it may read without quotas
   public int fetchBytesMax(int wantedBytes) {
@@ -206,9 +206,10 @@ public final class RequestContext implements Consumer<ByteBuffer> {
 
   /// Asks whether the client may have so many partitions made or deleted now.
   ///
-  /// @param refusable whether it can be refused; else it may, and is held back after it
-  /// @param refused called on this loop, possibly at once, with whether it may not; the answer then
-  ///   says for how long
+  /// @param refusable whether the request can be rejected; otherwise it is allowed, and the client
+  ///   is throttled afterwards
+  /// @param refused called on this loop, possibly at once, with whether it is rejected; the
+  ///   response then has the throttle time
   public void mutates(int partitions, boolean refusable, Consumer<Boolean> refused) {
     throttle()
         .mutate(
@@ -222,7 +223,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
             });
   }
 
-  /// Says how many bytes of records the answer has, for the client's quota.
+  /// Records the bytes of records in the response, for the client's quota.
   public void reads(long bytes) {
     readBytes = bytes;
   }
@@ -242,14 +243,14 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     session.inFlight().hurry();
   }
 
-  /// Keeps the bytes of this request from being used again, since somebody may still read them
-  /// after the answer.
+  /// Prevents this request's buffer from being reused, since another component may still read it
+  /// after the response.
   public void keepBytes() {
     chunk.abandon();
   }
 
-  /// Lets go of the bytes of this request, of which nothing is used any more, since the answer may
-  /// take long.
+  /// Releases this request's buffer early, since it is no longer used and the response may take
+  /// long.
   public void releaseBytes() {
     if (!bytesReleased) {
       bytesReleased = true;
@@ -286,8 +287,8 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     answer(message);
   }
 
-  /// Takes a step on this request's way, on its connection's loop. A bug that is met there ends the
-  /// request and its connection, and nothing else.
+  /// Runs a step of this request on its connection's loop. An exception there fails only this
+  /// request and its connection.
   public void step(Runnable step) {
     boolean timed = throttle().timesRequests() && timeline.turnBegins();
     try {
@@ -306,20 +307,20 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     settle(null, version);
   }
 
-  /// Closes the connection for what the client sent, and says so in the log.
+  /// Closes the connection because of invalid input, and logs the reason.
   public void refuse(String reason) {
     session.desk().refusals().closed(describe(), reason);
     close(reason);
   }
 
-  /// Says in the log which software the client is.
+  /// Logs the client's software name and version.
   public void noteSoftware(String name, String softwareVersion) {
     if (LOG.isDebugEnabled()) {
       LOG.debug("{}: is {} {}", describe(), printable(name), printable(softwareVersion));
     }
   }
 
-  /// Says in the log that the client's answer is an error that ends its attempt.
+  /// Logs that the client receives an error which is fatal to its attempt.
   public void noteRefusal(String reason) {
     session.desk().refusals().refused(describe(), reason);
   }
@@ -334,12 +335,12 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     session.close(reason);
   }
 
-  /// The client and the request in words, for logs.
+  /// Describes the client and the request, for logs.
   public String describe() {
     return key + " v" + version + " from " + session.client() + " (" + printable(clientId) + ")";
   }
 
-  /// What a stranger calls itself, fit for a line of a log.
+  /// Sanitizes a name that a client has chosen, for a log line.
   private static String printable(String text) {
     StringBuilder printable = new StringBuilder();
     int end = Math.min(text.length(), LOGGED_CHARACTERS_MAX);
@@ -372,7 +373,8 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     return response != null;
   }
 
-  /// Holds its memory once more, for whoever keeps the request beyond its answer.
+  /// Adds a reference to the request's buffer, for a caller that keeps the request after its
+  /// response.
   Chunk holdChunk() {
     chunk.hold();
     return chunk;
@@ -432,7 +434,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
                     }));
   }
 
-  /// @param throttleMs for how long the client is held back
+  /// @param throttleMs the client's throttle time
   private void complete(@Nullable ResponseMessage message, short responseVersion, int throttleMs) {
     List<Payload> payloads =
         message == null ? List.of() : frame(message, responseVersion, throttleMs);

@@ -12,6 +12,6 @@ public interface Requests {
   /// of what it asks.
   void refuse(RequestContext request, ErrorCode error, String message);
 
-  /// Ends a request that a bug was met with, and its connection.
+  /// Fails a request after an internal error, and closes its connection.
   void failed(RequestContext request, RuntimeException bug);
 }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class Session implements ConnectionHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
-  /// How many requests are begun, and for how long, before others on the loop have their turn.
+  /// The most requests that are started, and the longest time, before the session yields the loop.
   private static final int BEGUN_AT_ONCE_MAX = 16;
 
   private static final long BEGINNING_NANOS_MAX = 100_000;
@@ -50,7 +50,7 @@ public final class Session implements ConnectionHandler {
   private boolean turnedAway;
   private boolean fetchRefused;
 
-  /// @param desk what all sessions of a listener on this loop have in common
+  /// @param desk the state that all sessions of a listener on this loop share
   public Session(ListenerContext desk) {
     this.desk = desk;
     this.frames =
@@ -98,7 +98,7 @@ public final class Session implements ConnectionHandler {
     audit().loggedIn(who(proved.toString(), clientId), mechanism);
   }
 
-  /// Who the client is; anonymous without a login or a certificate.
+  /// The client's principal; anonymous without SASL or a certificate.
   public Principal principal() {
     return principal;
   }
@@ -175,7 +175,7 @@ public final class Session implements ConnectionHandler {
     attachments.forEach(each -> detach(each.getClass()));
   }
 
-  /// Notes whether the client was told to find another leader, of which this broker knows none.
+  /// Notes whether the client was redirected to another leader that this broker does not know.
   public void turnedAway(boolean was) {
     turnedAway = was;
   }
@@ -245,8 +245,8 @@ public final class Session implements ConnectionHandler {
     return desk.listener();
   }
 
-  /// Closes the connection; what waits to be sent is dropped. Requests that are under way go on,
-  /// and their answers reach nobody.
+  /// Closes the connection and drops the unsent responses. In-flight requests continue, and their
+  /// responses are discarded.
   public void close(String reason) {
     if (!closing && connection != null) {
       closing = true;
@@ -282,12 +282,12 @@ public final class Session implements ConnectionHandler {
     return pace.heardNanos();
   }
 
-  /// Whether nobody waits for answers any more.
+  /// Whether the connection is closing, so that no more responses are expected.
   public boolean isClosing() {
     return closing || ending;
   }
 
-  /// Closes the connection for what the client sent or failed to send, and says so in the log.
+  /// Closes the connection because of invalid or missing input, and logs the reason.
   void refuse(String reason) {
     if (!closing) {
       desk.refusals().closed(whoAndWhere(), reason);
@@ -295,8 +295,7 @@ public final class Session implements ConnectionHandler {
     close(reason);
   }
 
-  /// Closes the connection if a frame has begun long ago and its bytes hardly come, or nobody has
-  /// spoken for long.
+  /// Closes the connection if a frame is arriving too slowly, or if it has been idle for too long.
   void sweep(long nowNanos) {
     String fault = null;
     if (frames.inFrame(0) && !paused) {
@@ -422,8 +421,8 @@ public final class Session implements ConnectionHandler {
     }
   }
 
-  /// Goes on in another turn: others have theirs before, and what was queued in this one may all
-  /// leave at its end, and then nobody says drained.
+  /// Continues in a later loop iteration, so that others run first. The queued responses may all be
+  /// sent at the end of this iteration, and then `drained` is never called.
   void pumpLater() {
     if (!pumpsLater) {
       pumpsLater = true;

@@ -14,25 +14,26 @@ public interface Throttle {
 
   /// Notes what a request cost, before it is answered.
   ///
-  /// @param throttleMs hears for how long the client is to be held back, 0 for not at all
+  /// @param throttleMs receives the client's throttle time, 0 for none
   void charge(Cost cost, IntConsumer throttleMs);
 
-  /// How many bytes a client may read at once.
+  /// The most bytes that the client may fetch at once.
   ///
   /// @param wantedBytes what it may read without quotas
   int fetchBytesMax(String user, String clientId, int wantedBytes);
 
   /// Asks whether a client may have so many partitions made or deleted now.
   ///
-  /// @param refusable whether it can be refused (KIP-599); else it may, and is held back after it
-  /// @param waitMs hears 0 if it may, else in how many milliseconds it might
+  /// @param refusable whether the request can be rejected (KIP-599); otherwise it is allowed, and
+  ///   the client is throttled afterwards
+  /// @param waitMs receives 0 if it is allowed, otherwise the milliseconds until it may be
   void mutate(String user, String clientId, int partitions, boolean refusable, IntConsumer waitMs);
 
   /// Asks whether a host may open one more connection now.
   ///
-  /// @param waitMs hears 0 if it may, else in how many milliseconds it might
+  /// @param waitMs receives 0 if it is allowed, otherwise the milliseconds until it may be
   void connect(String host, IntConsumer waitMs);
 
-  /// How long a connection waits to be let in.
+  /// The longest time that a connection waits to be admitted.
   int longestWaitMs();
 }

@@ -45,7 +45,7 @@ final class Timeline {
     }
   }
 
-  /// The loop takes it up again in a turn behind its handling.
+  /// Marks that the loop resumes the request in a later iteration than its handling.
   ///
   /// @return whether it does, since it was not at work on it already
   boolean turnBegins() {
@@ -63,7 +63,7 @@ final class Timeline {
     laterTurnsNanos += loop.nanos() - turnBeganNanos;
   }
 
-  /// For how long the loop has worked on it so far.
+  /// The loop's time on this request so far.
   long workedNanos() {
     if (!handled) {
       return loop.nanos() - beganNanos;

@@ -17,7 +17,7 @@ sealed interface TokenReply {
   /// @param lifetimeMs 0 for no limit
   void accept(byte[] token, long lifetimeMs);
 
-  /// Ends the connection.
+  /// Closes the connection.
   void refuse(String message);
 
   /// The connection has ended.

@@ -56,8 +56,7 @@ public final class WriterPool {
     shelf.put(memory);
   }
 
-  /// Lets go of memory that has not been needed for a while; whether there may be more of it is the
-  /// result.
+  /// Drops memory that has been unused for a while. Returns whether the next call may drop more.
   boolean trim() {
     return shelf.trim();
   }

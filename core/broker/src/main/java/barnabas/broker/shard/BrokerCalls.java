@@ -36,7 +36,7 @@ public final class BrokerCalls {
 
   /// Offers a service on a shard.
   ///
-  /// @param handler takes a question, and answers it once, on the shard's loop
+  /// @param handler receives a call and answers it once, on the shard's loop
   public static void serve(
       Shard shard, Service service, BiConsumer<BrokerMessage, Consumer<BrokerMessage>> handler) {
     Callee callee =
@@ -45,7 +45,7 @@ public final class BrokerCalls {
     shard.links().serve(service, () -> callee);
   }
 
-  /// What to throw at a message that has no place where it came. It closes the link.
+  /// The exception for an unexpected message. It closes the link.
   public static MalformedMessageException misplaced(BrokerMessage message) {
     return new MalformedMessageException("message " + message.id() + " is not expected here");
   }

@@ -26,7 +26,7 @@ public final class Bugs {
     this.intervalBeganNanos = loop.nanos();
   }
 
-  /// A bug was met, and contained.
+  /// Reports an unexpected exception that was contained.
   ///
   /// @param doing what was being done, and for whom
   public void met(String doing, RuntimeException bug) {

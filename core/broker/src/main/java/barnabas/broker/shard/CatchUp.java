@@ -43,7 +43,7 @@ public final class CatchUp {
     return controllerId;
   }
 
-  /// @param task hears whether the image is up to date, possibly before this call returns
+  /// @param task receives whether the image is up to date, possibly before this call returns
   public void then(Consumer<Boolean> task) {
     if (state == State.OVERDUE || waiting.size() >= WAITING_MAX || shard.imageIndex() < 0) {
       task.accept(false);
@@ -53,7 +53,7 @@ public final class CatchUp {
     readIfWanted();
   }
 
-  /// The same for a client's question, which also waits for [ExpectedFencings].
+  /// The same for a client's request, which also waits for [ExpectedFencings].
   public void beforeDescribing(Runnable task) {
     then(_ -> shard.fencings().then(task));
   }

@@ -34,7 +34,7 @@ public final class DirectoryMoves {
   /// All moves that were accepted and have not ended.
   private final Map<LogId, FutureLog> futures = new HashMap<>();
 
-  /// Those that have an empty folder, and wait for their turn or for their log to open.
+  /// The moves that have an empty target folder, and wait for their turn or for their log to open.
   private final Map<LogId, FutureLog> ready = new LinkedHashMap<>();
 
   private final ArrayDeque<Runnable> afterSwitch = new ArrayDeque<>();
@@ -96,7 +96,7 @@ public final class DirectoryMoves {
     }
   }
 
-  /// Begins a move anew whose folder a start has found.
+  /// Restarts a move whose target folder was found at startup.
   public void resume(LogId log, String path) {
     var future = new FutureLog(log, Objects.requireNonNull(logs.shelf(path)));
     if (futures.containsKey(log)) {
@@ -132,7 +132,7 @@ public final class DirectoryMoves {
     return futures.get(future.log()) == future;
   }
 
-  /// Runs a task at once, or, if a log's move is in its last step, behind that.
+  /// Runs a task at once or, if the log's move is in its last step, after that step.
   void afterSwitch(LogId log, Runnable task) {
     LogMove move = underWay(log);
     if (move != null && move.isDecided()) {

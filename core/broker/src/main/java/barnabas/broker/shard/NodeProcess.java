@@ -40,7 +40,7 @@ public interface NodeProcess {
 
   /// The release that is installed now, and that accepts the node's settings and folders.
   ///
-  /// @param release empty if it does not tell its name
+  /// @param release empty if the release does not report its name
   /// @param levelMax the highest level of `barnabas.version` that it knows
   /// @param takeOver begins to stop the node and to start that release, and returns at once
   record Successor(String release, short levelMax, Runnable takeOver) {}

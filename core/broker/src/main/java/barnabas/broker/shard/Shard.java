@@ -112,8 +112,8 @@ public final class Shard {
     return interBrokerListener;
   }
 
-  /// Where another broker takes links, or null. That is its own inter-broker listener, which
-  /// differs from this broker's while a cluster changes to another.
+  /// The address at which another broker accepts links, or null. It is that broker's own
+  /// inter-broker listener, which differs from this broker's while a cluster switches listeners.
   public @Nullable Peer peer(int brokerId) {
     Broker broker = image.brokers().get(brokerId);
     Broker.Endpoint endpoint =
@@ -145,7 +145,7 @@ public final class Shard {
     return imageIndex;
   }
 
-  /// What this broker's configuration says, as this loop knows it.
+  /// This broker's settings, as of this loop's image.
   public BrokerSettings settings() {
     return settings;
   }
@@ -155,7 +155,7 @@ public final class Shard {
     return partitions;
   }
 
-  /// Where the logs of this loop's partitions are.
+  /// The logs of this loop's partitions.
   public Logs logs() {
     return logs;
   }
@@ -190,7 +190,7 @@ public final class Shard {
     return writers;
   }
 
-  /// What may be kept here for clients.
+  /// This loop's heap budget for client state.
   public HeapShares heap() {
     return heap;
   }
@@ -200,7 +200,7 @@ public final class Shard {
     return refusals;
   }
 
-  /// Bugs that were met on this loop.
+  /// The reporter of unexpected exceptions on this loop.
   public Bugs bugs() {
     return bugs;
   }
@@ -210,7 +210,7 @@ public final class Shard {
     return requests;
   }
 
-  /// What this loop's connections were given to read.
+  /// The fetch counters of this loop's connections.
   public TopicReads reads() {
     return reads;
   }

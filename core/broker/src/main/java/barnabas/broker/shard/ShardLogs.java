@@ -64,17 +64,17 @@ public final class ShardLogs implements Logs {
     }
   }
 
-  /// Keeps logs from being begun anew that were in a directory which is gone.
+  /// Prevents the logs of a missing directory from being recreated empty.
   public void keepOffline(Set<LogId> missing) {
     keptOffline.addAll(missing);
   }
 
-  /// Says by their paths which directories get no new logs.
+  /// Sets the paths of the directories that get no new logs.
   void cordon(Predicate<String> paths) {
     cordoned = paths;
   }
 
-  /// The shelf of the directory with that path, null if there is none.
+  /// The log registry of the directory with that path; null if there is none.
   @Nullable LogRegistry shelf(String path) {
     return shelves.stream()
         .filter(each -> each.disk().path().equals(path))
@@ -82,7 +82,7 @@ public final class ShardLogs implements Logs {
         .orElse(null);
   }
 
-  /// Where a log is, null if nowhere.
+  /// The directory of a log; null if it has none.
   @Nullable LogRegistry homeOf(LogId log) {
     return homeOf.get(log);
   }

@@ -16,7 +16,7 @@ public record Access(Reason reason, @Nullable Acl acl) {
     return reason == Reason.SUPER_USER || reason == Reason.ALLOWED_BY_ACL;
   }
 
-  /// The reason in words, for operators. Clients are not told it.
+  /// The reason as text, for operators. It is not sent to clients.
   public String explanation() {
     return switch (reason) {
       case SUPER_USER -> "the principal is in super.users";

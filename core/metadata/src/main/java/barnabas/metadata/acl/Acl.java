@@ -73,7 +73,7 @@ public record Acl(
     return host.equals(ANY_HOST) || IpAddress.isSubnet(host);
   }
 
-  /// Whether it has a say when its principal wants to do this from that address.
+  /// Whether it applies to this operation by its principal from that address.
   boolean appliesTo(Operation wanted, String address) {
     return isAbout(wanted)
         && (host.equals(ANY_HOST) || host.equals(address) || IpAddress.isIn(address, host));

@@ -58,12 +58,12 @@ public final class Acls {
     return all.sorted();
   }
 
-  /// Those that a filter selects. The ACLs of one pattern are neighbours.
+  /// The ACLs that match a filter. Those of one pattern are adjacent.
   public List<Acl> matching(AclFilter filter) {
     return candidates(filter).stream().filter(filter::matches).toList();
   }
 
-  /// Those that have to be looked at to find what a filter selects.
+  /// The ACLs that must be tested against a filter.
   public Collection<Acl> candidates(AclFilter filter) {
     AclIndex index = filter.principal() == null ? all : naming(filter.principal());
     return filter.type() == null || filter.name() == null

@@ -12,9 +12,9 @@ public final class IpAddress {
 
   private IpAddress() {}
 
-  /// One way of writing for each address (four decimal numbers, or eight hexadecimal ones without
-  /// any zeros in front); null if it is none. What says which link it belongs to (`%eth0`) is left
-  /// out, and an IPv4 address inside an IPv6 one (`::ffff:10.0.0.1`) is that IPv4 address.
+  /// The canonical form of an address (four decimal numbers, or eight hexadecimal ones without
+  /// leading zeros); null if it is invalid. A zone (`%eth0`) is dropped, and an IPv4-mapped address
+  /// (`::ffff:10.0.0.1`) becomes that IPv4 address.
   public static @Nullable String canonical(String text) {
     int[] groups = parse(text);
     if (groups == null) {

@@ -39,7 +39,7 @@ public enum Operation implements Coded {
     return 1 << code;
   }
 
-  /// Whether whoever is allowed this is allowed the other too. A denial implies nothing.
+  /// Whether allowing this operation also allows the other. A denial implies nothing.
   boolean implies(Operation other) {
     return other == DESCRIBE
         ? this == READ || this == WRITE || this == DELETE || this == ALTER

@@ -6,7 +6,7 @@ import barnabas.wire.ErrorCode;
 public record Resource(ResourceType type, String name) {
   public static final Resource CLUSTER = new Resource(ResourceType.CLUSTER, "kafka-cluster");
 
-  /// What is said beside the error of [#denied], where an answer has a place for words.
+  /// The error message that accompanies [#denied], if the response has a field for one.
   public static final String DENIED = "Authorization failed.";
 
   public static Resource topic(String name) {

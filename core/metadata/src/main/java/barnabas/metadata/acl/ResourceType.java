@@ -42,7 +42,7 @@ public enum ResourceType implements Coded {
     return code;
   }
 
-  /// What can be done with such a resource, as fields of authorized operations have it (KIP-430).
+  /// The operations on this type of resource, as reported in authorized operations (KIP-430).
   public List<Operation> operations() {
     return switch (this) {
       case TOPIC ->

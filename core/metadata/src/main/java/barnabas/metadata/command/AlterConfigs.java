@@ -48,7 +48,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
   /// The changes of one resource.
   public record Change(ConfigResource resource, List<Operation> operations) {}
 
-  /// What to do with one key.
+  /// An operation on one key.
   public record Operation(String key, Deed deed, @Nullable String value) {
     /// Without the value, which may be a password.
     @Override
@@ -61,7 +61,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
   public enum Deed {
     /// Gives it a value.
     SET,
-    /// Takes it away, so that the default counts.
+    /// Removes the key, so that the default applies.
     DELETE,
     /// Adds elements to a list.
     APPEND,
@@ -74,10 +74,10 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     }
   }
 
-  /// What became of each resource, in the order of the request.
+  /// The result for each resource, in request order.
   public record Answer(List<Altered> resources) {}
 
-  /// What became of a resource.
+  /// The result for one resource.
   public record Altered(ConfigResource resource, Verdict refusal) {}
 
   @Override
@@ -315,7 +315,8 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
         id == asker.nodeId() ? asker.settings() : new TreeMap<>());
   }
 
-  /// Checks what is set anew, and all of it together. What was legal once stays.
+  /// Validates the changed values, and the set as a whole. An unchanged value is not validated
+  /// again.
   private static Verdict check(
       Situation situation,
       ConfigResource resource,

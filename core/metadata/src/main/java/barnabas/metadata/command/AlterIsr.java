@@ -78,7 +78,7 @@ public record AlterIsr(int brokerId, long brokerEpoch, List<Change> changes)
       return ErrorCode.INVALID_REQUEST;
     }
     for (Member member : change.isr()) {
-      // A member that restarts or is fenced leaves the ISR, which the partition epoch tells.
+      // A member that restarts or is fenced leaves the ISR, which raises the partition epoch.
       boolean joins = !partition.isr().contains(member.brokerId());
       if (joins && (!image.isActive(member.brokerId()) || hasRestarted(image, member))) {
         return ErrorCode.INELIGIBLE_REPLICA;

@@ -37,12 +37,12 @@ public record AlterQuotas(List<Change> changes, boolean validateOnly)
   /// The changes of one entity.
   public record Change(QuotaEntity entity, List<Operation> operations) {}
 
-  /// What to do with one quota.
+  /// An operation on one quota.
   ///
   /// @param value what it is limited to; of no meaning if it is removed
   public record Operation(String key, double value, boolean remove) {}
 
-  /// What became of each entity, in the order of the request.
+  /// The result for each entity, in request order.
   public record Answer(List<Verdict> entities) {}
 
   @Override
@@ -117,7 +117,7 @@ public record AlterQuotas(List<Change> changes, boolean validateOnly)
     return Verdict.NONE;
   }
 
-  /// Anything may be taken away, so that what an older release let in can be.
+  /// A removal is always valid, so that values which an older release accepted can be removed.
   private static Verdict operation(QuotaEntity entity, Operation operation) {
     if (operation.remove()) {
       return Verdict.NONE;

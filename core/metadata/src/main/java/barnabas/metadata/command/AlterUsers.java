@@ -50,7 +50,7 @@ public record AlterUsers(List<Change> changes, Secret decoyKey, boolean initial)
     }
   }
 
-  /// What became of each user, by name.
+  /// The result for each user, by name.
   public record Answer(SortedMap<String, Verdict> users) {}
 
   @Override

@@ -37,12 +37,11 @@ public sealed interface Command<A> extends ControllerRequest<A>
         UnregisterBroker,
         UpdateFeatures {
 
-  /// What should happen, and what is answered once it has. Changes nothing.
+  /// Computes the events, and the response to send once they are committed. Has no side effects.
   Decision<A> decide(Situation situation);
 
-  /// Whether partitions stay without a leader unless it is done. Such a command may use the log's
-  /// reserved room, and several entries if one is too small: every prefix of its events must be
-  /// safe.
+  /// Whether partitions stay leaderless until it is done. Such a command may use the log's reserved
+  /// space, and several entries if one is too small: every prefix of its events must be safe.
   default boolean urgent() {
     return false;
   }
@@ -52,7 +51,7 @@ public sealed interface Command<A> extends ControllerRequest<A>
     return false;
   }
 
-  /// What was decided: events that happen together, or none.
+  /// The outcome of a command: events that take effect atomically, or none.
   ///
   /// @param notes what the controller logs once they are committed
   record Decision<A>(List<Event> events, A answer, List<Note> notes) {
@@ -81,10 +80,10 @@ public sealed interface Command<A> extends ControllerRequest<A>
     }
   }
 
-  /// What is decided upon.
+  /// The state that a command runs on.
   ///
   /// @param image the newest state: what is committed and what was decided since
-  /// @param configs the asker's configuration, and the controller's where that says nothing
+  /// @param configs the requester's configuration, with the controller's for the keys that it lacks
   /// @param voters the node ids of the quorum
   record Situation(
       ClusterImage image,

@@ -68,7 +68,7 @@ final class ConfigRules {
             max);
   }
 
-  /// Whether a group may have these configs. Of each the broker says the range.
+  /// Validates a group's configs. The broker's configs define the range of each.
   static Verdict group(Configs configs, ClusterImage image, SortedMap<String, String> set) {
     for (Map.Entry<String, String> each : set.entrySet()) {
       String name = each.getKey();
@@ -176,7 +176,7 @@ final class ConfigRules {
         NearName.question(known, name));
   }
 
-  /// Limits that nobody gets past could never be changed again.
+  /// A limit that admits no connection could never be changed again.
   private static Verdict connections(Configs configs, SortedMap<String, String> set) {
     if (set.keySet().stream()
         .anyMatch(

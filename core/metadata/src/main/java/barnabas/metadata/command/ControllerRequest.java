@@ -6,7 +6,7 @@ import barnabas.metadata.config.Verdict;
 ///
 /// @param <A> the type of its response
 public sealed interface ControllerRequest<A> permits Command, QuorumRequest {
-  /// The answer when it was not done, or nobody knows whether it was.
+  /// The response when the request failed, or its outcome is unknown.
   A refused(Verdict refusal);
 
   /// Whether it may be sent again although an earlier copy may have been done, or may yet be.

@@ -28,7 +28,7 @@ public record CreateAcls(List<Acl> acls) implements Command<CreateAcls.Answer> {
     acls = List.copyOf(acls);
   }
 
-  /// What became of each ACL, in the order of the request.
+  /// The result for each ACL, in request order.
   public record Answer(List<Verdict> acls) {}
 
   @Override

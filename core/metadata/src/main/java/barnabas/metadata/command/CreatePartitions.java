@@ -30,14 +30,14 @@ public record CreatePartitions(List<Wanted> topics, boolean validateOnly)
 
   /// One topic.
   ///
-  /// @param count how many partitions it is to have in all
+  /// @param count the new total number of partitions
   /// @param assignments the replicas of the new ones, in order; null to have them chosen
   public record Wanted(String name, int count, @Nullable List<List<Integer>> assignments) {}
 
-  /// What became of each topic, in the order of the request.
+  /// The result for each topic, in request order.
   public record Answer(List<Grown> topics) {}
 
-  /// What became of a topic.
+  /// The result for one topic.
   public record Grown(String name, Verdict refusal) {}
 
   @Override

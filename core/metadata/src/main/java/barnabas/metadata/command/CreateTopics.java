@@ -45,11 +45,10 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
 
   /// One topic.
   ///
-  /// @param partitions a number, or -1 for the default or when `assignments` say it
+  /// @param partitions a number, or -1 for the default or if `assignments` determine it
   /// @param replicationFactor likewise
   /// @param assignments the replicas of each partition by its index; empty to have them chosen
-  /// @param configs by key; the last counts of a key that is there twice, and a null value is an
-  ///   error of the client's
+  /// @param configs by key; of duplicate keys the last wins, and a null value is a client error
   public record Wanted(
       String name,
       int partitions,
@@ -65,10 +64,10 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
   /// A key and its value as the client sent them.
   public record Config(String key, @Nullable String value) {}
 
-  /// What became of each topic, in the order of the request.
+  /// The result for each topic, in request order.
   public record Answer(List<Made> topics) {}
 
-  /// What became of a topic.
+  /// The result for one topic.
   ///
   /// @param topicId zero when it was refused
   /// @param partitions -1 when it was refused

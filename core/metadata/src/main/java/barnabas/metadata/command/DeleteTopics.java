@@ -29,11 +29,10 @@ public record DeleteTopics(List<Wanted> topics) implements Command<DeleteTopics.
   /// @param topicId zero when it is given by its name
   public record Wanted(@Nullable String name, Uuid topicId) {}
 
-  /// What became of each topic, in the order of the request; one that was named twice is in it
-  /// once.
+  /// The result for each topic, in request order; a topic that was named twice appears once.
   public record Answer(List<Deleted> topics) {}
 
-  /// What became of a topic.
+  /// The result for one topic.
   ///
   /// @param name null when it was given by an id that there is not
   public record Deleted(@Nullable String name, Uuid topicId, Verdict refusal) {}

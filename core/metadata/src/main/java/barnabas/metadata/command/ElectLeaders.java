@@ -19,10 +19,10 @@ public record ElectLeaders(boolean unclean, @Nullable List<PartitionId> partitio
     partitions = partitions == null ? null : List.copyOf(partitions);
   }
 
-  /// What became of the request, and of each partition in its order.
+  /// The result of the request, and of each partition in request order.
   public record Answer(Verdict refusal, List<Result> partitions) {}
 
-  /// What became of a partition.
+  /// The result for one partition.
   public record Result(PartitionId id, Verdict refusal) {}
 
   @Override

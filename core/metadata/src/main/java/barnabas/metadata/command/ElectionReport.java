@@ -11,7 +11,7 @@ import java.util.List;
 final class ElectionReport {
   private static final int NAMED_MAX = 5;
 
-  /// Where records may be lost, a line names more.
+  /// A line about possible data loss names more partitions.
   private static final int LOSSES_NAMED_MAX = 100;
 
   private final MoveReport moves = new MoveReport();

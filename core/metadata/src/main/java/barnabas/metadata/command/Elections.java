@@ -65,8 +65,9 @@ final class Elections {
     return newest != null ? newest : before.partition(id);
   }
 
-  /// Says what happened to a partition, and elects a leader if it then needs one. No config lets
-  /// that be a half-filled new replica: its move would end, and delete the complete ones.
+  /// Applies a change to a partition, and elects a leader if it then needs one. No config allows
+  /// that to be a partly copied new replica: its reassignment would finish, and delete the complete
+  /// ones.
   PartitionState change(PartitionId id, Consumer<Eligibility> happened) {
     return change(id, happened, replicas -> allowsUnclean(id) && !replicas.hasOnlyNewReplicas());
   }

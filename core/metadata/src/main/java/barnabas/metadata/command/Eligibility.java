@@ -42,9 +42,9 @@ final class Eligibility {
   private boolean altered;
   private boolean mayLose;
 
-  /// Where a leader came from.
+  /// The set that a leader was elected from.
   enum Election {
-    /// Nobody was elected.
+    /// No leader was elected.
     NONE,
     /// From the ISR or the ELR: nothing is lost.
     CLEAN,
@@ -149,7 +149,7 @@ final class Eligibility {
     }
   }
 
-  /// The leader says who is in sync. Each member has all that is committed.
+  /// Applies the leader's new ISR. Each member has all committed records.
   void alterIsr(List<Integer> members) {
     for (int member : before.isr()) {
       if (!members.contains(member)) {

@@ -26,7 +26,7 @@ public final class InternalTopics {
 
   private InternalTopics() {}
 
-  /// What is set on a topic. An internal topic always has the configs that keep its records.
+  /// A topic's own configs. Those of an internal topic always include its required configs.
   public static Map<String, String> configs(ClusterImage image, String topic) {
     Map<String, String> set = image.configs(ConfigResource.topic(topic));
     InternalTopic internal = InternalTopic.named(topic);

@@ -31,7 +31,7 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
   /// @param target the preferred leader first; null cancels the partition's move
   public record Wanted(String topic, int index, @Nullable List<Integer> target) {}
 
-  /// What became of the request, and of each partition in its order.
+  /// The result of the request, and of each partition in request order.
   public record Answer(Verdict refusal, List<Verdict> partitions) {}
 
   /// Whether it may be sent: the controller of an earlier release would not know it.

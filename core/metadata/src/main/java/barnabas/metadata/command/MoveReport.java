@@ -14,7 +14,7 @@ final class MoveReport {
 
   private final List<String> moves = new ArrayList<>();
 
-  /// Takes a change, and says so, if it begins, redirects or ends a move.
+  /// Records a change if it starts, retargets or ends a reassignment, and returns whether it does.
   boolean add(Topic topic, int index, PartitionState was, PartitionState is) {
     boolean ended = was.move() != null && is.move() == null;
     boolean grew = is.move() == null && is.replicas().size() > was.replicas().size();

@@ -204,7 +204,7 @@ public record RegisterBroker(
     Set<PartitionId> missing = new TreeSet<>(absent);
     Set<PartitionId> gone = new TreeSet<>(lost);
     if (known == null) {
-      // It was unregistered, so nothing says that these are the same disks.
+      // The broker was unregistered, so these may be other disks.
       gone.addAll(absent);
       gone.addAll(shortened);
     }

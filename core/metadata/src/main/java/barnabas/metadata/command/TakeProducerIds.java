@@ -36,7 +36,7 @@ public record TakeProducerIds(int brokerId, long brokerEpoch)
     return new Answer(refusal, -1, 0);
   }
 
-  /// A block that nobody heard of stays unused.
+  /// A block whose response was lost stays unused.
   @Override
   public boolean repeatable() {
     return true;

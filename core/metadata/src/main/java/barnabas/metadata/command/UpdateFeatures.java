@@ -26,7 +26,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     updates = List.copyOf(updates);
   }
 
-  /// What is wanted of one feature.
+  /// The requested change of one feature.
   ///
   /// @param level 0 to take it away
   public record Update(String feature, short level, Allowed allowed) {
@@ -45,7 +45,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     }
   }
 
-  /// What may be done to get there.
+  /// The kinds of change that the request allows.
   public enum Allowed {
     /// Nothing that there is a name for.
     UNKNOWN,
@@ -56,7 +56,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     /// It may be lowered in any case.
     UNSAFE_DOWNGRADE;
 
-    /// That with Kafka's code.
+    /// The constant with this Kafka code.
     public static Allowed of(byte code) {
       return code > 0 && code < values().length ? values()[code] : UNKNOWN;
     }

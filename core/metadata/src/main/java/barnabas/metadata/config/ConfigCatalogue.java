@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Topic and group keys are parsed at once; the roughly 400 broker keys are parsed on first use, to
 /// keep startup fast.
 public final class ConfigCatalogue {
-  /// What the keys for one listener begin with.
+  /// The prefix of listener-specific keys.
   public static final String LISTENER_PREFIX = "listener.name.";
 
   private static final String TABLE = "config.keys";
@@ -70,8 +70,9 @@ public final class ConfigCatalogue {
     return topicKeys.get(name);
   }
 
-  /// A broker's key, or null if there is none of that name. Keys of security and connections are
-  /// also known behind `listener.name.NAME.` and `listener.name.NAME.MECHANISM.`, in small letters.
+  /// A broker key, or null if there is none of that name. Security and connection keys are also
+  /// recognized after the lower-case prefixes `listener.name.NAME.` and
+  /// `listener.name.NAME.MECHANISM.`.
   public @Nullable ConfigKey broker(String name) {
     String line = brokerLines.get(name);
     if (line != null) {

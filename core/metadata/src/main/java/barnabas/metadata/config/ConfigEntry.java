@@ -14,7 +14,7 @@ public record ConfigEntry(
     boolean readOnly,
     List<Synonym> synonyms) {
 
-  /// Where a value comes from.
+  /// The source of a value.
   public enum Source {
     /// Set on the topic.
     TOPIC(1),

@@ -25,7 +25,7 @@ public record ConfigKey(
     Mark mark,
     String documentation) {
 
-  /// How a broker's key can be changed.
+  /// The update mode of a broker key.
   public enum Scope {
     /// Only by a restart.
     FIXED,
@@ -35,9 +35,9 @@ public record ConfigKey(
     CLUSTER
   }
 
-  /// What becomes of a key.
+  /// The support of a key in Barnabas.
   public enum Mark {
-    /// It does what it says.
+    /// It has its documented effect.
     SERVED,
     /// Understood; there is nothing to do for it here.
     ACCEPTED,
@@ -45,11 +45,11 @@ public record ConfigKey(
     KNOWN,
     /// One that Kafka does not show, and that does nothing here.
     INTERNAL,
-    /// It does what it says, but is not shown, as in Kafka.
+    /// It has its documented effect, but is not listed, as in Kafka.
     HIDDEN
   }
 
-  /// Whether DescribeConfigs tells of it.
+  /// Whether DescribeConfigs lists it.
   public boolean shown() {
     return mark != Mark.INTERNAL && mark != Mark.HIDDEN;
   }
@@ -71,7 +71,7 @@ public record ConfigKey(
     return type == ConfigType.PASSWORD;
   }
 
-  /// What is wrong with a value, in one line, or null if nothing is.
+  /// Validates a value: a one-line error, or null if it is valid.
   public @Nullable String fault(String value) {
     String words = ConfigRange.fault(this, value);
     if (words == null) {
@@ -96,8 +96,8 @@ public record ConfigKey(
     };
   }
 
-  /// Stands for a broker's key that is not in the catalogue. Its value is hidden, as in Kafka: a
-  /// misspelt key may hold a password.
+  /// A placeholder for a broker key that is not in the catalogue. Its value is hidden, as in Kafka:
+  /// a misspelt key may hold a password.
   public static ConfigKey unknown(String name) {
     return new ConfigKey(
         ConfigResource.Kind.BROKER,

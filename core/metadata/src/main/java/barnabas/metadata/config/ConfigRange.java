@@ -12,7 +12,7 @@ public final class ConfigRange {
 
   private ConfigRange() {}
 
-  /// What is wrong, in words that follow 'Invalid value … : ', or null.
+  /// The error text that follows 'Invalid value … : ', or null if the value is valid.
   static @Nullable String fault(ConfigKey key, String value) {
     return switch (key.type()) {
       case BOOLEAN ->
@@ -62,8 +62,8 @@ public final class ConfigRange {
         : null;
   }
 
-  /// What is wrong with a 0 that lies within the range. Some take it for no limit, and a broker
-  /// that keeps records for no time would delete them all.
+  /// The error for a 0 that is within the range. Some users take it to mean no limit, but a
+  /// retention of 0 would delete all records.
   private static @Nullable String zero(String key) {
     return switch (key) {
       case "compression.gzip.level" -> "it must be -1 or from 1 to 9.";

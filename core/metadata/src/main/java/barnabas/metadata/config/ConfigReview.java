@@ -39,7 +39,7 @@ public record ConfigReview(
     return new ConfigReview(faults, unknown, idle);
   }
 
-  /// What to warn of.
+  /// The warnings to log.
   public SortedMap<String, String> warnings() {
     SortedMap<String, String> warnings = new TreeMap<>(unknown);
     warnings.putAll(idle);
@@ -52,7 +52,7 @@ public record ConfigReview(
         : null;
   }
 
-  /// What to say of a key that isn't in the catalogue but is Kafka's, or was; else null.
+  /// The warning for a current or former Kafka key that is not in the catalogue; otherwise null.
   private static @Nullable String idle(String name) {
     boolean ofSecurity = name.contains(".ssl.") || name.contains(".sasl.");
     return name.startsWith(ConfigCatalogue.LISTENER_PREFIX) && !ofSecurity

@@ -26,7 +26,7 @@ final class FormerKeys {
 
   private FormerKeys() {}
 
-  /// What to say of a key, or null if it never was one.
+  /// The warning for a removed key; null if Kafka never had it.
   static @Nullable String words(String name) {
     if (RENAMED.containsKey(name)) {
       return name + " is an older name of " + RENAMED.get(name) + " and does nothing";

@@ -18,7 +18,8 @@ public final class NearName {
 
   private NearName() {}
 
-  /// What to ask behind a line about an unknown name; empty if no known one is near.
+  /// The suggestion to append to a message about an unknown name; empty if no known name is
+  /// similar.
   public static String question(Collection<String> names, String name) {
     String nearest = name.length() > NAME_LETTERS_MAX ? null : nearest(names, name);
     return nearest == null ? "" : "; did you mean " + nearest + "?";

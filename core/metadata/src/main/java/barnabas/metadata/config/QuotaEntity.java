@@ -27,11 +27,11 @@ public record QuotaEntity(@Nullable String user, @Nullable String clientId, @Nul
 
   /// The parts that an entity may have.
   public enum Part {
-    /// Who the client is.
+    /// The client's user.
     USER("user"),
-    /// What the client calls itself.
+    /// The client id.
     CLIENT_ID("client-id"),
-    /// Where the client comes from.
+    /// The client's IP address.
     IP("ip");
 
     private final String type;

@@ -47,7 +47,7 @@ public enum QuotaKey {
     return null;
   }
 
-  /// What is wrong with a value, in one line, or null if nothing is.
+  /// Validates a value: a one-line error, or null if it is valid.
   public @Nullable String fault(double value) {
     if (!Double.isFinite(value)) {
       return "Quota " + key + " must be a finite number.";

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Kafka's rules for the names of topics.
 public final class TopicNames {
-  /// What clients call the log of the cluster's metadata, which is no topic.
+  /// The name by which clients refer to the metadata log, which is not a topic.
   public static final String CLUSTER_METADATA = "__cluster_metadata";
 
   /// The longest name.
@@ -17,7 +17,7 @@ public final class TopicNames {
     return InternalTopic.named(name) != null;
   }
 
-  /// What is wrong with a name, or null if nothing is.
+  /// Validates a name: an error message, or null if it is valid.
   public static @Nullable String fault(String name) {
     if (name.isEmpty()) {
       return "A topic's name can't be empty.";
@@ -52,7 +52,7 @@ public final class TopicNames {
     return name.indexOf('.') >= 0 || name.indexOf('_') >= 0;
   }
 
-  /// The name as it looks there.
+  /// The name as it appears in metrics.
   public static String legible(String name) {
     return name.replace('.', '_');
   }

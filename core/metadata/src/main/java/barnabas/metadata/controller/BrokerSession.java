@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// the sum of the controller's ticks, so a pause of the controller fences no broker. Owned by
 /// [BrokerSessions].
 final class BrokerSession {
-  /// A broker whose image is behind and stands still for so many session timeouts is fenced.
+  /// A broker whose image lags and does not advance for this many session timeouts is fenced.
   private static final int STALLED_SESSIONS = 6;
 
   /// A fenced broker must be well for a time that doubles with each fencing, up to this.
@@ -93,7 +93,7 @@ final class BrokerSession {
     return silentMs >= timeoutMs;
   }
 
-  /// How many heartbeats have come.
+  /// The number of heartbeats received.
   long beats() {
     return beats;
   }

@@ -32,7 +32,8 @@ public final class BrokerSessions implements LinkHandler {
   /// A session lasts for at least so many heartbeats, whatever is configured.
   private static final int SESSION_BEATS_MIN = 3;
 
-  /// So many heartbeats after a rival has come prove that the registered process lives.
+  /// This many heartbeats after a competing registration prove that the registered process is
+  /// alive.
   private static final int PROOF_BEATS = 3;
 
   private final Links links;
@@ -53,7 +54,7 @@ public final class BrokerSessions implements LinkHandler {
     TAKEN
   }
 
-  /// @param controller tries a change, and says when that is over
+  /// @param controller attempts a change, and calls back when the attempt has ended
   BrokerSessions(
       Links links,
       ImageFollower committed,

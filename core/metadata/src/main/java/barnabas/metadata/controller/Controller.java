@@ -90,7 +90,7 @@ public final class Controller {
     return active;
   }
 
-  /// What the next command is decided on.
+  /// The state that the next command runs on.
   ClusterImage newest() {
     return newest;
   }

@@ -40,7 +40,7 @@ public final class ControllerRole {
   /// For so long after a broker has joined a small cluster, new topics wait for the next one.
   private static final long GATHERING_NANOS = 5_000_000_000L;
 
-  /// A request with less time left is not held back.
+  /// A request with less time left is not delayed.
   private static final int HELD_TIMEOUT_MS_MIN = 500;
 
   private final Links links;
@@ -175,7 +175,7 @@ public final class ControllerRole {
 
   /// Handles a request of this node or another. The reply may come before this returns.
   ///
-  /// @param timeoutMs how long the asker will go on trying
+  /// @param timeoutMs the time for which the requester will keep retrying
   public <A> void handle(
       ControllerRequest<A> request, Requester asker, int timeoutMs, Reply<A> reply) {
     if (!controller.isActive()) {
@@ -241,9 +241,8 @@ public final class ControllerRole {
         });
   }
 
-  /// A topic made between the first registrations of a cluster would have too few replicas for
-  /// ever. A node that has not registered may also be a controller without a broker, so the wait is
-  /// bounded.
+  /// A topic created between a cluster's first registrations would have too few replicas forever.
+  /// An unregistered node may also be a controller without a broker, so the wait is bounded.
   private boolean awaitsBrokers() {
     Map<Integer, Broker> brokers = controller.newest().brokers();
     if (brokers.size() >= Configs.DEFAULT_REPLICAS
@@ -256,7 +255,8 @@ public final class ControllerRole {
         .anyMatch(node -> !brokers.containsKey(node.nodeId()));
   }
 
-  /// Proposes what has to come before all else, and says whether that is under way or done.
+  /// Proposes the commands that must precede all others, and returns whether they are pending or
+  /// done.
   private boolean begin(boolean severalNodes) {
     if (!hasBegun(severalNodes)) {
       proposeBeginning();
@@ -277,12 +277,13 @@ public final class ControllerRole {
         && (!severalNodes || Features.level(image, Features.BARNABAS_VERSION) > 0);
   }
 
-  /// What the controller wants itself is never forwarded: its successor has its own view.
+  /// The controller's own commands are never forwarded: its successor has its own view.
   private void submit(Command<Verdict> command, Runnable done) {
     handle(command, self, 0, new OwnReply(done));
   }
 
-  /// Ends a command of the controller's own. These are repeated, so a refusal is logged once.
+  /// Completes one of the controller's own commands. These are retried, so a failure is logged
+  /// once.
   private final class OwnReply implements Reply<Verdict> {
     private final Runnable done;
 

@@ -36,7 +36,7 @@ final class DepartingLeaders {
   private boolean finishing;
   private boolean stopped;
 
-  /// @param controller tries a change, and says when that is over
+  /// @param controller attempts a change, and calls back when the attempt has ended
   DepartingLeaders(
       Loop loop, ImageFollower committed, BiConsumer<FinishMoves, Runnable> controller) {
     this.loop = loop;

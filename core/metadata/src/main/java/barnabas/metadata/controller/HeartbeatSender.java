@@ -35,7 +35,8 @@ public final class HeartbeatSender implements LinkHandler {
   /// The controller is asked for an echo after so many heartbeats without one.
   private static final int ECHO_AFTER_BEATS = 4;
 
-  /// After so many the link is dialled anew: TCP would take long to find that it works again.
+  /// After this many heartbeats the link is reconnected: TCP would be slow to notice that the path
+  /// works again.
   private static final int REDIAL_AFTER_BEATS = 12;
 
   /// A drain waits so often, and so long each time, for the image that the controller had.
@@ -76,13 +77,13 @@ public final class HeartbeatSender implements LinkHandler {
     this.timer = links.loop().after(intervalMs, this::tick);
   }
 
-  /// How often a node with this configuration sends one.
+  /// The heartbeat interval of a node with this configuration.
   public static long intervalMs(Configs configs) {
     return Math.max(
         1, configs.brokerNumber(ClusterImage.EMPTY, RegisterBroker.HEARTBEAT_INTERVAL_KEY));
   }
 
-  /// Dials anew, also to the same node: it may have lost its power, and the link with it. While no
+  /// Reconnects, even to the same node: it may have lost power, and the link with it. While no
   /// controller is known, the last one gets the heartbeats.
   public void controllerChanged() {
     Peer peer = consensus.leader();

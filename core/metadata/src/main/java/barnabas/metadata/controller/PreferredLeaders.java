@@ -48,7 +48,7 @@ final class PreferredLeaders {
   private long ticks;
   private boolean returning;
 
-  /// @param controller tries a change, and says when that is over
+  /// @param controller attempts a change, and calls back when the attempt has ended
   PreferredLeaders(
       Loop loop,
       ImageFollower committed,
@@ -161,7 +161,7 @@ final class PreferredLeaders {
       waitTicks = Math.min(Math.max(waitTicks, waitTicksMin), waitTicksMax);
     }
 
-    /// They wait anew until the image has their change, so a refused one is tried again.
+    /// They wait again until the image has their change, so a rejected one is retried.
     void addDue(List<PartitionId> due) {
       if (isForgiven()) {
         waitTicks = Math.min(WAIT_TICKS_MIN, waitTicks);

@@ -44,7 +44,7 @@ public record Broker(
     return state != State.ACTIVE;
   }
 
-  /// Where other brokers reach it, or null.
+  /// The endpoint for other brokers, or null.
   public @Nullable Endpoint interBrokerEndpoint() {
     return interBrokerListener == null ? null : endpoint(interBrokerListener);
   }
@@ -64,7 +64,7 @@ public record Broker(
         next);
   }
 
-  /// Where it is to be reached by those who came through that listener, or null.
+  /// The endpoint for the clients of that listener, or null.
   public @Nullable Endpoint endpoint(String listener) {
     for (Endpoint endpoint : endpoints) {
       if (endpoint.listener().equals(listener)) {
@@ -74,7 +74,7 @@ public record Broker(
     return null;
   }
 
-  /// What the controller thinks of the registered process.
+  /// The controller's view of the registered process.
   public enum State {
     /// It serves.
     ACTIVE(0),

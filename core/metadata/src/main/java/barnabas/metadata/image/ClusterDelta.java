@@ -38,7 +38,7 @@ public record ClusterDelta(
     List<ConfigResource> changedConfigs,
     List<Integer> changedBrokers) {
 
-  /// The change from the empty image to all of `after`: the first delta that anybody hears.
+  /// The change from the empty image to `after`: the first delta that any listener receives.
   public static ClusterDelta whole(long index, ClusterImage after) {
     List<PartitionId> partitions = new ArrayList<>();
     for (Topic topic : after.topics().values()) {

@@ -115,7 +115,7 @@ public record ClusterImage(
         : topic.partitions().get(id.index());
   }
 
-  /// What was set dynamically for a resource, by key; empty if nothing was.
+  /// A resource's dynamic configs, by key; empty if it has none.
   public PSortedMap<String, String> configs(ConfigResource resource) {
     return configs.getOrDefault(resource, TreePMap.empty());
   }

@@ -8,10 +8,10 @@ public interface ClusterListener {
   /// `Metadata.upToDate`.
   void changed(ClusterDelta delta);
 
-  /// A bug was met and cost no more than the command that met it.
+  /// An unexpected exception occurred, and failed only the command that caused it.
   void bug(RuntimeException bug);
 
-  /// This node can't go on and has to stop: its metadata can't be stored or read, or it is no
-  /// longer the registered broker of its id. Called once at most.
+  /// This node must stop: its metadata cannot be stored or read, or it is no longer the registered
+  /// broker of its id. Called at most once.
   void failed(NodeFailure reason);
 }

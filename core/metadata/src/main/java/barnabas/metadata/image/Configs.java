@@ -73,18 +73,19 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return topic(dynamic(image), own, name);
   }
 
-  /// How many replicas of a partition must be in sync for its high watermark to move:
-  /// `min.insync.replicas`, but no more than it has. The same on every node.
+  /// The in-sync replicas that a partition needs for its high watermark to advance:
+  /// `min.insync.replicas`, but at most its replicas. The same on every node.
   public int inSyncReplicasMin(ClusterImage image, String topic, PartitionState partition) {
     return MinIsr.inForce(MinIsr.of(image, topic), partition.settledReplicas());
   }
 
-  /// What counts on another broker, as far as it has registered its static configuration.
+  /// The effective configs of another broker, as far as it has registered its static configuration.
   public Configs of(Broker broker) {
     return new Configs(catalogue, broker.id(), broker.settings());
   }
 
-  /// What counts for a node's request: its static configuration in front of this one.
+  /// The effective configs for a node's request: its static configuration takes precedence over
+  /// this one.
   public Configs askedBy(Requester asker) {
     SortedMap<String, String> both = new TreeMap<>(fixed);
     both.putAll(asker.settings());
@@ -101,8 +102,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
         : inherited(dynamic(image), Objects.requireNonNull(catalogue.groupKeys().get(name), name));
   }
 
-  /// What is set while this broker runs, for it and for all brokers: to be looked up once for many
-  /// keys.
+  /// The dynamic configs of this broker and of all brokers, looked up once for many keys.
   public record Dynamic(Map<String, String> one, Map<String, String> all) {}
 
   public Dynamic dynamic(ClusterImage image) {
@@ -199,7 +199,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return entries;
   }
 
-  /// Those of the catalogue, those that are set for one listener, and unknown dynamic ones.
+  /// The keys of the catalogue, listener-specific keys that are set, and unknown dynamic keys.
   private List<ConfigKey> brokerKeys(ClusterImage image) {
     List<ConfigKey> keys = new ArrayList<>(catalogue.brokerKeys());
     Dynamic dynamic = dynamic(image);
@@ -217,8 +217,8 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return Objects.requireNonNullElseGet(catalogue.broker(name), () -> ConfigKey.unknown(name));
   }
 
-  /// The topics' keys by the broker's keys that give their defaults where there are coarser ones
-  /// behind, such as log.retention.hours behind log.retention.ms.
+  /// The topic keys, by the broker keys that supply their defaults, where a coarser key is the
+  /// fallback, such as log.retention.hours for log.retention.ms.
   private Map<String, ConfigKey> coarse() {
     Map<String, ConfigKey> coarse = new TreeMap<>();
     for (ConfigKey key : catalogue.topicKeys().values()) {
@@ -229,7 +229,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return coarse;
   }
 
-  /// What was set dynamically for all brokers, as it is shown.
+  /// The dynamic defaults of all brokers, as DescribeConfigs returns them.
   public List<ConfigEntry> describeAllBrokers(ClusterImage image) {
     List<ConfigEntry> entries = new ArrayList<>();
     for (String name : image.configs(ConfigResource.ALL_BROKERS).keySet()) {
@@ -258,7 +258,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return key.sensitive() || value == null ? null : key.normalized(value);
   }
 
-  /// Where a broker's key is set, the place that counts first.
+  /// The sources that set a broker key, in order of precedence.
   private List<Synonym> brokerSynonyms(ClusterImage image, int brokerId, String name) {
     List<Synonym> set = new ArrayList<>(2);
     String own = image.configs(ConfigResource.broker(brokerId)).get(name);
@@ -293,8 +293,8 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return Math.clamp(Cordons.uncordoned(image).size(), 1, DEFAULT_REPLICAS);
   }
 
-  /// What a topic's key inherits, in the broker's units: what is set anywhere comes before any
-  /// default, and a more exact key before a coarser one.
+  /// The value that a topic key inherits, in the broker's units: any set value precedes any
+  /// default, and a finer key precedes a coarser one.
   private List<Synonym> inherited(ClusterImage image, ConfigKey key) {
     List<Synonym> set = new ArrayList<>(2);
     List<Synonym> defaults = new ArrayList<>(2);

@@ -37,7 +37,7 @@ public final class Cordons {
     return named.contains(ALL) || (!named.isEmpty() && named.size() >= broker.directories().size());
   }
 
-  /// What is wrong with a value for a broker with these log directories, or null.
+  /// Validates a value for a broker with these log directories: an error, or null.
   public static @Nullable String fault(String value, List<String> directories) {
     for (String path : paths(value)) {
       if (!path.equals(ALL) && !directories.contains(path)) {

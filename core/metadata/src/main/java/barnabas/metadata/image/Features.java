@@ -30,9 +30,9 @@ public final class Features {
   /// (KIP-890). Clients choose their protocol by it.
   public static final String TRANSACTION_VERSION = "transaction.version";
 
-  /// What Barnabas may store, and what its nodes may say to each other. Level 1: brokers are
-  /// fenced. Level 2: replicas move. Level 3: ACLs and SCRAM users. Level 4: SQL of language
-  /// version 2, and dynamic TLS and SASL configs. It is never lowered.
+  /// The feature that gates Barnabas's stored formats and its messages between nodes. Level 1:
+  /// brokers are fenced. Level 2: replicas move. Level 3: ACLs and SCRAM users. Level 4: SQL of
+  /// language version 2, and dynamic TLS and SASL configs. It is never lowered.
   public static final String BARNABAS_VERSION = "barnabas.version";
 
   /// The level of [#BARNABAS_VERSION] from which replicas move between brokers and directories.
@@ -87,7 +87,7 @@ public final class Features {
     return feature == null ? 0 : feature.lowest();
   }
 
-  /// What the node with this configuration supports.
+  /// The levels that a node with this configuration supports.
   public static List<Feature> supported(Configs configs) {
     String levelMax = configs.fixed().get(LEVEL_MAX_KEY);
     return levelMax == null ? SUPPORTED : upTo(Short.parseShort(levelMax));
@@ -103,13 +103,14 @@ public final class Features {
     return 0;
   }
 
-  /// Says that a release does not know the cluster's level of [#BARNABAS_VERSION].
+  /// The error message for a release that does not support the cluster's level of
+  /// [#BARNABAS_VERSION].
   public static String tooOld(String release, short level) {
     return "%s is too old: the cluster is at level %d of %s"
         .formatted(release, level, BARNABAS_VERSION);
   }
 
-  /// What a release supports whose highest level of [#BARNABAS_VERSION] is this one.
+  /// The levels that a release supports, given its highest level of [#BARNABAS_VERSION].
   public static List<Feature> upTo(short levelMax) {
     Feature earlier = new Feature(BARNABAS_VERSION, (short) 0, levelMax);
     return SUPPORTED.stream().map(f -> f.name().equals(BARNABAS_VERSION) ? earlier : f).toList();
@@ -178,7 +179,7 @@ public final class Features {
     return event instanceof BrokerStateSet ? 1 : 0;
   }
 
-  /// What a new cluster begins with: all that its nodes can do.
+  /// The initial levels of a new cluster: the highest that its nodes support.
   public static List<Event> ofNewCluster(List<Feature> supported) {
     List<Event> events = new ArrayList<>();
     for (Feature feature : supported) {

@@ -50,7 +50,7 @@ public final class ImageFollower {
     return index;
   }
 
-  /// Tells all of the image, unless that was done, and each change from now on.
+  /// Publishes the whole image, unless that was done, and each change from now on.
   public void publish() {
     if (!publishing) {
       publishing = true;
@@ -149,7 +149,7 @@ public final class ImageFollower {
     return () -> pieces;
   }
 
-  /// Snapshots of earlier releases don't say it.
+  /// Snapshots of earlier releases do not record it.
   private static long lastEntry(List<Event> events, long otherwise) {
     for (Event event : events.reversed()) {
       if (event instanceof BrokerEpochsTaken taken && taken.lastEntryIndex() >= 0) {
@@ -159,8 +159,8 @@ public final class ImageFollower {
     return otherwise;
   }
 
-  /// An entry that can't be read was written by a newer release, since its bytes are checksummed.
-  /// Nothing behind it may be applied.
+  /// An unreadable entry was written by a newer release, since its bytes are checksummed. No later
+  /// entry may be applied.
   private void giveUp(MalformedMessageException cause) {
     unreadable = true;
     failure.accept("the metadata log contains an entry that this release cannot read: " + cause.getMessage());

@@ -57,7 +57,7 @@ public final class MinIsr {
     return configured.isEmpty() ? UNSET : number(configured.getFirst());
   }
 
-  /// Where it is set for a topic, the place that counts first.
+  /// The sources that set it for a topic, in order of precedence.
   static List<Synonym> synonyms(
       ClusterImage image, String topic, int replicas, Map<String, String> own) {
     List<Synonym> synonyms = configured(image, topic, own);
@@ -81,7 +81,7 @@ public final class MinIsr {
     return replicas >= 3 ? 2 : 1;
   }
 
-  /// What the brokers say for topics without a value of their own, or 0.
+  /// The brokers' value for topics without one of their own, or 0.
   static int ofBrokers(ClusterImage image) {
     Synonym set = largest(image, KEY);
     return set == null ? 0 : number(set);

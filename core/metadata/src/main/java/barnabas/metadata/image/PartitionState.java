@@ -32,7 +32,7 @@ public record PartitionState(
     int uncleanEpoch,
     @Nullable Move move) {
 
-  /// Nobody leads.
+  /// The leader id of a leaderless partition.
   public static final int NO_LEADER = -1;
 
   public PartitionState {
@@ -81,8 +81,8 @@ public record PartitionState(
     return move == null ? replicas : move.target();
   }
 
-  /// The number of replicas that its [MinIsr] goes by. New ones count once their move has ended and
-  /// they have been in sync, so that gaining replicas refuses no write.
+  /// The number of replicas that its [MinIsr] is based on. New replicas count once their
+  /// reassignment has ended and they have been in sync, so that adding replicas rejects no write.
   public int settledReplicas() {
     return settled(original(), adding);
   }
@@ -116,7 +116,7 @@ public record PartitionState(
     return uncleanEpoch == leaderEpoch;
   }
 
-  /// Whether nobody leads.
+  /// Whether it has no leader.
   public boolean leaderless() {
     return leader == NO_LEADER;
   }

@@ -155,7 +155,7 @@ final class UnknownTags {
     return event.withEntity(parts).withUnknownTags(its.tags(event.unknownTags()));
   }
 
-  /// Sees the tags of one struct, and says which it is to have.
+  /// Receives the tags of one struct, and returns those that it should have.
   private interface Visitor {
     List<UnknownTag> tags(List<UnknownTag> tags, Object... path);
   }

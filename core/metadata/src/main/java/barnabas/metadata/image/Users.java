@@ -74,7 +74,7 @@ public record Users(PSortedMap<Key, ScramCredential> credentials, @Nullable Secr
     return new Users(credentials.plus(key, credential), storedDecoyKey);
   }
 
-  /// What leads from no users to these.
+  /// The events that rebuild these users from none.
   Stream<Event> events() {
     return Stream.concat(
         Stream.ofNullable(storedDecoyKey).map(Users::begun),
@@ -98,7 +98,7 @@ public record Users(PSortedMap<Key, ScramCredential> credentials, @Nullable Secr
             .withServerKey(ByteBuffer.wrap(credential.serverKey()));
   }
 
-  /// Whose credential, and for what.
+  /// The user and mechanism of a credential.
   public record Key(Scram scram, String user) implements Comparable<Key> {
     @Override
     public int compareTo(Key other) {

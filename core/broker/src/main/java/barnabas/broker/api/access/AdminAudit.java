@@ -39,7 +39,7 @@ public final class AdminAudit {
           ApiKey.UNREGISTER_BROKER,
           ApiKey.RESTART_NODE);
 
-  /// These are told as refusals.
+  /// These errors are audited as denials.
   private static final Set<ErrorCode> REFUSALS =
       EnumSet.of(
           ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
@@ -48,13 +48,13 @@ public final class AdminAudit {
 
   private AdminAudit() {}
 
-  /// Whether requests of this API are told.
+  /// Whether requests of this API are audited.
   public static boolean covers(ApiKey key) {
     return ADMINISTERING.contains(key);
   }
 
-  /// Has a request told once it is answered, also if its client has gone by then. A client without
-  /// rights must not use up the lines for administration.
+  /// Audits a request once it is answered, even if its client has disconnected. An unauthorized
+  /// client must not use up the rate limit for admin entries.
   public static void watch(RequestContext context, ConfigCatalogue catalogue) {
     if (covers(context.key()) && isAudited(context)) {
       Reader body = Objects.requireNonNull(context.bodyAgain(), "held until it is answered");
@@ -66,7 +66,7 @@ public final class AdminAudit {
     }
   }
 
-  /// Tells the topics that a Metadata request has created.
+  /// Audits the topics that a Metadata request has created.
   public static void createdOnDemand(RequestContext context, CreateTopics.Answer answer) {
     if (isAudited(context)) {
       answer

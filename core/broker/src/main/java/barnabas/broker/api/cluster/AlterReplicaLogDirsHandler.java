@@ -76,7 +76,7 @@ final class AlterReplicaLogDirsHandler implements Handler {
             .toList());
   }
 
-  /// The response has no place for words, so the log gets them.
+  /// The response has no message field, so the reason is logged.
   private ErrorCode checkLevel() {
     Verdict verdict =
         Features.check(
@@ -101,7 +101,7 @@ final class AlterReplicaLogDirsHandler implements Handler {
     }
   }
 
-  /// The directories by topic and partition. Of several for one partition, the last counts.
+  /// The target directories by topic and partition. Of several for one partition, the last wins.
   private static Map<String, Map<Integer, String>> wanted(AlterReplicaLogDirsRequest request) {
     Map<String, Map<Integer, String>> wanted = new LinkedHashMap<>();
     for (AlterReplicaLogDir directory : request.dirs()) {

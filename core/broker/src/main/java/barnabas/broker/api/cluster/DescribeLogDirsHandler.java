@@ -157,7 +157,8 @@ final class DescribeLogDirsHandler implements Handler {
     return here;
   }
 
-  /// Also a log that is not open yet: after a start, nobody must take its move for ended.
+  /// Includes a log that is not open yet, so that its move does not appear finished after a
+  /// restart.
   private static void measure(Shard shard, Partition partition, List<Measured> here) {
     LogId id = partition.id();
     PartitionLog log = partition.log();

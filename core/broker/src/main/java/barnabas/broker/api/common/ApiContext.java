@@ -44,17 +44,17 @@ public record ApiContext(
     return shard.settings();
   }
 
-  /// The way from this loop to the coordinators of groups.
+  /// This loop's access to the group coordinators.
   public TopicCoordinators<GroupCoordinator> groups() {
     return coordinators.get(shard.number()).groups();
   }
 
-  /// The way from this loop to the coordinators of transactions.
+  /// This loop's access to the transaction coordinators.
   public TopicCoordinators<TransactionCoordinator> transactions() {
     return coordinators.get(shard.number()).transactions();
   }
 
-  /// The way from this loop to the coordinators of an internal topic.
+  /// This loop's access to the coordinators of an internal topic.
   public TopicCoordinators<?> coordinatorsOf(InternalTopic topic) {
     return coordinators.get(shard.number()).of(topic);
   }

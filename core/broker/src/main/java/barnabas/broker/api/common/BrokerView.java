@@ -28,13 +28,13 @@ public record BrokerView(ClusterImage image, String listener, int hiddenId) {
   /// A broker, with its address on this listener.
   public record Entry(int id, String host, int port, @Nullable String rack, boolean fenced) {}
 
-  /// Those that have the listener, fenced or not.
+  /// The brokers that have the listener, fenced or not.
   public List<Entry> registered() {
     return image.brokers().keySet().stream().map(this::find).filter(Objects::nonNull).toList();
   }
 
-  /// Those that clients should use. If all are fenced, that is the one they are asking: some
-  /// clients never ask again after an empty list.
+  /// The brokers that clients should use. If all are fenced, it is the one that they are connected
+  /// to: some clients never refresh their metadata after an empty list.
   public List<Entry> usable(int askedId) {
     List<Entry> live = registered().stream().filter(each -> !each.fenced).toList();
     Entry asked = find(askedId);
@@ -47,8 +47,8 @@ public record BrokerView(ClusterImage image, String listener, int hiddenId) {
     return found == null || found.fenced ? null : found;
   }
 
-  /// Where clients should send their changes: to the active controller if it is a live broker, else
-  /// to any other, which passes them on.
+  /// The controller id to report to clients: the active controller if it is a live broker,
+  /// otherwise any other broker, which forwards the requests.
   public int controllerId(int activeId, int askedId) {
     if (live(activeId) != null) {
       return activeId;

@@ -64,7 +64,7 @@ public final class CoordinatorCheck {
     }
   }
 
-  /// @param then hears NONE if no other broker was the coordinator at this call
+  /// @param then receives NONE if no other broker was the coordinator at the time of this call
   public void confirm(RequestContext context, String groupId, Consumer<ErrorCode> then) {
     PartitionId partition = parts.groups().partitionOf(groupId);
     if (partition == null || !mayBeDeposed(groupId)) {

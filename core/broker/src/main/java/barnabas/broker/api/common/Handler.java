@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Serves one API of the protocol on one loop.
 public interface Handler {
 
-  /// Answers the request, now or later, exactly once. Asks [RequestContext#allows] before it does
-  /// or tells anything: `ApiRightsTest` fails for an API that does not.
+  /// Answers the request, now or later, exactly once. Must call [RequestContext#allows] before it
+  /// changes or reveals anything: `ApiRightsTest` fails for an API that does not.
   void handle(RequestContext context);
 
   /// The answer to a request that failed as a whole: the error in the places that the API has for
@@ -18,6 +18,6 @@ public interface Handler {
   /// named. Null if the client wants no answer.
   ///
   /// @param body the request once more
-  /// @param message what is said in words, where the API has a place for them
+  /// @param message the error message, if the API has a field for one
   @Nullable ResponseMessage failure(Reader body, short version, ErrorCode error, String message);
 }

@@ -24,7 +24,7 @@ public final class InternalTopicCreation {
     return parts.shard().image().topic(topic) != null;
   }
 
-  /// Goes on with a request once the topic exists, or can't be created now.
+  /// Continues a request once the topic exists, or its creation has failed.
   public void then(RequestContext context, Runnable next) {
     if (exists() || waiting.size() >= WAITING_MAX) {
       next.run();
@@ -38,8 +38,8 @@ public final class InternalTopicCreation {
     }
   }
 
-  /// Whatever the controller said: somebody else may have created it, and if nobody did, clients
-  /// ask again.
+  /// The controller's result is ignored: another node may have created the topic, and if not,
+  /// clients retry.
   private void goOn() {
     while (!waiting.isEmpty()) {
       waiting.remove().run();

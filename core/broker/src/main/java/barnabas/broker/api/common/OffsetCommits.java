@@ -26,7 +26,7 @@ public final class OffsetCommits {
 
   /// @param byId whether the request names topics by their ids
   /// @param coordinator takes what is left of the request, with names and ids, and answers it
-  /// @param answer hears the answer to the whole request
+  /// @param answer receives the result of the whole request
   public static void commit(
       RequestContext context,
       ClusterImage image,

@@ -47,13 +47,14 @@ public final class Operations {
     return context.may(CREATE, Resource.CLUSTER) || context.allows(CREATE, Resource.topic(topic));
   }
 
-  /// Whether a group's last rebalances are asked for and may be told. They may name any topic, and
-  /// the right to describe the cluster reveals all topics anyway.
+  /// Whether a group's last rebalances are requested and authorized. They may name any topic, and
+  /// the permission to describe the cluster reveals all topics anyway.
   public static boolean tellsRebalances(RequestContext context, List<UnknownTag> tags) {
     return RebalanceTag.asks(tags) && context.may(DESCRIBE, Resource.CLUSTER);
   }
 
-  /// What a right is needed for to see or change configs: a topic, a group, or else the cluster.
+  /// The resource that is authorized to read or change configs: a topic, a group, or else the
+  /// cluster.
   ///
   /// @param type as the APIs for configs number it
   public static Resource configured(byte type, String name) {

@@ -29,7 +29,7 @@ public final class PartitionCalls<A> {
 
   /// @param context the request that asks
   /// @param refused makes the answer for a partition that can't be asked
-  /// @param done takes the answers in the order of the questions
+  /// @param done receives the results in the order of the calls
   public PartitionCalls(
       Shard asking,
       RequestContext context,
@@ -43,18 +43,17 @@ public final class PartitionCalls<A> {
     this.done = done;
   }
 
-  /// The same answer to as many questions as there are.
+  /// The same result for every call.
   public static <A> List<A> forAll(A answer) {
     return Collections.nCopies(Integer.MAX_VALUE, answer);
   }
 
-  /// Answers the next question without asking anybody.
+  /// Gives the next call's result without calling a partition.
   public void answer(A answer) {
     answers.add(answer);
   }
 
-  /// Asks a partition the next question, or answers it with the error if there is no such
-  /// partition.
+  /// Adds a call to a partition; its result is an error if the partition does not exist.
   public void ask(@Nullable Topic topic, int index, BiConsumer<Partition, Consumer<A>> question) {
     askOwner(
         topic,
@@ -81,7 +80,7 @@ public final class PartitionCalls<A> {
     batchFor(asking.owner(topic.id(), index)).calls.add(new Call<>(slot, topic, index, question));
   }
 
-  /// Sends the questions; `done` is called once all are answered.
+  /// Sends the calls; `done` runs once all are answered.
   public void go() {
     for (Batch batch : batches) {
       asking.tell(batch.owner, batch::ask);
@@ -114,7 +113,7 @@ public final class PartitionCalls<A> {
     }
   }
 
-  /// The questions to one loop. Handed over to it.
+  /// The calls to one loop. Handed over to that loop.
   private final class Batch {
     private final Shard owner;
     private final List<Call<A>> calls = new ArrayList<>();

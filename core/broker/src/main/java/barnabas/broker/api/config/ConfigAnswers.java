@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// Builds the config lists of one DescribeConfigs response. Admin clients ask for all topics at
 /// once, so resources with equal configs share one list, and the total size is limited.
 final class ConfigAnswers {
-  /// What one answer may take, roughly: the configs of more than 10,000 topics.
+  /// The approximate size limit of one response: the configs of more than 10,000 topics.
   static final long BYTES_MAX = 24L << 20;
 
   /// The same on a controller listener, where the quorum's loop builds the answer.
   static final long CONTROLLER_BYTES_MAX = 256 << 10;
 
-  /// What a config or a synonym takes beside its texts.
+  /// The size of a config or a synonym without its strings.
   private static final int FIXED_BYTES = 12;
 
   private final DescribeConfigsRequest request;
@@ -53,7 +53,7 @@ final class ConfigAnswers {
     return bytes >= bytesMax;
   }
 
-  /// Those configs of a resource that are asked for.
+  /// The requested configs of a resource.
   ///
   /// @param set what they follow from: equal for resources with the same configs
   DescribeConfigsResult answered(

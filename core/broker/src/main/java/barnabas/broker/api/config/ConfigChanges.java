@@ -201,7 +201,7 @@ final class ConfigChanges {
     return all;
   }
 
-  /// What became of a resource.
+  /// The result for one resource.
   record Altered(byte type, String name, Verdict refusal) {}
 
   private record Asked(byte type, String name, @Nullable Verdict refusal) {}

@@ -74,7 +74,7 @@ final class DescribeClientQuotasHandler implements Handler {
     return refused(error, message);
   }
 
-  /// What is wrong with a filter.
+  /// Validates a filter.
   private static Verdict check(List<ComponentData> components) {
     Set<Part> seen = EnumSet.noneOf(Part.class);
     for (ComponentData component : components) {

@@ -30,9 +30,9 @@ final class GroupCalls {
   /// Asks the coordinator of a group.
   ///
   /// @param context the request that asks
-  /// @param question is put on the coordinator's loop
+  /// @param question runs on the coordinator's loop
   /// @param refused makes the answer if this broker does not coordinate the group
-  /// @param answer hears once, on this loop
+  /// @param answer called once, on this loop
   <A> void ask(
       RequestContext context,
       String groupId,
@@ -57,7 +57,7 @@ final class GroupCalls {
   /// Asks the coordinators of several groups, each group once.
   ///
   /// @param operation what the client needs the right to do with each
-  /// @param question is put on the coordinator's loop
+  /// @param question runs on the coordinator's loop
   /// @param refused makes the answer for a group that is denied, or not coordinated here
   /// @param done takes the answers in the order of the groups
   <A> void askEach(
@@ -84,7 +84,7 @@ final class GroupCalls {
         done);
   }
 
-  /// What is asked of a group's coordinator.
+  /// A call to a group's coordinator.
   interface Question<A> {
     void put(GroupCoordinator coordinator, String groupId, Consumer<A> answer);
   }

@@ -221,15 +221,14 @@ final class Fetch {
     }
   }
 
-  /// A follower that has not heard yet that an offset is committed soon will, so that is waited
-  /// for.
+  /// A follower soon learns that an offset is committed, so the fetch waits for that.
   private boolean isUrgent(ReadAnswer answer) {
     return (answer.error() != ErrorCode.NONE && answer.error() != ErrorCode.OFFSET_NOT_AVAILABLE)
         || answer.redirects()
         || answer.stopsShort(readsCommitted());
   }
 
-  /// Whether the offset is behind the end here, but would not be if another broker led by now.
+  /// Whether the offset is beyond the log end here, but might be valid at a newer leader.
   private boolean mayBeAtSuccessor(int slot) {
     Topic topic = topics[slot];
     FetchSession.Entry entry = entries.get(slot);
@@ -239,7 +238,7 @@ final class Fetch {
         && topic.partitions().get(entry.key().partition()).replicas().size() > 1;
   }
 
-  /// OFFSET_OUT_OF_RANGE makes a consumer reset its position, so a deposed leader must not say it.
+  /// OFFSET_OUT_OF_RANGE makes a consumer reset its position, so a stale leader must not return it.
   private void confirmLead() {
     releaseAll();
     open = 1;
@@ -284,8 +283,8 @@ final class Fetch {
     }
   }
 
-  /// Answers leave in order. A consumer that ends its session, or looks for its coordinator, would
-  /// else wait for all of `fetch.max.wait.ms`.
+  /// Responses are sent in order. A consumer that closes its session, or looks up its coordinator,
+  /// would otherwise wait for all of `fetch.max.wait.ms`.
   private void endWait() {
     if (!done && open == 0) {
       context.step(this::respond);

@@ -44,17 +44,17 @@ final class FetchSession implements Attachment {
     onEnd.run();
   }
 
-  /// Whether nobody goes on with it.
+  /// Whether the session has been closed.
   boolean hasEnded() {
     return ended;
   }
 
-  /// What its newest request does when the session ends.
+  /// Sets the action that its latest request runs when the session ends.
   void onEnd(Runnable action) {
     onEnd = action;
   }
 
-  /// What is wrong with a request that goes on with this session.
+  /// Validates a request that continues this session.
   ErrorCode check(int requestEpoch, boolean requestByTopicId) {
     if (requestEpoch != epoch) {
       return ErrorCode.INVALID_FETCH_SESSION_EPOCH;
@@ -62,9 +62,9 @@ final class FetchSession implements Attachment {
     return requestByTopicId == byTopicId ? ErrorCode.NONE : ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR;
   }
 
-  /// Goes on by one request: forgets, adds and changes what it says.
+  /// Applies an incremental request: removes, adds and updates the partitions that it lists.
   ///
-  /// @return whether there is room for what it has grown to
+  /// @return whether the grown session still fits the limit
   boolean proceed(FetchRequest request) {
     epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
     for (ForgottenTopic topic : request.forgottenTopicsData()) {
@@ -77,7 +77,7 @@ final class FetchSession implements Attachment {
 
   /// Adds and changes what the request names.
   ///
-  /// @return whether there is room for what it has grown to
+  /// @return whether the grown session still fits the limit
   boolean take(FetchRequest request) {
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition partition : topic.partitions()) {
@@ -90,7 +90,7 @@ final class FetchSession implements Attachment {
     return room;
   }
 
-  /// What is to be read now, in its order.
+  /// The partitions to read now, in order.
   List<Entry> entries() {
     return new ArrayList<>(entries.values());
   }
@@ -124,7 +124,7 @@ final class FetchSession implements Attachment {
     return List.copyOf(named.values());
   }
 
-  /// One partition of a session, and what the client was told of it last.
+  /// One partition of a session, and the state that was last sent to the client.
   static final class Entry {
     private final FetchKey key;
     private ReadRequest wanted = new ReadRequest(0, -1, -1, 0);
@@ -145,7 +145,7 @@ final class FetchSession implements Attachment {
       return wanted;
     }
 
-    /// Whether the client has to be told of this answer; remembers it if so.
+    /// Whether this result must be sent to the client; remembers it if so.
     boolean isNews(ReadAnswer answer) {
       boolean news =
           !told

@@ -26,7 +26,7 @@ final class FetchSessions {
     this.lastId = firstId & Integer.MAX_VALUE;
   }
 
-  /// A new session, or null if there is no room.
+  /// A new session, or null if the limit is reached.
   @Nullable FetchSession begin(boolean byTopicId) {
     if (sessions >= sessionsMax || partitions >= partitionsMax) {
       return null;
@@ -36,14 +36,14 @@ final class FetchSessions {
     return new FetchSession(lastId, this, byTopicId);
   }
 
-  /// Counts partitions that come to a session, or go if negative; whether there is room is the
-  /// result.
+  /// Counts partitions that are added to a session, or removed if negative. Returns whether they
+  /// fit.
   boolean grows(int added) {
     partitions += added;
     return partitions <= partitionsMax;
   }
 
-  /// Counts the partitions of a fetch that is about to wait; whether it may is the result.
+  /// Counts the partitions of a fetch that is about to wait. Returns whether it may wait.
   boolean mayWait(int itsPartitions) {
     if (waiting + itsPartitions > waitingMax) {
       return false;

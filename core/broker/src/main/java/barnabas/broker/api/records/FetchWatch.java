@@ -57,7 +57,7 @@ final class FetchWatch {
     }
   }
 
-  /// What is watched on one loop. Owned by that loop once begun.
+  /// The partitions that are watched on one loop. Owned by that loop once started.
   private final class Part {
     private final Shard owner;
     private final List<Wanted> wanted = new ArrayList<>();

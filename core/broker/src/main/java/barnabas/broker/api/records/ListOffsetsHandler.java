@@ -90,8 +90,8 @@ final class ListOffsetsHandler implements Handler {
         ListOffsetsRequest.read(body, version), version, PartitionCalls.forAll(refused(error)));
   }
 
-  /// The partitions that are asked for more than once, which nobody needs and which would multiply
-  /// the work.
+  /// The partitions that the request lists more than once, which is useless and would multiply the
+  /// work.
   private static Set<PartitionName> namedTwice(ListOffsetsRequest request) {
     Set<PartitionName> once = new HashSet<>();
     Set<PartitionName> twice = new HashSet<>();

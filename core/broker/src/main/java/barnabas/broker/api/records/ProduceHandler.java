@@ -129,8 +129,8 @@ final class ProduceHandler implements Handler {
         : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   }
 
-  /// What is wrong with the request as a whole. A batch of a transaction needs a transactional id
-  /// that the client may use (CVE-2018-17196).
+  /// Validates the request as a whole. A transactional batch needs a transactional id that the
+  /// client may use (CVE-2018-17196).
   private static ErrorCode refusal(RequestContext context, ProduceRequest request) {
     String id = request.transactionalId();
     if (hasTransactionalBatch(request)

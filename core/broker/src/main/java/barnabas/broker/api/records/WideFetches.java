@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
 /// partitions wait for the disk. A queued fetch holds only its undecoded bytes, which count against
 /// the buffer pool.
 final class WideFetches {
-  /// Requests up to this size go on at once.
+  /// Requests up to this size are admitted at once.
   private static final int SMALL_BYTES = 4 << 10;
 
   private static final Runnable NOTHING = () -> {};

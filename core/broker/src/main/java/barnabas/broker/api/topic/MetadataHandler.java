@@ -261,8 +261,8 @@ final class MetadataHandler implements Handler {
         : Operations.NOT_ASKED;
   }
 
-  /// Clients ask whichever broker they are connected to. So one that is cut off leaves itself out
-  /// for a client that it has just turned away, or that client would come back for ever.
+  /// Clients get metadata from whichever broker they are connected to. So an isolated broker omits
+  /// itself for a client that it has just redirected, or that client would return forever.
   private BrokerView view(RequestContext context) {
     BrokerView view = BrokerView.of(parts.shard(), context);
     return context.session().isTurnedAway() && catchUp.isOverdue()

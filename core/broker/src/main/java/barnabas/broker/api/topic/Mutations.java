@@ -11,8 +11,8 @@ import java.util.Objects;
 final class Mutations {
   private Mutations() {}
 
-  /// Goes on if the client may; else every topic of the request is refused. Versions that don't
-  /// know that error go on, and the client is held back for it.
+  /// Continues if the client is within its quota; otherwise every topic of the request is rejected.
+  /// Versions without that error continue, and the client is throttled afterwards.
   ///
   /// @param handler of the request's API
   /// @param refusableSince the first version that knows it

@@ -16,9 +16,9 @@ import java.util.function.Function;
 record TransactionCalls(ApiContext parts) {
   /// Asks the coordinator of a transactional id.
   ///
-  /// @param question is put on the coordinator's loop
+  /// @param question runs on the coordinator's loop
   /// @param refused makes the answer if the id is empty, or not coordinated by this broker
-  /// @param answer hears once, on this loop
+  /// @param answer called once, on this loop
   <A> void ask(
       RequestContext context,
       String transactionalId,
@@ -51,8 +51,8 @@ record TransactionCalls(ApiContext parts) {
         });
   }
 
-  /// The error as a client of this version knows it. A refusal that ends the producer's attempt is
-  /// logged.
+  /// Maps an error to one that this API version supports. An error that is fatal to the producer's
+  /// attempt is logged.
   ///
   /// @param fencedSince the first version that knows PRODUCER_FENCED (KIP-588)
   static ErrorCode told(RequestContext context, ErrorCode error, int fencedSince) {
