@@ -157,8 +157,8 @@ final class BrokerLink {
     Call<R> call = pending.call;
     int version = versions.of(call);
     if (version == ServedVersions.NONE) {
-      String words = "%s does not support the required version of %s".formatted(address, call.api());
-      pending.fail(ErrorCode.UNSUPPORTED_VERSION, words);
+      String why = "%s does not support the required version of %s".formatted(address, call.api());
+      pending.fail(ErrorCode.UNSUPPORTED_VERSION, why);
       return;
     }
     pending.version = (short) version;

@@ -9,6 +9,7 @@ import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import barnabas.world.Backoff;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -21,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// command that sees the last move complete removes it, even if a killed command set it.
 final class DirectoryMover {
   private static final String RATE = "replica.alter.log.dirs.io.max.bytes.per.second";
-  private static final long PAUSE_MS_MIN = 20;
-  private static final long PAUSE_MS_MAX = 500;
+  private static final Backoff BACKOFF = new Backoff(20, 500);
   private static final long ANSWER_MS_MAX = 5_000;
 
   private final Administering admin;
@@ -67,7 +67,7 @@ final class DirectoryMover {
   private BrokerDirectories follow(Set<TopicPartition> partitions) {
     try (var progress = new MoveProgress(terminal, System::nanoTime)) {
       List<BrokerDirectories.Transfer> left = List.of();
-      for (long pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+      for (long pauseMs = BACKOFF.firstMs(); ; pauseMs = BACKOFF.nextMs(pauseMs)) {
         BrokerDirectories now = probe();
         if (now != null) {
           left =

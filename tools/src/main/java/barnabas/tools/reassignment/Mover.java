@@ -12,6 +12,7 @@ import barnabas.tools.output.Farewell;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
+import barnabas.world.Backoff;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -28,8 +29,7 @@ import java.util.stream.Stream;
 /// Executes reassignments, and waits until none is left in the cluster. Owned by one command; the
 /// Ctrl-C handler only sets a stop flag.
 final class Mover {
-  private static final long PAUSE_MS_MIN = 20;
-  private static final long PAUSE_MS_MAX = 500;
+  private static final Backoff BACKOFF = new Backoff(20, 500);
   private static final long MEASURE_NANOS = 1_000_000_000L;
   private static final long STOP_SECONDS_MAX = 10;
 
@@ -83,7 +83,7 @@ final class Mover {
     DiskFacts disks = null;
     Topology before = null;
     long measuredNanos = System.nanoTime();
-    long pauseMs = PAUSE_MS_MIN;
+    long pauseMs = BACKOFF.firstMs();
     while (!interrupted) {
       Assignments now = look();
       if (before != null) {
@@ -106,7 +106,7 @@ final class Mover {
           queue.take(underWay).stream().filter(move -> isAsPlanned(move, now)).toList();
       throttle.cover(joined(underWay, next));
       begin(next);
-      pauseMs = next.isEmpty() ? Math.min(pauseMs * 2, PAUSE_MS_MAX) : PAUSE_MS_MIN;
+      pauseMs = next.isEmpty() ? BACKOFF.nextMs(pauseMs) : BACKOFF.firstMs();
       admin.pause(pauseMs);
     }
     throw new ToolFailure("interrupted");
