@@ -3,7 +3,6 @@ package barnabas.tools;
 import barnabas.application.Admin;
 import barnabas.application.Admin.GroupFacts;
 import barnabas.application.Cluster;
-import barnabas.tools.admin.TransactionsCommand;
 import barnabas.tools.connection.Connecting;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ListTransactionsResponse.TransactionState;
@@ -94,7 +93,7 @@ final class NameCompletion {
       case "TOPIC" -> ask(admin -> admin.topics().thenApply(Map::keySet));
       case "GROUP" ->
           ask(admin -> admin.groups().thenApply(all -> all.stream().map(GroupFacts::id).toList()));
-      case TransactionsCommand.ID -> ask(NameCompletion::transactionalIds);
+      case "TRANSACTIONAL_ID" -> ask(NameCompletion::transactionalIds);
       default -> List.of();
     };
   }

@@ -4,6 +4,8 @@ import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Lookups;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Durations;
 import barnabas.tools.output.Table;
 import barnabas.wire.GroupRebalances;
@@ -41,7 +43,7 @@ final class GroupReport {
 
   /// Fetches the committed offsets and the end offsets.
   void look() {
-    committed = GroupsCommand.committed(admin, group);
+    committed = Lookups.committedOffsets(admin, group);
     rows.addAll(committed.keySet());
     rows.addAll(owners.keySet());
     rows.stream()
@@ -89,8 +91,8 @@ final class GroupReport {
   String words() {
     int count = facts.members().size();
     String assignor = facts.assignor().isEmpty() ? "" : ", " + facts.assignor();
-    return "%s, %d %s%s, %s"
-        .formatted(facts.state(), count, count == 1 ? "member" : "members", assignor, lagWords());
+    return "%s, %s%s, %s"
+        .formatted(facts.state(), Counts.of(count, "member"), assignor, lagWords());
   }
 
   private String lagWords() {
@@ -105,15 +107,15 @@ final class GroupReport {
     int beyond = beyondEnd().size();
     var words = new ArrayList<String>();
     if (lag > 0 || beyond == 0) {
-      words.add(lag == 0 ? "no lag" : lag + (lag == 1 ? " record behind" : " records behind"));
+      words.add(lag == 0 ? "no lag" : Counts.of(lag, "record") + " behind");
     }
     if (beyond > 0) {
       words.add(
-          "beyond the end of %d %s".formatted(beyond, beyond == 1 ? "partition" : "partitions"));
+          "beyond the end of " + Counts.partitions(beyond));
     }
     long unknown = committed.keySet().stream().filter(one -> !ends.containsKey(one)).count();
     if (unknown > 0) {
-      words.add("not counting " + TopicsCommand.counted((int) unknown) + " offline or deleted");
+      words.add("not counting " + Counts.partitions(unknown) + " offline or deleted");
     }
     if (untouched > 0) {
       words.add("%d partitions without an offset".formatted(untouched));
@@ -232,6 +234,6 @@ final class GroupReport {
         admin.<Topology>ask((one, reply) -> one.describe(List.of(name), reply)).topic(name);
     return topic == null || topic.partitions().isEmpty()
         ? new TreeMap<>()
-        : TopicsCommand.offsets(admin, TopicsCommand.online(topic), Admin.LATEST);
+        : Lookups.offsets(admin, Lookups.online(topic), Admin.LATEST);
   }
 }

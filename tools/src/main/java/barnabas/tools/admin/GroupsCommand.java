@@ -1,10 +1,10 @@
 package barnabas.tools.admin;
 
-import barnabas.client.CommittedOffset;
 import barnabas.client.GroupAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.Lookups;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -18,7 +18,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -87,7 +86,7 @@ public final class GroupsCommand {
                       group.protocolType().isEmpty() ? null : group.protocolType(),
                       group.groupType().isEmpty() ? null : group.groupType()));
       table.print(terminal.out(), json);
-      TopicsCommand.warnIfOffline(admin, OpenTransactions.OFFSETS_TOPIC, terminal);
+      Lookups.warnIfOffline(admin, OpenTransactions.OFFSETS_TOPIC, terminal);
     }
   }
 
@@ -185,31 +184,6 @@ public final class GroupsCommand {
     }
   }
 
-  /// A group's committed offsets.
-  static SortedMap<TopicPartition, Long> committed(Administering admin, String group) {
-    SortedMap<TopicPartition, CommittedOffset> found =
-        admin.ask((one, reply) -> one.groups().committed(group, reply));
-    var offsets = new TreeMap<TopicPartition, Long>();
-    found.forEach((partition, offset) -> offsets.put(partition, offset.offset()));
-    return offsets;
-  }
-
-  static void withoutMembers(Administering admin, String group) {
-    GroupFacts now = GroupFacts.of(admin, group);
-    if (!now.members().isEmpty()) {
-      int count = now.members().size();
-      throw new ToolFailure(
-          "%s is %s with %d %s: stop %s first, './barnabas groups describe %s' says where"
-              .formatted(
-                  group,
-                  now.state(),
-                  count,
-                  count == 1 ? "member" : "members",
-                  count == 1 ? "it" : "them",
-                  group));
-    }
-  }
-
   @Command(
       description = "Deletes groups without members, with their offsets.",
       footer = {"", "Examples:", "  ./barnabas groups delete delays routes"},
@@ -267,7 +241,7 @@ public final class GroupsCommand {
           @Nullable List<Integer> partitions) {
     try (var admin = new Administering(here)) {
       GroupFacts.existing(admin, group);
-      SortedMap<TopicPartition, Long> gone = committed(admin, group);
+      SortedMap<TopicPartition, Long> gone = Lookups.committedOffsets(admin, group);
       gone.keySet()
           .removeIf(
               one ->

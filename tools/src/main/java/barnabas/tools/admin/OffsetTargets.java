@@ -4,6 +4,7 @@ import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Lookups;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -19,10 +20,10 @@ final class OffsetTargets {
       OffsetTarget target,
       long timeMs,
       SortedMap<TopicPartition, Long> before) {
-    SortedMap<TopicPartition, Long> first = TopicsCommand.offsets(admin, topic, Admin.EARLIEST);
-    SortedMap<TopicPartition, Long> end = TopicsCommand.offsets(admin, topic, Admin.LATEST);
+    SortedMap<TopicPartition, Long> first = Lookups.offsets(admin, topic, Admin.EARLIEST);
+    SortedMap<TopicPartition, Long> end = Lookups.offsets(admin, topic, Admin.LATEST);
     SortedMap<TopicPartition, Long> byTime =
-        target.time == null ? new TreeMap<>() : TopicsCommand.offsets(admin, topic, timeMs);
+        target.time == null ? new TreeMap<>() : Lookups.offsets(admin, topic, timeMs);
     var targets = new TreeMap<TopicPartition, Long>();
     first.forEach(
         (partition, lowest) -> {

@@ -4,6 +4,7 @@ import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Lookups;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeProducersResponse.ProducerState;
 import barnabas.wire.DescribeTransactionsResponse.TransactionState;
@@ -148,7 +149,7 @@ final class OpenTransactions {
   }
 
   private void enter(String group, Map<TopicPartition, SortedSet<String>> byPartition) {
-    var partitions = new TreeSet<>(GroupsCommand.committed(admin, group).keySet());
+    var partitions = new TreeSet<>(Lookups.committedOffsets(admin, group).keySet());
     GroupFacts.of(admin, group).members().forEach(member -> partitions.addAll(member.parts()));
     Topology.Topic offsets = topology.topic(OFFSETS_TOPIC);
     if (offsets != null && !offsets.partitions().isEmpty()) {

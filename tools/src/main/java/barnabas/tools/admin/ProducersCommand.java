@@ -4,6 +4,7 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -52,7 +53,7 @@ public final class ProducersCommand implements Callable<Integer> {
   public Integer call() {
     try (var admin = new Administering(connecting)) {
       var asked = new TreeSet<TopicPartition>();
-      for (Topology.Partition one : TopicsCommand.existing(admin, topic).partitions()) {
+      for (Topology.Partition one : Lookups.existingTopic(admin, topic).partitions()) {
         if (partitions.has(one.index())) {
           asked.add(new TopicPartition(topic, one.index()));
         }

@@ -4,7 +4,9 @@ import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
@@ -77,12 +79,12 @@ public final class ResetCommand implements Callable<Integer> {
   public Integer call() {
     long timeMs = target.timeMs();
     try (var admin = new Administering(connecting)) {
-      GroupsCommand.withoutMembers(admin, group);
-      SortedMap<TopicPartition, Long> before = GroupsCommand.committed(admin, group);
+      requireNoMembers(admin);
+      SortedMap<TopicPartition, Long> before = Lookups.committedOffsets(admin, group);
       var after = new TreeMap<TopicPartition, Long>();
       for (String name : topics(before)) {
         after.putAll(
-            OffsetTargets.of(admin, TopicsCommand.existing(admin, name), target, timeMs, before));
+            OffsetTargets.of(admin, Lookups.existingTopic(admin, name), target, timeMs, before));
       }
       after.keySet().removeIf(one -> !partitions.has(one.partition()));
       if (before.isEmpty() && scope.topics == null) {
@@ -101,6 +103,21 @@ public final class ResetCommand implements Callable<Integer> {
         terminal.out().println(execute ? "done" : "nothing was changed; add --execute to do it");
       }
       return 0;
+    }
+  }
+
+  private void requireNoMembers(Administering admin) {
+    GroupFacts now = GroupFacts.of(admin, group);
+    if (!now.members().isEmpty()) {
+      int count = now.members().size();
+      throw new ToolFailure(
+          "%s is %s with %s: stop %s first, './barnabas groups describe %s' says where"
+              .formatted(
+                  group,
+                  now.state(),
+                  Counts.of(count, "member"),
+                  count == 1 ? "it" : "them",
+                  group));
     }
   }
 

@@ -6,7 +6,9 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.TopicNames;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -14,14 +16,12 @@ import barnabas.tools.output.ToolFailure;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.DeleteTopicsResponse;
-import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -138,13 +138,13 @@ public final class TopicsCommand {
       short replicationFactor,
       Map<String, String> configs,
       boolean lenient) {
-    if (lenient && known(admin, topic) != null) {
+    if (lenient && Lookups.topic(admin, topic) != null) {
       return topic + " already exists";
     }
     CreateTopicsResponse.CreatableTopicResult made =
         admin.change(
             (one, reply) -> one.createTopic(topic, partitions, replicationFactor, configs, reply));
-    return "created %s with %s".formatted(topic, counted(made.numPartitions()));
+    return "created %s with %s".formatted(topic, Counts.partitions(made.numPartitions()));
   }
 
   @Command(
@@ -162,7 +162,7 @@ public final class TopicsCommand {
       @Option(names = "--all-configs", description = "Include default values.") boolean all,
       @Option(names = "--json", description = "As a JSON object.") boolean json) {
     try (var admin = new Administering(here)) {
-      Topology.Topic topic = existing(admin, name);
+      Topology.Topic topic = Lookups.existingTopic(admin, name);
       Table partitions = partitions(admin, topic);
       Table configs =
           ConfigsCommand.table(admin, ConfigAdmin.Resource.topic(name), all, DYNAMIC_TOPIC_CONFIG);
@@ -185,8 +185,8 @@ public final class TopicsCommand {
   }
 
   private static Table partitions(Administering admin, Topology.Topic topic) {
-    SortedMap<TopicPartition, Long> first = offsets(admin, online(topic), Admin.EARLIEST);
-    SortedMap<TopicPartition, Long> end = offsets(admin, online(topic), Admin.LATEST);
+    SortedMap<TopicPartition, Long> first = Lookups.offsets(admin, Lookups.online(topic), Admin.EARLIEST);
+    SortedMap<TopicPartition, Long> end = Lookups.offsets(admin, Lookups.online(topic), Admin.LATEST);
     var partitions =
         new Table("PARTITION", "LEADER", "REPLICAS", "IN SYNC", "FIRST OFFSET", "END OFFSET");
     for (Topology.Partition one : topic.partitions()) {
@@ -235,7 +235,7 @@ public final class TopicsCommand {
       if (partitions != null) {
         admin.<CreatePartitionsResponse.CreatePartitionsTopicResult>change(
             (one, reply) -> one.createPartitions(topic, partitions, reply));
-        terminal.out().printf("%s has %s%n", topic, counted(partitions));
+        terminal.out().printf("%s has %s%n", topic, Counts.partitions(partitions));
       }
       if (!changes.isEmpty()) {
         ConfigsCommand.alter(terminal, admin, ConfigAdmin.Resource.topic(topic), changes);
@@ -274,56 +274,10 @@ public final class TopicsCommand {
     }
   }
 
-  /// The topic, or null if there is none.
-  private static Topology.@Nullable Topic known(Administering admin, String name) {
-    Topology answer = admin.ask((one, reply) -> one.describe(List.of(name), reply));
-    return TopicNames.isAbsent(answer, name) ? null : answer.topic(name);
-  }
-
-  public static Topology.Topic existing(Administering admin, String name) {
-    Topology.Topic topic = known(admin, name);
-    if (topic == null) {
-      throw TopicNames.missing(admin.topicsToSuggest(), name);
-    }
-    if (topic.error() != ErrorCode.NONE) {
-      throw new ToolFailure(Administering.line(topic.error(), name + ": " + topic.error()));
-    }
-    return topic;
-  }
-
-  public static String counted(int partitions) {
-    return partitions + (partitions == 1 ? " partition" : " partitions");
-  }
-
   /// @param value -1 where nothing was given
   private static void atLeast(String option, int value, int lowest) {
     if (value != -1 && value < lowest) {
       throw ToolFailure.usage("%s: %d is less than %d".formatted(option, value, lowest));
     }
-  }
-
-  /// Warns that a list is incomplete if its internal topic has offline partitions, which no broker
-  /// answers for.
-  static void warnIfOffline(Administering admin, String name, Terminal terminal) {
-    Topology.Topic topic = known(admin, name);
-    if (topic != null && !online(topic).equals(topic)) {
-      terminal.err().println("the list may be incomplete: " + name + " has offline partitions");
-    }
-  }
-
-  /// The topic without its offline partitions, for commands that show partial results.
-  static Topology.Topic online(Topology.Topic topic) {
-    List<Topology.Partition> led =
-        topic.partitions().stream().filter(one -> one.leaderId() != Topology.NO_LEADER).toList();
-    return new Topology.Topic(topic.name(), topic.id(), topic.error(), topic.internal(), led);
-  }
-
-  static SortedMap<TopicPartition, Long> offsets(
-      Administering admin, Topology.Topic topic, long time) {
-    var times = new TreeMap<TopicPartition, Long>();
-    for (Topology.Partition one : topic.partitions()) {
-      times.put(new TopicPartition(topic.name(), one.index()), time);
-    }
-    return admin.ask((one, reply) -> one.listOffsets(times, reply));
   }
 }

@@ -5,6 +5,7 @@ import barnabas.client.Transactions;
 import barnabas.tools.admin.OpenTransactions.Open;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.connection.TopicNames;
 import barnabas.tools.output.Durations;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Parameters;
 public final class TransactionsCommand {
 
   /// The label of arguments that a shell completes with transactional ids.
-  public static final String ID = "TRANSACTIONAL_ID";
+  private static final String ID = "TRANSACTIONAL_ID";
 
   private static final String DRY = "nothing was changed; leave out --dry-run to do it";
 
@@ -88,7 +89,7 @@ public final class TransactionsCommand {
           .sorted(Comparator.comparing(ListTransactionsResponse.TransactionState::transactionalId))
           .forEach(one -> addRow(table, all, one, json));
       table.print(terminal.out(), json);
-      TopicsCommand.warnIfOffline(admin, OpenTransactions.STATE_TOPIC, terminal);
+      Lookups.warnIfOffline(admin, OpenTransactions.STATE_TOPIC, terminal);
     }
   }
 

@@ -5,6 +5,7 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -62,8 +63,8 @@ public final class TrimCommand implements Callable<Integer> {
   public Integer call() {
     long timeMs = target.timeMs();
     try (var admin = new Administering(connecting)) {
-      Topology.Topic known = TopicsCommand.existing(admin, topic);
-      SortedMap<TopicPartition, Long> starts = TopicsCommand.offsets(admin, known, Admin.EARLIEST);
+      Topology.Topic known = Lookups.existingTopic(admin, topic);
+      SortedMap<TopicPartition, Long> starts = Lookups.offsets(admin, known, Admin.EARLIEST);
       SortedMap<TopicPartition, Long> moved =
           new TreeMap<>(OffsetTargets.of(admin, known, target, timeMs, starts));
       moved.keySet().removeIf(one -> !partitions.has(one.partition()));

@@ -1,10 +1,10 @@
 package barnabas.tools.cluster;
 
-import barnabas.tools.admin.TopicsCommand;
 import barnabas.tools.facts.ClusterFacts;
 import barnabas.tools.facts.ClusterFacts.Partition;
 import barnabas.tools.facts.ClusterFacts.State;
 import barnabas.tools.facts.QuorumFacts;
+import barnabas.tools.output.Counts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -141,6 +141,6 @@ final class ClusterAdvice {
   }
 
   private static String counted(Collection<Partition> partitions) {
-    return TopicsCommand.counted(partitions.size());
+    return Counts.partitions(partitions.size());
   }
 }

@@ -2,14 +2,15 @@ package barnabas.tools.cluster;
 
 import barnabas.client.ClusterAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.tools.admin.TopicsCommand;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.facts.ClusterFacts;
 import barnabas.tools.facts.ClusterFacts.Partition;
 import barnabas.tools.facts.ClusterFacts.State;
 import barnabas.tools.facts.QuorumFacts;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
@@ -74,7 +75,7 @@ public final class ElectCommand implements Runnable {
     try (var admin = new Administering(connecting)) {
       ClusterFacts cluster = ClusterFacts.of(admin, QuorumFacts.withLeader(admin));
       if (topic != null && cluster.partitions(this::isChosen).isEmpty()) {
-        TopicsCommand.existing(admin, topic);
+        Lookups.existingTopic(admin, topic);
         throw new ToolFailure(topic + " has no such partition");
       }
       List<Partition> needy =
@@ -134,14 +135,14 @@ public final class ElectCommand implements Runnable {
         .out()
         .printf(
             "elected %s leaders for %s%n",
-            unclean ? "unclean" : "preferred", TopicsCommand.counted(elected));
+            unclean ? "unclean" : "preferred", Counts.partitions(elected));
     if (unclean && elected > 0) {
       terminal.out().println("the brokers' logs show which offsets were lost");
     }
     if (!refusals.isEmpty()) {
       throw new ToolFailure(
           "no election for %s; %s"
-              .formatted(TopicsCommand.counted(refusals.size()), refusals.getFirst()));
+              .formatted(Counts.partitions(refusals.size()), refusals.getFirst()));
     }
   }
 }

@@ -1,17 +1,16 @@
 package barnabas.tools.cluster;
 
-import barnabas.tools.admin.TopicsCommand;
 import barnabas.tools.facts.ClusterFacts;
 import barnabas.tools.facts.ClusterFacts.State;
 import barnabas.tools.facts.DiskFacts;
 import barnabas.tools.facts.Move;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Sizes;
 import barnabas.tools.placement.Balancer;
 import barnabas.tools.placement.Layout;
 import barnabas.tools.placement.Plan;
 import barnabas.tools.placement.Plan.Share;
 import barnabas.tools.placement.Planner;
-import barnabas.tools.reassignment.ReplicateCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -55,7 +54,7 @@ final class LayoutAdvice {
       long bytes = moves.stream().mapToLong(disks::lackingBytes).sum();
       lines.add(
           "Moving %s, with %s left to copy: './barnabas cluster moves'."
-              .formatted(TopicsCommand.counted(moves.size()), Sizes.words(bytes)));
+              .formatted(Counts.partitions(moves.size()), Sizes.words(bytes)));
     } else if (!throttledTopics.isEmpty()) {
       lines.add(
           "Nothing moves, but a throttle is left on %s: './barnabas cluster moves --cancel'."
@@ -78,7 +77,7 @@ final class LayoutAdvice {
   }
 
   private void onReplicationFactors(Layout layout) {
-    int usual = ReplicateCommand.usualFactor(cluster, disks);
+    int usual = cluster.defaultReplicationFactor(disks);
     List<String> topics =
         layout.partitions().stream()
             .filter(one -> !one.isInternal() && one.replicas().size() < usual)

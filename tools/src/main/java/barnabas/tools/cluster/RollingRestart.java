@@ -2,7 +2,6 @@ package barnabas.tools.cluster;
 
 import barnabas.client.ClusterAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.tools.admin.TopicsCommand;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.facts.ClusterFacts;
 import barnabas.tools.facts.ClusterFacts.Partition;
@@ -10,6 +9,7 @@ import barnabas.tools.facts.ClusterFacts.State;
 import barnabas.tools.facts.HiddenTopics;
 import barnabas.tools.facts.NodeFacts;
 import barnabas.tools.facts.QuorumFacts;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Durations;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -184,7 +184,7 @@ final class RollingRestart {
     admin.<ElectLeadersResponse>ask(
         (one, reply) -> new ClusterAdmin(one).elect(false, needy, reply));
     throw new ToolFailure(
-        "all nodes are back, but not the leaders of " + TopicsCommand.counted(needy.size()));
+        "all nodes are back, but not the leaders of " + Counts.partitions(needy.size()));
   }
 
   private ClusterFacts wellCluster() {

@@ -1,6 +1,7 @@
 package barnabas.tools.connect;
 
 import barnabas.tools.connect.ConnectorFacts.Part;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import java.util.List;
@@ -43,8 +44,7 @@ final class ConnectorStart {
     terminal
         .out()
         .println(
-            "%s %s: %s, %d task%s"
-                .formatted(done, name, facts.state(), tasks, tasks == 1 ? "" : "s"));
+            "%s %s: %s, %s".formatted(done, name, facts.state(), Counts.of(tasks, "task")));
   }
 
   /// Waits until the connector's state is stable.

@@ -30,6 +30,7 @@ public record ClusterFacts(
     List<Partition> partitions) {
 
   private static final long ANSWER_MS_MAX = 2_000;
+  private static final int REPLICATION_FACTOR = 3;
 
   /// From any broker's metadata, which is available even without a quorum.
   public static ClusterFacts of(Administering admin, QuorumFacts quorum) {
@@ -105,6 +106,12 @@ public record ClusterFacts(
 
   public List<Partition> partitions(Predicate<Partition> which) {
     return partitions.stream().filter(which).toList();
+  }
+
+  /// The replicas that a topic should have: three, or one per uncordoned broker if that is fewer.
+  public int defaultReplicationFactor(DiskFacts disks) {
+    long open = brokers.keySet().stream().filter(id -> !disks.isCordoned(id)).count();
+    return Math.clamp(open, 1, REPLICATION_FACTOR);
   }
 
   /// Whether there is a quorum and every partition accepts writes with acks=all.

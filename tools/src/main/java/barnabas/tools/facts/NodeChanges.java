@@ -3,9 +3,9 @@ package barnabas.tools.facts;
 import barnabas.client.Admin;
 import barnabas.client.ClusterAdmin;
 import barnabas.client.Reply;
-import barnabas.tools.admin.TopicsCommand;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.facts.ClusterFacts.State;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.AddRaftVoterResponse;
 import barnabas.wire.DescribeQuorumResponse.Listener;
@@ -89,7 +89,7 @@ public final class NodeChanges {
     int replicas = cluster.partitions(one -> one.replicas().contains(brokerId)).size();
     String left =
         "; %s will lack a replica until a broker starts with this node.id"
-            .formatted(TopicsCommand.counted(replicas));
+            .formatted(Counts.partitions(replicas));
     return forget(brokerId) + (replicas == 0 ? "" : left);
   }
 

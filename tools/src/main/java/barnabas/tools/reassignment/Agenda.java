@@ -1,7 +1,7 @@
 package barnabas.tools.reassignment;
 
-import barnabas.tools.admin.TopicsCommand;
 import barnabas.tools.facts.Move;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Table;
@@ -59,18 +59,18 @@ record Agenda(List<Step> before, Plan plan, List<Step> after) {
 
   String offline() {
     return "%s can't move without a leader, such as %s"
-        .formatted(TopicsCommand.counted(plan.offline().size()), plan.offline().getFirst());
+        .formatted(Counts.partitions(plan.offline().size()), plan.offline().getFirst());
   }
 
   private List<String> steps(int underWay) {
     List<String> steps = new ArrayList<>(before.stream().map(Step::intent).toList());
     if (underWay > 0) {
-      steps.add("wait for " + TopicsCommand.counted(underWay) + " already moving");
+      steps.add("wait for " + Counts.partitions(underWay) + " already moving");
     }
     if (!plan.moves().isEmpty()) {
       steps.add(
           "move %s, which copies %s"
-              .formatted(TopicsCommand.counted(plan.moves().size()), Sizes.words(plan.bytes())));
+              .formatted(Counts.partitions(plan.moves().size()), Sizes.words(plan.bytes())));
     }
     after.forEach(step -> steps.add(step.intent()));
     return steps;
@@ -81,10 +81,10 @@ record Agenda(List<Step> before, Plan plan, List<Step> after) {
     int lowered =
         (int) plan.moves().stream().filter(one -> one.to().size() < one.from().size()).count();
     if (lowered > 0) {
-      warnings.add(TopicsCommand.counted(lowered) + " will have fewer replicas");
+      warnings.add(Counts.partitions(lowered) + " will have fewer replicas");
     }
     if (plan.onFewerRacks() > 0) {
-      warnings.add(TopicsCommand.counted(plan.onFewerRacks()) + " will be in fewer racks");
+      warnings.add(Counts.partitions(plan.onFewerRacks()) + " will be in fewer racks");
     }
     if (!plan.offline().isEmpty()) {
       warnings.add(offline());

@@ -1,6 +1,6 @@
 package barnabas.tools.reassignment;
 
-import barnabas.tools.admin.TopicsCommand;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Durations;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Sizes;
@@ -46,7 +46,7 @@ final class MoveProgress implements AutoCloseable {
             .formatted(
                 Sizes.words(totalBytes - bytesLeft),
                 Sizes.words(totalBytes),
-                TopicsCommand.counted(movesLeft),
+                Counts.partitions(movesLeft),
                 down.isEmpty() ? outlook(then, now) : "; waiting for the nodes " + down);
     if (screen.due()) {
       screen.show(line);

@@ -28,8 +28,6 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 public final class ReplicateCommand extends MovingCommand {
-  private static final int USUAL_FACTOR = 3;
-
   @Option(
       names = "--replication-factor",
       paramLabel = "N",
@@ -45,12 +43,6 @@ public final class ReplicateCommand extends MovingCommand {
 
   public ReplicateCommand(Terminal terminal) {
     super(terminal);
-  }
-
-  /// The default minimum replication factor.
-  public static int usualFactor(ClusterFacts cluster, DiskFacts disks) {
-    long brokers = cluster.brokers().keySet().stream().filter(id -> !disks.isCordoned(id)).count();
-    return Math.clamp(brokers, 1, USUAL_FACTOR);
   }
 
   @Override
@@ -74,7 +66,7 @@ public final class ReplicateCommand extends MovingCommand {
 
   @Override
   Agenda agenda(ClusterFacts cluster, DiskFacts disks) {
-    int usual = usualFactor(cluster, disks);
+    int usual = cluster.defaultReplicationFactor(disks);
     Plan plan = Planner.replicate(Layout.of(cluster, disks, Set.of()), one -> wanted(one, usual));
     return new Agenda(List.of(), plan, List.of());
   }

@@ -1,6 +1,7 @@
 package barnabas.tools.records;
 
 import barnabas.client.ProducerRecord;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.ToolFailure;
 import barnabas.tools.output.Utf8;
@@ -81,10 +82,8 @@ final class CsvTable implements LineReader {
     }
     if (cells.size() < columns.size() || filled.size() > columns.size()) {
       throw new ToolFailure(
-          "has %d field%s, but there are %d columns: %s"
-              .formatted(
-                  cells.size(),
-                  cells.size() == 1 ? "" : "s",
+          "has %s, but there are %d columns: %s"
+              .formatted(Counts.of(cells.size(), "field"),
                   columns.size(),
                   String.join(", ", columns)));
     }

@@ -4,7 +4,6 @@ import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.record.Compression;
 import barnabas.record.Header;
-import barnabas.tools.admin.TransactionsCommand;
 import barnabas.tools.connection.Connecting;
 import barnabas.tools.connection.ToolLoop;
 import barnabas.tools.connection.TopicNames;
@@ -55,7 +54,7 @@ public final class ProduceCommand implements Callable<Integer> {
 
   @Option(
       names = "--transactional-id",
-      paramLabel = TransactionsCommand.ID,
+      paramLabel = "TRANSACTIONAL_ID",
       description =
           "Write all lines in one transaction, or none. Fences other producers of this id.")
   @Nullable String transactionalId;

@@ -1,5 +1,6 @@
 package barnabas.tools.records;
 
+import barnabas.tools.output.Counts;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import barnabas.client.Delivery;
@@ -207,7 +208,7 @@ final class Writing {
 
   /// How many records were acknowledged, in words.
   static String acknowledged(long count) {
-    return count + (count == 1 ? " record" : " records") + " acknowledged";
+    return Counts.of(count, "record") + " acknowledged";
   }
 
   private String soFar() {

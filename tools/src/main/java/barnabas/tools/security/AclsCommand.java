@@ -11,6 +11,7 @@ import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.Subjects;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
@@ -228,7 +229,7 @@ public final class AclsCommand {
   private void report(AclChange change, Collection<Acl> acls, String done, String ifNone) {
     table(acls).print(terminal.out(), change.json, ifNone);
     if (!acls.isEmpty() && !change.json) {
-      String count = acls.size() + (acls.size() == 1 ? " ACL " : " ACLs ");
+      String count = Counts.of(acls.size(), "ACL") + " ";
       terminal.out().println(count + (change.dryRun ? "would be " : "") + done);
     }
   }

@@ -1,5 +1,6 @@
 package barnabas.tools.sql;
 
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.Table;
@@ -174,7 +175,7 @@ final class SqlRows {
 
   private void sumUp() {
     if (prompt) {
-      terminal.err().println(rowCount == 1 ? "(1 row)" : "(" + rowCount + " rows)");
+      terminal.err().println("(" + Counts.of(rowCount, "row") + ")");
     }
     String counted = tally == null ? "" : problems(tally);
     if (!counted.isEmpty()) {

@@ -1,0 +1,71 @@
+package barnabas.tools.connection;
+
+import barnabas.client.Admin;
+import barnabas.client.CommittedOffset;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Topic and offset lookups that several commands share.
+public final class Lookups {
+  /// The topic, or null if there is none.
+  public static Topology.@Nullable Topic topic(Administering admin, String name) {
+    Topology answer = admin.ask((one, reply) -> one.describe(List.of(name), reply));
+    return TopicNames.isAbsent(answer, name) ? null : answer.topic(name);
+  }
+
+  /// @throws ToolFailure if the topic does not exist or cannot be described
+  public static Topology.Topic existingTopic(Administering admin, String name) {
+    Topology.Topic topic = topic(admin, name);
+    if (topic == null) {
+      throw TopicNames.missing(admin.topicsToSuggest(), name);
+    }
+    if (topic.error() != ErrorCode.NONE) {
+      throw new ToolFailure(Administering.line(topic.error(), name + ": " + topic.error()));
+    }
+    return topic;
+  }
+
+  /// Warns that a list is incomplete if its internal topic has offline partitions, which no broker
+  /// answers for.
+  public static void warnIfOffline(Administering admin, String name, Terminal terminal) {
+    Topology.Topic topic = topic(admin, name);
+    if (topic != null && !online(topic).equals(topic)) {
+      terminal.err().println("the list may be incomplete: " + name + " has offline partitions");
+    }
+  }
+
+  /// The topic without its offline partitions, for commands that show partial results.
+  public static Topology.Topic online(Topology.Topic topic) {
+    List<Topology.Partition> led =
+        topic.partitions().stream().filter(one -> one.leaderId() != Topology.NO_LEADER).toList();
+    return new Topology.Topic(topic.name(), topic.id(), topic.error(), topic.internal(), led);
+  }
+
+  /// The offset of each partition at a timestamp, or at [Admin#EARLIEST] or [Admin#LATEST].
+  public static SortedMap<TopicPartition, Long> offsets(
+      Administering admin, Topology.Topic topic, long time) {
+    var times = new TreeMap<TopicPartition, Long>();
+    for (Topology.Partition one : topic.partitions()) {
+      times.put(new TopicPartition(topic.name(), one.index()), time);
+    }
+    return admin.ask((one, reply) -> one.listOffsets(times, reply));
+  }
+
+  /// A group's committed offsets.
+  public static SortedMap<TopicPartition, Long> committedOffsets(Administering admin, String group) {
+    SortedMap<TopicPartition, CommittedOffset> found =
+        admin.ask((one, reply) -> one.groups().committed(group, reply));
+    var offsets = new TreeMap<TopicPartition, Long>();
+    found.forEach((partition, offset) -> offsets.put(partition, offset.offset()));
+    return offsets;
+  }
+
+  private Lookups() {}
+}
