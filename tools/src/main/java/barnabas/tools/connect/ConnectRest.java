@@ -1,5 +1,6 @@
 package barnabas.tools.connect;
 
+import barnabas.tools.connection.RestEndpoint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.PlainClient;
@@ -26,15 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Client for the REST API of one Connect worker.
 final class ConnectRest {
-  private static final int CONNECT_MS_MAX = 5_000;
   private static final int ANSWER_MS_MAX = 110_000;
   private static final int ATTEMPTS_MAX = 120;
   private static final long PAUSE_MS = 250;
   private static final String BAD_SETTING = "org.apache.kafka.common.config.ConfigException: ";
 
-  private final String url;
+  private final RestEndpoint endpoint;
   private final Administering admin;
-  private final @Nullable TlsContext tls;
 
   private record Answer(int status, JsonValue body) {
     String message() {
@@ -50,19 +49,8 @@ final class ConnectRest {
   }
 
   ConnectRest(String url, Administering admin, Map<String, String> client) {
-    this.url = url;
+    this.endpoint = new RestEndpoint(url, admin.passwordLogin(), client);
     this.admin = admin;
-    if (url.startsWith("https:")) {
-      var secure = new TreeMap<>(client);
-      secure.put("security.protocol", "SSL");
-      this.tls = ClientSecurity.of(secure).tls();
-    } else {
-      this.tls = null;
-      if (client.getOrDefault("security.protocol", "").matches("(?i).*SSL")
-          && !url.matches("http://(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+")) {
-        throw new ToolFailure(url + " lacks the TLS that the client's properties ask for");
-      }
-    }
   }
 
   /// The path of a connector.
@@ -88,8 +76,7 @@ final class ConnectRest {
     }
     throw new ToolFailure(
         switch (answer.status()) {
-          case HttpURLConnection.HTTP_UNAUTHORIZED ->
-              url + " needs a user with a password (SCRAM) in " + Connecting.CONFIG;
+          case HttpURLConnection.HTTP_UNAUTHORIZED -> endpoint.unauthorized();
           case HttpURLConnection.HTTP_NOT_FOUND ->
               answer.message() + "; './barnabas connect list' shows the connectors";
           default -> words(answer.status(), answer.message());
@@ -111,14 +98,12 @@ final class ConnectRest {
 
   private Answer once(String method, String path, @Nullable Map<String, ?> body) {
     try {
-      HttpURLConnection http = open(path);
+      HttpURLConnection http = endpoint.open(path);
+      http.setReadTimeout(ANSWER_MS_MAX);
+      http.setRequestProperty("Accept", "application/json");
       http.setRequestMethod(method);
       if (!method.equals("GET") && !method.equals("DELETE")) {
-        http.setRequestProperty("Content-Type", "application/json");
-        http.setDoOutput(true);
-        try (OutputStream out = http.getOutputStream()) {
-          out.write((body == null ? "" : Json.of(body)).getBytes(UTF_8));
-        }
+        RestEndpoint.sendJson(http, (body == null ? "" : Json.of(body)).getBytes(UTF_8));
       }
       int status = http.getResponseCode();
       try (InputStream in = status < 400 ? http.getInputStream() : http.getErrorStream()) {
@@ -130,26 +115,9 @@ final class ConnectRest {
     } catch (ConnectException e) {
       throw new ToolFailure(
           "%s can't be reached (%s); the broker's connect.listener says where it listens"
-              .formatted(url, e.getMessage()));
+              .formatted(endpoint.url(), e.getMessage()));
     } catch (IOException e) {
-      throw new ToolFailure(url + " did not answer: " + e);
+      throw new ToolFailure(endpoint.url() + " did not answer: " + e);
     }
-  }
-
-  private HttpURLConnection open(String path) throws IOException {
-    var http = (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
-    if (tls != null && http instanceof HttpsURLConnection https) {
-      https.setSSLSocketFactory(tls.sslContext().getSocketFactory());
-    }
-    http.setConnectTimeout(CONNECT_MS_MAX);
-    http.setReadTimeout(ANSWER_MS_MAX);
-    http.setInstanceFollowRedirects(false);
-    http.setRequestProperty("Accept", "application/json");
-    PlainClient login = admin.passwordLogin();
-    if (login != null) {
-      byte[] pair = (login.user() + ":" + login.password().reveal()).getBytes(UTF_8);
-      http.setRequestProperty("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
-    }
-    return http;
   }
 }

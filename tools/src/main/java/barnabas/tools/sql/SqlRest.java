@@ -1,5 +1,6 @@
 package barnabas.tools.sql;
 
+import barnabas.tools.connection.RestEndpoint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.PlainClient;
@@ -31,38 +32,26 @@ import org.jspecify.annotations.Nullable;
 /// Client for the SQL server's REST API. Thread-safe; interrupting a virtual thread ends its
 /// request.
 final class SqlRest {
-  private static final int CONNECT_MS_MAX = 5_000;
   private static final int INFO_MS_MAX = 10_000;
   private static final int ERROR_BYTES_MAX = 4 << 20;
   private static final String HOST = "([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?";
 
-  private final String url;
+  private final RestEndpoint endpoint;
   private final String postgres;
-  private final @Nullable PlainClient login;
-  private final @Nullable TlsContext tls;
   private volatile boolean hasAnswered;
 
   /// @param postgres where the same server speaks PostgreSQL's protocol; empty if that is unknown
   SqlRest(String url, String postgres, @Nullable PlainClient login, Map<String, String> client) {
-    this.url = (url.contains("://") ? url : "http://" + url).replaceFirst("/+$", "");
-    this.postgres = postgres;
-    this.login = login;
-    if (!this.url.matches("https?://" + HOST + "(/[\\w./-]*)?")) {
+    String base = (url.contains("://") ? url : "http://" + url).replaceFirst("/+$", "");
+    if (!base.matches("https?://" + HOST + "(/[\\w./-]*)?")) {
       throw ToolFailure.usage("--url has the form http://HOST:PORT or https://HOST:PORT");
-    } else if (this.url.startsWith("https:")) {
-      var secure = new TreeMap<>(client);
-      secure.put("security.protocol", "SSL");
-      this.tls = ClientSecurity.of(secure).tls();
-    } else if (client.getOrDefault("security.protocol", "").matches("(?i).*SSL")
-        && !this.url.matches("http://(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+")) {
-      throw new ToolFailure(url + " lacks the TLS that the client's properties ask for");
-    } else {
-      this.tls = null;
     }
+    this.endpoint = new RestEndpoint(base, login, client);
+    this.postgres = postgres;
   }
 
   String url() {
-    return url;
+    return endpoint.url();
   }
 
   String postgres() {
@@ -88,17 +77,14 @@ final class SqlRest {
   BufferedReader post(String path, Map<String, ?> body) throws IOException {
     byte[] bytes = Json.of(body).getBytes(UTF_8);
     HttpURLConnection http = open(path);
-    http.setRequestProperty("Content-Type", "application/json");
-    http.setDoOutput(true);
     // Otherwise the JDK resends a request whose response was lost.
     http.setFixedLengthStreamingMode(bytes.length);
-    try (OutputStream out = http.getOutputStream()) {
-      out.write(bytes);
-    }
+    RestEndpoint.sendJson(http, bytes);
     return answer(http);
   }
 
   ToolFailure failure(IOException problem) {
+    String url = url();
     String mistake = hasAnswered ? null : WrongPort.explain(url, problem);
     if (mistake != null) {
       return new ToolFailure(mistake);
@@ -107,7 +93,7 @@ final class SqlRest {
         switch (problem) {
           case HttpRetryException retry
               when retry.responseCode() == HttpURLConnection.HTTP_UNAUTHORIZED ->
-              needsLogin();
+              endpoint.unauthorized();
           case SSLHandshakeException _ ->
               "TLS with %s failed (%s); %s sets the trust store"
                   .formatted(url, problem.getMessage(), Connecting.CONFIG);
@@ -126,7 +112,7 @@ final class SqlRest {
     hasAnswered = true;
     boolean ours = String.valueOf(http.getContentType()).matches(".*(json|ksql).*");
     if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
-      throw new ToolFailure(needsLogin());
+      throw new ToolFailure(endpoint.unauthorized());
     } else if (status == HttpURLConnection.HTTP_OK && (ours || http.getContentLength() == 0)) {
       return new BufferedReader(new InputStreamReader(http.getInputStream(), UTF_8));
     }
@@ -135,31 +121,16 @@ final class SqlRest {
       String message = JsonValue.of(text).at("message").text();
       throw new ToolFailure(
           message.isEmpty()
-              ? "%s does not answer as a SQL server (HTTP %d)".formatted(url, status)
+              ? "%s does not answer as a SQL server (HTTP %d)".formatted(url(), status)
               : message);
     }
   }
 
-  private String needsLogin() {
-    return login == null
-        ? url + " needs a user with a password (SCRAM) in " + Connecting.CONFIG
-        : url + " refuses the password of " + login.user();
-  }
-
   private HttpURLConnection open(String path) throws IOException {
-    var http = (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
-    if (tls != null && http instanceof HttpsURLConnection https) {
-      https.setSSLSocketFactory(tls.sslContext().getSocketFactory());
-    }
-    http.setConnectTimeout(CONNECT_MS_MAX);
-    http.setInstanceFollowRedirects(false);
+    HttpURLConnection http = endpoint.open(path);
     http.setRequestProperty("Accept", "*/*");
     http.setRequestProperty("Barnabas-Problems", "true");
     http.setRequestProperty("Barnabas-Shell", "true");
-    if (login != null) {
-      byte[] pair = (login.user() + ":" + login.password().reveal()).getBytes(UTF_8);
-      http.setRequestProperty("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
-    }
     return http;
   }
 }
