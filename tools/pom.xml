@@ -29,6 +29,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>connect-shared</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId></dependency>

@@ -39,7 +39,7 @@ final class ConnectorSettings {
     try {
       PropertiesText content = PropertiesText.of(file);
       String text = content.text();
-      return JsonText.isDocument(file, text) ? ofJson(file, text) : content.settings(warnings);
+      return JsonText.isDocument(text) ? ofJson(file, text) : content.settings(warnings);
     } catch (IOException e) {
       throw new ToolFailure(String.valueOf(e.getMessage()));
     }

@@ -1,62 +1,78 @@
 package barnabas.tools.output;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Values as JSON (RFC 8259): maps, collections, numbers, booleans, null, and text for all else.
+/// Writes maps, collections, numbers, booleans and null as JSON, and other values as strings.
 public final class Json {
+  private static final JsonFactory FACTORY =
+      new JsonFactoryBuilder()
+          .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+          .characterEscapes(new Escapes())
+          .build();
 
   public static String of(@Nullable Object value) {
-    var out = new StringBuilder();
-    write(out, value);
-    return out.toString();
+    var text = new StringWriter();
+    try (JsonGenerator out = FACTORY.createGenerator(text)) {
+      write(out, value);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString();
   }
 
-  private static void write(StringBuilder out, @Nullable Object value) {
+  private static void write(JsonGenerator out, @Nullable Object value) throws IOException {
     if (value == null || value instanceof Number || value instanceof Boolean) {
-      out.append(value);
+      out.writeRawValue(String.valueOf(value));
     } else if (value instanceof Map<?, ?> map) {
-      String separator = "{";
+      out.writeStartObject();
       for (Map.Entry<?, ?> entry : map.entrySet()) {
-        text(out.append(separator), String.valueOf(entry.getKey()));
-        write(out.append(':'), entry.getValue());
-        separator = ",";
+        out.writeFieldName(String.valueOf(entry.getKey()));
+        write(out, entry.getValue());
       }
-      out.append(map.isEmpty() ? "{}" : "}");
+      out.writeEndObject();
     } else if (value instanceof Collection<?> all) {
-      String separator = "[";
+      out.writeStartArray();
       for (Object one : all) {
-        write(out.append(separator), one);
-        separator = ",";
+        write(out, one);
       }
-      out.append(all.isEmpty() ? "[]" : "]");
+      out.writeEndArray();
     } else {
-      text(out, value.toString());
+      out.writeString(value.toString());
     }
-  }
-
-  private static void text(StringBuilder out, String text) {
-    out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (c) {
-        case '"' -> out.append("\\\"");
-        case '\\' -> out.append("\\\\");
-        case '\n' -> out.append("\\n");
-        case '\r' -> out.append("\\r");
-        case '\t' -> out.append("\\t");
-        default -> {
-          if (c < ' ') {
-            out.append("\\u%04x".formatted((int) c));
-          } else {
-            out.append(c);
-          }
-        }
-      }
-    }
-    out.append('"');
   }
 
   private Json() {}
+
+  /// Escapes backspace and form feed by number, so that output stays the same across releases.
+  private static final class Escapes extends CharacterEscapes {
+    private static final long serialVersionUID = 1L;
+
+    private final int[] codes = standardAsciiEscapesForJSON();
+
+    Escapes() {
+      codes['\b'] = ESCAPE_STANDARD;
+      codes['\f'] = ESCAPE_STANDARD;
+    }
+
+    @Override
+    public int[] getEscapeCodesForAscii() {
+      return codes;
+    }
+
+    @Override
+    public @Nullable SerializableString getEscapeSequence(int letter) {
+      return null;
+    }
+  }
 }

@@ -1,232 +1,132 @@
 package barnabas.tools.output;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads JSON (RFC 8259) into what [Json] writes: maps, lists, numbers, booleans, null and strings.
-/// Numbers keep all their digits. A file may have comments: `//`, `#` and `/* */`.
+/// Parses JSON into maps, lists, strings, booleans, null, and [BigDecimal]s that keep all their
+/// digits. A file may have comments: `//`, `#` and `/* */`.
 public final class JsonText {
+  /// Callers limit the size of the input, so only the depth is limited here.
+  private static final JsonFactory STRICT =
+      new JsonFactoryBuilder()
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(100)
+                  .maxNameLength(Integer.MAX_VALUE)
+                  .maxNumberLength(Integer.MAX_VALUE)
+                  .maxStringLength(Integer.MAX_VALUE)
+                  .build())
+          .build();
 
-  private static final int DEPTH_MAX = 100;
+  private static final JsonFactory WITH_COMMENTS =
+      new JsonFactoryBuilder(STRICT)
+          .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_YAML_COMMENTS)
+          .build();
 
-  private final String text;
-  private final @Nullable Path file;
-  private int at;
-  private int depth;
+  /// Written out, such a number could fill the heap.
+  private static final Pattern LONG_EXPONENT = Pattern.compile("[eE][+-]?\\d{4}");
 
-  private JsonText(String text, @Nullable Path file) {
-    this.text = text;
-    this.file = file;
-  }
+  /// The parts of Jackson's messages that name its own API, or quote what may be a password.
+  private static final Pattern NOT_FOR_USERS =
+      Pattern.compile(
+          "(?<=^Unrecognized token) '[^']*'|, from `.*`|[:,] enable `.*"
+              + "| \\((start marker|for \\w+ starting|not recognized|consider enabling).*");
 
-  /// The one value that a text holds.
-  ///
-  /// @throws ToolFailure that says where it is none
+  /// @throws ToolFailure with the position and the cause, unless the text is exactly one value
   public static @Nullable Object read(String text) {
-    return new JsonText(text, null).only();
+    return parse(null, text);
   }
 
-  /// The same for the text of a file.
-  ///
-  /// @throws ToolFailure with the file, the line and the column
+  /// @throws ToolFailure with the file, the line, the column and the cause
   public static @Nullable Object readFile(Path file, String text) {
-    return new JsonText(text, file).only();
+    return parse(file, text);
   }
 
-  /// Whether the text of a file begins, behind any comments, with an object or a list of objects.
-  public static boolean isDocument(Path file, String text) {
-    var reader = new JsonText(text, file);
-    reader.takes('[');
-    return reader.takes('{');
-  }
-
-  private @Nullable Object only() {
-    Object value = value();
-    skipSpace();
-    if (at < text.length()) {
-      throw wrong("more than one value");
+  /// Whether a file's text begins, after any comments, with an object or a list of objects.
+  public static boolean isDocument(String text) {
+    try (JsonParser in = WITH_COMMENTS.createParser(text)) {
+      JsonToken first = in.nextToken();
+      return (first == JsonToken.START_ARRAY ? in.nextToken() : first) == JsonToken.START_OBJECT;
+    } catch (IOException otherFormat) {
+      return false;
     }
-    return value;
   }
 
-  private @Nullable Object value() {
-    skipSpace();
-    char first = at < text.length() ? text.charAt(at) : 0;
-    return switch (first) {
-      case '{' -> object();
-      case '[' -> list();
-      case '"' -> string();
-      case 't' -> word("true", true);
-      case 'f' -> word("false", false);
-      case 'n' -> word("null", null);
-      default -> number();
+  private static @Nullable Object parse(@Nullable Path file, String text) {
+    try (JsonParser in = (file == null ? STRICT : WITH_COMMENTS).createParser(text)) {
+      try {
+        in.nextToken();
+        Object value = value(in);
+        if (in.nextToken() != null) {
+          throw new JsonParseException(in, "more than one value", in.currentTokenLocation());
+        }
+        return value;
+      } catch (JsonProcessingException e) {
+        JsonLocation at = Objects.requireNonNullElse(e.getLocation(), in.currentLocation());
+        String place =
+            file == null
+                ? "is not valid JSON at character " + (at.getCharOffset() + 1)
+                : "%s, line %d, column %d".formatted(file, at.getLineNr(), at.getColumnNr());
+        throw new ToolFailure(place + ": " + cause(e, text, (int) at.getCharOffset()));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static @Nullable Object value(JsonParser in) throws IOException {
+    return switch (in.currentToken()) {
+      case START_OBJECT -> {
+        var object = new LinkedHashMap<String, @Nullable Object>();
+        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+          in.nextToken();
+          object.put(name, value(in));
+        }
+        yield object;
+      }
+      case START_ARRAY -> {
+        var list = new ArrayList<@Nullable Object>();
+        while (in.nextToken() != JsonToken.END_ARRAY) {
+          list.add(value(in));
+        }
+        yield list;
+      }
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> {
+        if (LONG_EXPONENT.matcher(in.getText()).find()) {
+          throw new JsonParseException(in, "exponent above 999", in.currentTokenLocation());
+        }
+        yield new BigDecimal(in.getText());
+      }
+      case VALUE_STRING -> in.getText();
+      case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
+      case VALUE_NULL -> null;
+      case null, default -> throw new JsonParseException(in, "expected a value");
     };
   }
 
-  private Map<String, @Nullable Object> object() {
-    enter();
-    var object = new LinkedHashMap<String, @Nullable Object>();
-    if (!takes('}')) {
-      do {
-        skipSpace();
-        String name = string();
-        expect(':');
-        object.put(name, value());
-      } while (continues('}'));
-    }
-    depth--;
-    return object;
+  private static String cause(JsonProcessingException e, String text, int at) {
+    boolean closing = text.startsWith("}", at) || text.startsWith("]", at);
+    return closing && text.substring(0, at).stripTrailing().endsWith(",")
+        ? "JSON allows no comma before '" + text.charAt(at) + "'"
+        : NOT_FOR_USERS.matcher(e.getOriginalMessage()).replaceAll("");
   }
 
-  private List<@Nullable Object> list() {
-    enter();
-    var list = new ArrayList<@Nullable Object>();
-    if (!takes(']')) {
-      do {
-        list.add(value());
-      } while (continues(']'));
-    }
-    depth--;
-    return list;
-  }
-
-  /// Takes the comma before the next element, or the bracket that ends the object or list.
-  private boolean continues(char end) {
-    if (takes(end)) {
-      return false;
-    }
-    if (!takes(',')) {
-      throw wrong("expected ',' or '" + end + "'");
-    }
-    int comma = at - 1;
-    if (takes(end)) {
-      at = comma;
-      throw wrong("JSON allows no comma before '" + end + "'");
-    }
-    return true;
-  }
-
-  private void enter() {
-    at++;
-    depth++;
-    if (depth > DEPTH_MAX) {
-      throw wrong("nested more than " + DEPTH_MAX + " deep");
-    }
-  }
-
-  private String string() {
-    if (at >= text.length() || text.charAt(at) != '"') {
-      throw wrong("expected a string in double quotes");
-    }
-    at++;
-    var string = new StringBuilder();
-    while (at < text.length()) {
-      char c = text.charAt(at++);
-      if (c == '"') {
-        return string.toString();
-      }
-      if (c < ' ') {
-        throw wrong("a control character within a string");
-      }
-      string.append(c == '\\' ? escaped() : c);
-    }
-    throw wrong("the string does not end");
-  }
-
-  private char escaped() {
-    char c = at < text.length() ? text.charAt(at++) : 0;
-    return switch (c) {
-      case '"', '\\', '/' -> c;
-      case 'b' -> '\b';
-      case 'f' -> '\f';
-      case 'n' -> '\n';
-      case 'r' -> '\r';
-      case 't' -> '\t';
-      case 'u' -> unicode();
-      default -> throw wrong("no such escape");
-    };
-  }
-
-  private char unicode() {
-    if (at + 4 > text.length() || !text.substring(at, at + 4).matches("[0-9a-fA-F]{4}")) {
-      throw wrong("\\u needs four digits");
-    }
-    at += 4;
-    return (char) Integer.parseInt(text.substring(at - 4, at), 16);
-  }
-
-  private @Nullable Object word(String word, @Nullable Object value) {
-    if (!text.startsWith(word, at)) {
-      throw wrong("expected a value");
-    }
-    at += word.length();
-    return value;
-  }
-
-  private BigDecimal number() {
-    int from = at;
-    while (at < text.length() && "+-.eE0123456789".indexOf(text.charAt(at)) >= 0) {
-      at++;
-    }
-    String digits = text.substring(from, at);
-    if (!digits.matches("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d{1,3})?")) {
-      at = from;
-      throw wrong("expected a value");
-    }
-    return new BigDecimal(digits);
-  }
-
-  private boolean takes(char expected) {
-    skipSpace();
-    if (at < text.length() && text.charAt(at) == expected) {
-      at++;
-      return true;
-    }
-    return false;
-  }
-
-  private void expect(char expected) {
-    if (!takes(expected)) {
-      throw wrong("expected '" + expected + "'");
-    }
-  }
-
-  private void skipSpace() {
-    do {
-      while (at < text.length() && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
-        at++;
-      }
-    } while (file != null && skipsComment());
-  }
-
-  private boolean skipsComment() {
-    if (text.startsWith("//", at) || text.startsWith("#", at)) {
-      int end = text.indexOf('\n', at);
-      at = end < 0 ? text.length() : end;
-      return true;
-    }
-    if (!text.startsWith("/*", at)) {
-      return false;
-    }
-    int end = text.indexOf("*/", at + 2);
-    if (end < 0) {
-      throw wrong("the comment does not end");
-    }
-    at = end + 2;
-    return true;
-  }
-
-  private ToolFailure wrong(String why) {
-    if (file == null) {
-      return new ToolFailure("is not valid JSON at character " + (at + 1) + ": " + why);
-    }
-    long line = text.chars().limit(at).filter(each -> each == '\n').count() + 1;
-    int column = at - text.lastIndexOf('\n', at - 1);
-    return new ToolFailure("%s, line %d, column %d: %s".formatted(file, line, column, why));
-  }
+  private JsonText() {}
 }
