@@ -13,10 +13,7 @@ import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import barnabas.tools.reassignment.MoveThrottle;
-import barnabas.wire.DescribeClusterResponse.DescribeClusterBroker;
-import barnabas.wire.DescribeQuorumResponse.Listener;
 import barnabas.wire.DescribeQuorumResponse.ReplicaState;
-import barnabas.world.Network;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -130,7 +127,7 @@ public final class StatusCommand implements Callable<Integer> {
       String role = voter == null ? "observer" : "voter";
       table.add(
           id,
-          address(cluster, id),
+          cluster.address(id),
           cluster.state(id).name().toLowerCase(Locale.ROOT),
           id == quorum.log().leaderId() ? "leader" : role,
           quorum.behind(voter == null ? quorum.observer(id) : voter),
@@ -139,15 +136,6 @@ public final class StatusCommand implements Callable<Integer> {
           cluster.partitions(one -> one.inSync().contains(id)).size());
     }
     return table;
-  }
-
-  private static Network.@Nullable Address address(ClusterFacts cluster, int nodeId) {
-    DescribeClusterBroker broker = cluster.brokers().get(nodeId);
-    if (broker != null) {
-      return new Network.Address(broker.host(), broker.port());
-    }
-    Listener listener = cluster.quorum().listener(nodeId);
-    return listener == null ? null : new Network.Address(listener.host(), listener.port());
   }
 
   private static Table counts(ClusterFacts cluster) {

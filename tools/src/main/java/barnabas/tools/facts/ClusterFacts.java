@@ -9,6 +9,7 @@ import barnabas.client.Topology;
 import barnabas.tools.connection.Administering;
 import barnabas.wire.DescribeClusterResponse;
 import barnabas.wire.DescribeClusterResponse.DescribeClusterBroker;
+import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -86,6 +87,16 @@ public record ClusterFacts(
         .forEach(one -> ids.add(one.replicaId()));
     partitions.forEach(one -> ids.addAll(one.replicas()));
     return ids;
+  }
+
+  /// A node's client address or, if it is not a broker, its controller listener; null if unknown.
+  public Network.@Nullable Address address(int nodeId) {
+    DescribeClusterBroker broker = brokers.get(nodeId);
+    if (broker != null) {
+      return new Network.Address(broker.host(), broker.port());
+    }
+    var listener = quorum.listener(nodeId);
+    return listener == null ? null : new Network.Address(listener.host(), listener.port());
   }
 
   public State state(int nodeId) {

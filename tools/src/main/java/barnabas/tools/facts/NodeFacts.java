@@ -28,7 +28,10 @@ public record NodeFacts(
 
   /// @throws ToolFailure if it does not answer
   public static NodeFacts of(Administering admin, ClusterFacts cluster, int id) {
-    Network.Address address = address(cluster, id);
+    Network.Address address = cluster.address(id);
+    if (address == null) {
+      throw new ToolFailure("it has no known address");
+    }
     ApiVersionsResponse served = admin.probe(id, address, NodeAdmin::apis);
     DescribeNodeResponse process =
         admin.probe(
@@ -56,19 +59,6 @@ public record NodeFacts(
   /// A release's name in a line or a table.
   public static String words(String release) {
     return release.isEmpty() ? "an unnamed release" : release;
-  }
-
-  /// The node's client address or, if it is not a broker, its controller listener.
-  private static Network.Address address(ClusterFacts cluster, int id) {
-    var broker = cluster.brokers().get(id);
-    if (broker != null) {
-      return new Network.Address(broker.host(), broker.port());
-    }
-    var listener = cluster.quorum().listener(id);
-    if (listener == null) {
-      throw new ToolFailure("it has no known address");
-    }
-    return new Network.Address(listener.host(), listener.port());
   }
 
   private static int level(ApiVersionsResponse served) {

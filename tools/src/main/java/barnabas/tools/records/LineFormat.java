@@ -216,29 +216,15 @@ record LineFormat(
 
   private List<ByteBuffer> split(byte[] line) {
     var found = new ArrayList<ByteBuffer>();
-    ByteBuffer rest = ByteBuffer.wrap(line);
-    for (int i = 1; i < fields.size(); i++) {
-      ByteBuffer field = upToSeparator(rest);
-      if (field == null) {
-        break;
+    int start = 0;
+    for (int at = 0; at < line.length && found.size() < fields.size() - 1; at++) {
+      if (at >= start && QuotedFields.isAt(line, at, separator)) {
+        found.add(ByteBuffer.wrap(line).slice(start, at - start));
+        start = at + separator.remaining();
       }
-      found.add(field);
     }
-    found.add(rest);
+    found.add(ByteBuffer.wrap(line).position(start));
     return found;
-  }
-
-  /// Consumes a field and the following separator; null if there is no separator.
-  private @Nullable ByteBuffer upToSeparator(ByteBuffer line) {
-    int length = separator.remaining();
-    for (int at = line.position(); at + length <= line.limit(); at++) {
-      if (line.slice(at, length).equals(separator)) {
-        ByteBuffer field = line.slice(line.position(), at - line.position());
-        line.position(at + length);
-        return field;
-      }
-    }
-    return null;
   }
 
   /// Parses headers written as `a=1,b=2`, and appends them to the default headers.

@@ -76,7 +76,8 @@ final class QuotedFields {
     throw new ToolFailure("a quoted field does not end");
   }
 
-  private static boolean isAt(byte[] row, int at, ByteBuffer separator) {
+  /// Whether the separator begins at this position.
+  static boolean isAt(byte[] row, int at, ByteBuffer separator) {
     int length = separator.remaining();
     return at + length <= row.length
         && row[at] == separator.get(0)
