@@ -25,7 +25,10 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class StartCommand implements Callable<Integer> {
 
-  @Parameters(paramLabel = "FILE", arity = "0..1", description = "A properties file with Kafka's broker settings.")
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..1",
+      description = "A properties file with Kafka's broker settings.")
   @Nullable String file;
 
   @Option(

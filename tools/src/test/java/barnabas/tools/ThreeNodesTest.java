@@ -80,7 +80,8 @@ class ThreeNodesTest {
     assertThat(run("cluster remove-voter 3").done())
         .contains("node 3 is no longer a voter; 0 of 2 voters may fail");
     once("cluster add-voter 3");
-    assertThat(run("cluster add-voter 3").done()).contains("node 3 is now a voter; 1 of 3 voters may fail");
+    assertThat(run("cluster add-voter 3").done())
+        .contains("node 3 is now a voter; 1 of 3 voters may fail");
     assertThat(run("cluster add-voter 4").refused()).contains("not a running controller");
 
     running.remove(3).stopWithCluster();

@@ -64,9 +64,7 @@ public final class ConfigsCommand {
     @Option(names = "--broker", paramLabel = "ID", description = "A broker's configuration.")
     @Nullable Integer broker;
 
-    @Option(
-        names = "--all-brokers",
-        description = "The cluster-wide defaults for brokers.")
+    @Option(names = "--all-brokers", description = "The cluster-wide defaults for brokers.")
     boolean allBrokers;
 
     @Option(names = "--group", paramLabel = "GROUP", description = "A group's configuration.")
@@ -106,11 +104,12 @@ public final class ConfigsCommand {
   void describe(
       @Mixin Connecting here,
       @ArgGroup(exclusive = true, multiplicity = "1") Whose whose,
-      @Option(names = "--all", description = "Include static settings and defaults.")
-          boolean all,
+      @Option(names = "--all", description = "Include static settings and defaults.") boolean all,
       @Option(names = "--key", paramLabel = "KEY", description = "Only this one. May be repeated.")
           @Nullable List<String> keys,
-      @Option(names = "--doc", description = "Include each key's documentation and fallback values.")
+      @Option(
+              names = "--doc",
+              description = "Include each key's documentation and fallback values.")
           boolean doc,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     try (var admin = new Administering(here)) {

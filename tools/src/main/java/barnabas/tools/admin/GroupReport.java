@@ -110,8 +110,7 @@ final class GroupReport {
       words.add(lag == 0 ? "no lag" : Counts.of(lag, "record") + " behind");
     }
     if (beyond > 0) {
-      words.add(
-          "beyond the end of " + Counts.partitions(beyond));
+      words.add("beyond the end of " + Counts.partitions(beyond));
     }
     long unknown = committed.keySet().stream().filter(one -> !ends.containsKey(one)).count();
     if (unknown > 0) {

@@ -64,7 +64,10 @@ public final class ResetCommand implements Callable<Integer> {
 
   /// The topics whose offsets are reset.
   static final class Scope {
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "The offsets of this topic. May be repeated.")
+    @Option(
+        names = "--topic",
+        paramLabel = "TOPIC",
+        description = "The offsets of this topic. May be repeated.")
     @Nullable List<String> topics;
 
     @Option(names = "--all-topics", description = "All topics for which the group has offsets.")

@@ -102,7 +102,8 @@ public final class TopicsCommand {
               names = "--replication-factor",
               paramLabel = "N",
               defaultValue = "-1",
-              description = "Replicas per partition (default: the broker's default.replication.factor).")
+              description =
+                  "Replicas per partition (default: the broker's default.replication.factor).")
           short replicationFactor,
       @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A topic configuration.")
           @Nullable Map<String, String> configs,
@@ -185,8 +186,10 @@ public final class TopicsCommand {
   }
 
   private static Table partitions(Administering admin, Topology.Topic topic) {
-    SortedMap<TopicPartition, Long> first = Lookups.offsets(admin, Lookups.online(topic), Admin.EARLIEST);
-    SortedMap<TopicPartition, Long> end = Lookups.offsets(admin, Lookups.online(topic), Admin.LATEST);
+    SortedMap<TopicPartition, Long> first =
+        Lookups.offsets(admin, Lookups.online(topic), Admin.EARLIEST);
+    SortedMap<TopicPartition, Long> end =
+        Lookups.offsets(admin, Lookups.online(topic), Admin.LATEST);
     var partitions =
         new Table("PARTITION", "LEADER", "REPLICAS", "IN SYNC", "FIRST OFFSET", "END OFFSET");
     for (Topology.Partition one : topic.partitions()) {
@@ -220,9 +223,15 @@ public final class TopicsCommand {
               paramLabel = "N",
               description = "The new total number of partitions.")
           @Nullable Integer partitions,
-      @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Sets a topic configuration.")
+      @Option(
+              names = "--config",
+              paramLabel = "KEY=VALUE",
+              description = "Sets a topic configuration.")
           @Nullable Map<String, String> set,
-      @Option(names = "--delete-config", paramLabel = "KEY", description = "Resets a topic configuration to its default.")
+      @Option(
+              names = "--delete-config",
+              paramLabel = "KEY",
+              description = "Resets a topic configuration to its default.")
           @Nullable List<String> deleted) {
     SortedMap<String, @Nullable String> changes = ConfigsCommand.changes(set, deleted);
     if (partitions == null && changes.isEmpty()) {

@@ -31,6 +31,7 @@ final class TransactionStates implements Iterable<String> {
         .findFirst()
         .orElseThrow(
             () ->
-                ToolFailure.usage("--state: '" + state + "' is not one of " + String.join(", ", ALL)));
+                ToolFailure.usage(
+                    "--state: '" + state + "' is not one of " + String.join(", ", ALL)));
   }
 }

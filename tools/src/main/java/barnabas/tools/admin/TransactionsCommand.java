@@ -195,7 +195,10 @@ public final class TransactionsCommand {
   void abort(
       @Mixin Connecting here,
       @Parameters(paramLabel = ID, arity = "0..1") @Nullable String id,
-      @Option(names = "--topic", paramLabel = "TOPIC", description = "The hanging transactions of this topic.")
+      @Option(
+              names = "--topic",
+              paramLabel = "TOPIC",
+              description = "The hanging transactions of this topic.")
           @Nullable String topic,
       @Mixin PartitionChoice choice,
       @Option(

@@ -96,9 +96,15 @@ public final class ClusterCommand {
       mixinStandardHelpOptions = true)
   void disks(
       @Mixin Connecting here,
-      @Option(names = "--broker", paramLabel = "ID", description = "Only this broker. May be repeated.")
+      @Option(
+              names = "--broker",
+              paramLabel = "ID",
+              description = "Only this broker. May be repeated.")
           @Nullable List<Integer> brokers,
-      @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this one. May be repeated.")
+      @Option(
+              names = "--topic",
+              paramLabel = "TOPIC",
+              description = "Only this one. May be repeated.")
           @Nullable List<String> topics,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     try (var admin = new Administering(here)) {
@@ -154,7 +160,10 @@ public final class ClusterCommand {
       mixinStandardHelpOptions = true)
   void apis(
       @Mixin Connecting here,
-      @Option(names = "--broker", paramLabel = "ID", description = "The broker to query (default: any).")
+      @Option(
+              names = "--broker",
+              paramLabel = "ID",
+              description = "The broker to query (default: any).")
           @Nullable Integer broker,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     try (var admin = new Administering(here)) {

@@ -134,7 +134,8 @@ public final class ConnectCommand {
       if (rest.get("/connectors").elements().isEmpty()) {
         terminal
             .err()
-            .println("connect: the workers stop after the last './barnabas connect plugins remove'");
+            .println(
+                "connect: the workers stop after the last './barnabas connect plugins remove'");
       }
     }
   }

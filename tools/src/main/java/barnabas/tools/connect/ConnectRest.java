@@ -1,28 +1,18 @@
 package barnabas.tools.connect;
 
-import barnabas.tools.connection.RestEndpoint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import barnabas.auth.PlainClient;
-import barnabas.security.ClientSecurity;
-import barnabas.security.tls.TlsContext;
 import barnabas.tools.connection.Administering;
-import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.RestEndpoint;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.util.Base64;
 import java.util.Map;
-import java.util.TreeMap;
-import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /// Client for the REST API of one Connect worker.

@@ -43,8 +43,7 @@ final class ConnectorStart {
     int tasks = facts.tasks().size();
     terminal
         .out()
-        .println(
-            "%s %s: %s, %s".formatted(done, name, facts.state(), Counts.of(tasks, "task")));
+        .println("%s %s: %s, %s".formatted(done, name, facts.state(), Counts.of(tasks, "task")));
   }
 
   /// Waits until the connector's state is stable.

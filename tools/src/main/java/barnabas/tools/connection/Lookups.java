@@ -59,7 +59,8 @@ public final class Lookups {
   }
 
   /// A group's committed offsets.
-  public static SortedMap<TopicPartition, Long> committedOffsets(Administering admin, String group) {
+  public static SortedMap<TopicPartition, Long> committedOffsets(
+      Administering admin, String group) {
     SortedMap<TopicPartition, CommittedOffset> found =
         admin.ask((one, reply) -> one.groups().committed(group, reply));
     var offsets = new TreeMap<TopicPartition, Long>();

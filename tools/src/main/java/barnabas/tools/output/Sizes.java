@@ -36,7 +36,8 @@ public final class Sizes {
       }
     }
     throw ToolFailure.usage(
-        "--throttle: '%s' is not a rate; give bytes per second, such as 500K or 50M".formatted(text));
+        "--throttle: '%s' is not a rate; give bytes per second, such as 500K or 50M"
+            .formatted(text));
   }
 
   /// Says how `--throttle` was read, since a bare number is easily meant as megabytes.

@@ -97,8 +97,7 @@ public final class Times {
   public static long spanMs(String what, String text) {
     Matcher span = AGO.matcher(text);
     if (!span.matches()) {
-      throw ToolFailure.usage(
-          "%s'%s' is not a duration, such as 90s or 10m".formatted(what, text));
+      throw ToolFailure.usage("%s'%s' is not a duration, such as 90s or 10m".formatted(what, text));
     }
     String unit = span.group(2).equals("ms") ? "ms" : span.group(2).substring(0, 1);
     return UNITS

@@ -71,7 +71,8 @@ final class BrokerDirectories {
     var directory = directories.get(given.replaceFirst("(?<=.)/+$", ""));
     if (directory == null) {
       throw new ToolFailure(
-          "the broker has no log directory %s; its directories are %s".formatted(given, directories.keySet()));
+          "the broker has no log directory %s; its directories are %s"
+              .formatted(given, directories.keySet()));
     }
     if (!isOnline(directory)) {
       throw new ToolFailure("log directory " + given + " is offline; the broker's log says why");

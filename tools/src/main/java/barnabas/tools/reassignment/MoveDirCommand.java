@@ -53,7 +53,10 @@ public final class MoveDirCommand implements Runnable {
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Only replicas of this topic.")
   @Nullable String topic;
 
-  @Option(names = "--partition", paramLabel = "N", description = "Only this partition of the topic.")
+  @Option(
+      names = "--partition",
+      paramLabel = "N",
+      description = "Only this partition of the topic.")
   @Nullable Integer partition;
 
   @Option(

@@ -26,7 +26,10 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class ReplaceCommand extends MovingCommand {
 
-  @Parameters(index = "0", paramLabel = "OLD", description = "A node that is running or permanently gone.")
+  @Parameters(
+      index = "0",
+      paramLabel = "OLD",
+      description = "A node that is running or permanently gone.")
   int oldId;
 
   @Parameters(

@@ -83,9 +83,8 @@ final class CsvTable implements LineReader {
     if (cells.size() < columns.size() || filled.size() > columns.size()) {
       throw new ToolFailure(
           "has %s, but there are %d columns: %s"
-              .formatted(Counts.of(cells.size(), "field"),
-                  columns.size(),
-                  String.join(", ", columns)));
+              .formatted(
+                  Counts.of(cells.size(), "field"), columns.size(), String.join(", ", columns)));
     }
     var fields = new LinkedHashMap<String, @Nullable String>();
     var json = new StringJoiner(",", "{", "}");

@@ -1,6 +1,5 @@
 package barnabas.tools.records;
 
-import barnabas.tools.output.Counts;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import barnabas.client.Delivery;
@@ -11,6 +10,7 @@ import barnabas.client.Reply;
 import barnabas.client.Transactions;
 import barnabas.tools.connection.Administering;
 import barnabas.tools.connection.ToolLoop;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;

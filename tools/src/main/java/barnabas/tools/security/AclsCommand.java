@@ -145,7 +145,11 @@ public final class AclsCommand {
       mixinStandardHelpOptions = true)
   int check(
       @Mixin Connecting here,
-      @Option(names = "--user", paramLabel = "NAME", required = true, description = "The user to check.")
+      @Option(
+              names = "--user",
+              paramLabel = "NAME",
+              required = true,
+              description = "The user to check.")
           String user,
       @Option(
               names = "--host",

@@ -121,7 +121,8 @@ public final class UsersCommand {
           boolean force) {
     try (var admin = new Administering(here)) {
       if (admin.logsInAs(user) && !force) {
-        throw new ToolFailure("you are " + user + ", and would lock yourself out; --force removes the user anyway");
+        throw new ToolFailure(
+            "you are " + user + ", and would lock yourself out; --force removes the user anyway");
       }
       for (Credential credential : existing(admin, user)) {
         admin.<Credential>change((one, reply) -> new UserAdmin(one).delete(credential, reply));

@@ -1,12 +1,10 @@
 package barnabas.tools.sql;
 
-import barnabas.tools.connection.RestEndpoint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.PlainClient;
-import barnabas.security.ClientSecurity;
-import barnabas.security.tls.TlsContext;
 import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.RestEndpoint;
 import barnabas.tools.connection.WrongPort;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonValue;
@@ -15,17 +13,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.net.UnknownHostException;
-import java.util.Base64;
 import java.util.Map;
-import java.util.TreeMap;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 

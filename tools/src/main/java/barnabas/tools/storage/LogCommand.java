@@ -112,7 +112,10 @@ public final class LogCommand {
         }
         verification.notes().forEach(terminal.out()::println);
         if (!inspection.stoppedCleanly()) {
-          terminal.out().println("its last broker did not stop cleanly: the next start may repair the log ends");
+          terminal
+              .out()
+              .println(
+                  "its last broker did not stop cleanly: the next start may repair the log ends");
         }
       }
       // A torn tail is expected after a kill, but is damage after a clean stop.

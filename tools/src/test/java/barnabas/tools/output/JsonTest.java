@@ -44,7 +44,8 @@ class JsonTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", " ", "[1", "[1}", "1]", "[NaN]", "[+1]", "[1] // c", "\u001e1", "1 2"})
+  @ValueSource(
+      strings = {"", " ", "[1", "[1}", "1]", "[NaN]", "[+1]", "[1] // c", "\u001e1", "1 2"})
   void anErrorDoesNotMentionTheParsersOptions(String text) {
     assertThatThrownBy(() -> JsonText.read(text))
         .hasMessageMatching("is not valid JSON at character \\d+: [^`]+")

@@ -134,7 +134,9 @@ class LogCommandTest {
 
     assertThat(run("verify").code()).isEqualTo(1);
     assertThat(run("verify").out().lines())
-        .anyMatch(line -> line.matches(log + " +0 +3000 +3000 +no valid batch from position \\d+ onwards"));
+        .anyMatch(
+            line ->
+                line.matches(log + " +0 +3000 +3000 +no valid batch from position \\d+ onwards"));
     assertThat(run("dump", log).done()).last().asString().contains("offsets 3000 to 3000");
 
     Files.delete(segment);
@@ -163,7 +165,9 @@ class LogCommandTest {
     assertThat(run("verify").done())
         .anyMatch(line -> line.matches(log + " +t +0 +0 +3001 .* +0"))
         .contains(log + " facts: the copies differ, or one is damaged")
-        .contains(log + " segment 0: 10 bytes at the end are not a valid batch: the next start truncates them")
+        .contains(
+            log
+                + " segment 0: 10 bytes at the end are not a valid batch: the next start truncates them")
         .anyMatch(line -> line.contains("entries of its block file are damaged"))
         .contains("its last broker did not stop cleanly: the next start may repair the log ends");
   }
