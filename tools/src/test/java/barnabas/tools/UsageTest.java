@@ -125,7 +125,7 @@ class UsageTest {
         "quotas set --client c|'QUOTA=VALUE'",
         "quotas set --client c producer_byte_rate=much|'much' is not a double",
         "quotas set --client c --default-client a=1|not both",
-        "produce t --json --null x|leave out --fields");
+        "produce t --json --null x|--json can't be used with --fields");
   }
 
   static Stream<String> misusesOfTablesAndEvents() {

@@ -2,7 +2,6 @@ package barnabas.tools.output;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -15,7 +14,6 @@ import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -79,12 +77,7 @@ public final class JsonText {
         }
         return value;
       } catch (JsonProcessingException e) {
-        JsonLocation at = Objects.requireNonNullElse(e.getLocation(), in.currentLocation());
-        String place =
-            file == null
-                ? "is not valid JSON at character " + (at.getCharOffset() + 1)
-                : "%s, line %d, column %d".formatted(file, at.getLineNr(), at.getColumnNr());
-        throw new ToolFailure(place + ": " + cause(e, text, (int) at.getCharOffset()));
+        throw failure(file, text, in, e);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -121,11 +114,24 @@ public final class JsonText {
     };
   }
 
-  private static String cause(JsonProcessingException e, String text, int at) {
-    boolean closing = text.startsWith("}", at) || text.startsWith("]", at);
-    return closing && text.substring(0, at).stripTrailing().endsWith(",")
-        ? "JSON allows no comma before '" + text.charAt(at) + "'"
-        : NOT_FOR_USERS.matcher(e.getOriginalMessage()).replaceAll("");
+  private static ToolFailure failure(
+      @Nullable Path file, String text, JsonParser in, JsonProcessingException e) {
+    int at =
+        (int) (e.getLocation() == null ? in.currentLocation() : e.getLocation()).getCharOffset();
+    String before = text.substring(0, Math.min(at, text.length())).stripTrailing();
+    String cause = NOT_FOR_USERS.matcher(e.getOriginalMessage()).replaceAll("");
+    if (in.getParsingContext().inRoot() && in.getParsingContext().getEntryCount() > 1) {
+      cause = "more than one value";
+    } else if (before.endsWith(",") && (text.startsWith("}", at) || text.startsWith("]", at))) {
+      cause = "JSON allows no comma before '" + text.charAt(at) + "'";
+      at = before.length() - 1;
+    }
+    if (file == null) {
+      return new ToolFailure("is not valid JSON at character " + (at + 1) + ": " + cause);
+    }
+    long line = text.chars().limit(at).filter(each -> each == '\n').count() + 1;
+    int column = at - text.lastIndexOf('\n', at - 1);
+    return new ToolFailure("%s, line %d, column %d: %s".formatted(file, line, column, cause));
   }
 
   private JsonText() {}

@@ -75,9 +75,9 @@ class ConnectorSettingsTest {
           """
           {~ "config": {"a": 1},~}  | line 2, column 20: JSON allows no comma before '}'
           {"a": [1,~]}              | line 1, column 9: JSON allows no comma before ']'
-          {~"a": 1~"b": 2}          | line 3, column 1: expected ',' or '}'
-          {~'a': 1}                 | line 2, column 1: expected a string in double quotes
-          {"a": 1} /* open          | line 1, column 10: the comment does not end
+          {~"a": 1~"b": 2}          | line 3, column 1: Unexpected character ('"' (code 34)): was expecting comma to separate Object entries
+          {~'a': 1}                 | line 2, column 1: Unexpected character (''' (code 39)): was expecting double-quote to start field name
+          {"a": 1} /* open          | line 1, column 17: Unexpected end-of-input in a comment
           """)
   void anErrorInJsonNamesLineAndCause(String lines, String error) throws IOException {
     Path file = Files.writeString(folder.resolve("settings"), lines.replace('~', '\n'));

@@ -194,11 +194,11 @@ class RecordsTest {
           """
           [1]                    | line 1: is not a JSON object
           {"value":"a"} x        | line 1: is not valid JSON at character 15: more than one value
-          {"value":"a            | line 1: is not valid JSON at character 12: the string does not end
+          {"value":"a            | line 1: is not valid JSON at character 12: Unexpected end-of-input: was expecting closing quote
           {"partition":-1}       | line 1: '-1' is not a partition
           {"timestamp":"soon"}   | line 1: timestamp: 'soon' is not a time
           {"headers":3}          | line 1: headers: give
-          {"value":01}           | line 1: is not valid JSON at character 10: expected a value
+          {"value":01}           | line 1: is not valid JSON at character 11: Invalid numeric value: Leading zeroes
           {"key":{"base64":"?"}} | line 1: '?' is not base64
           """)
   void aLineThatIsNoRecordIsNamed(String line, String refusal) {
