@@ -11,11 +11,12 @@ import java.util.List;
 /// some commands in one process, and the JVM records which classes are loaded and linked.
 public final class TrainingRun {
 
+  /// None has `--json`: a broker loads every class in the cache, and needs no Jackson.
   private static final List<String> COMMANDS =
       List.of(
           "produce rehearsal -z gzip",
           "consume rehearsal --count 10",
-          "consume rehearsal --json --from -1",
+          "consume rehearsal --from -1",
           "topics list",
           "topics describe rehearsal",
           "groups list",
