@@ -172,6 +172,7 @@ class LoginTest {
       }
     }
     var buggy = new SaslNodes(1, 0, Map.of(), new Broken("BROKEN"));
+    buggy.nodes.expectsBugs = true;
     Caller old = buggy.caller();
     old.call(handshake("BROKEN"), 0, SaslHandshakeResponse.class);
 

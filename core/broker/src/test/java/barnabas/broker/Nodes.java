@@ -42,6 +42,9 @@ public final class Nodes {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   private static final int PATIENCE_MS = 60_000;
 
+  /// Unless this is set, a bug that a broker contains fails the test.
+  boolean expectsBugs;
+
   public final SimWorld world;
 
   /// Why nodes did not start or could not go on, by id.
@@ -129,7 +132,7 @@ public final class Nodes {
             machine.network(),
             machine.work(),
             machine.randomness(),
-            new BugFailingMeter(machine.meter(), world, () -> false));
+            new BugFailingMeter(machine.meter(), world, () -> expectsBugs));
     Node node =
         new Node(
             ports, settings(id), interception, reason -> failures.put(id, reason.getMessage()));
