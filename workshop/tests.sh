@@ -8,8 +8,8 @@ few_seeds=10
 
 # These modules' tests start the built broker, or use its jars.
 needs_build='^workshop/(compat|chaos)$'
-# These modules' tests only compute: they never wait for the clock, a socket or another process.
-computes_only='^(core/.*|workshop/(generator|prelink|sim|sim/ports|rules|fuzz))$'
+# These modules' tests only compute, like the simulator's: a slow machine cannot make them fail.
+computes_only='^(core/.*|workshop/(generator|prelink|sim/ports|rules|fuzz))$'
 # The tests of `broker` that exercise `replica`.
 replication_tests='/(Replica[A-Za-z]*|Isr|LeaderEpoch|CutOffLeader|PlannedLeaderChange|Repair|Throttles|NearReads|Reassignment|Idempotence)Test'
 
@@ -192,11 +192,16 @@ check_full() {
   workshop/needs tests
   begin
   both check_format build_all
-  both computing_tests waiting_tests
+  both background_tests waiting_tests
 }
 
+# The simulator has the lowest priority, so it ends last. It uses all cores, which leaves none idle.
+background_tests() { both simulator_tests computing_tests; }
+
+simulator_tests() { tests_of workshop/sim | run_tests simulator 19; }
+
 # shellcheck disable=SC2046
-computing_tests() { tests_of $(modules_like "$computes_only") | run_tests computing 15 -DforkCount=1; }
+computing_tests() { tests_of $(modules_like "$computes_only") | run_tests computing 8 -DforkCount=1; }
 
 waiting_tests() {
   local example status=0
@@ -206,7 +211,7 @@ waiting_tests() {
     step "$(basename "$example")" maven -f "$example" verify | without_progress || status=1
   done
   # shellcheck disable=SC2046
-  tests_of $(modules_like -v "$computes_only") | run_tests waiting 0 && return "$status"
+  tests_of $(modules_like -v "$computes_only|^workshop/sim$") | run_tests waiting 0 && return "$status"
 }
 
 # Prints the seconds per step, per module and for the slowest test classes, then the verdict.
