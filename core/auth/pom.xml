@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>auth</artifactId>
-  <description>Principals and logins: SASL for both ends</description>
+  <description>Principals, and SASL authentication for clients and servers</description>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>broker</artifactId>
-  <description>Sessions, APIs and the node</description>
+  <description>The broker: client connections, API handlers, start-up and shutdown</description>
   <properties>
     <forkCount>2</forkCount>
     <schema.phase>generate-sources</schema.phase>

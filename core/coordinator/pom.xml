@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>coordinator</artifactId>
-  <description>Tenants of the engine: groups</description>
+  <description>The group and transaction coordinators</description>
   <properties>
     <forkCount>2</forkCount>
     <schema.phase>generate-sources</schema.phase>
@@ -30,7 +30,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>sim-ports</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
-    <!-- Only its generated record classes: they say whether Kafka reads what we store. -->
+    <!-- Only its generated record classes: tests check that Apache Kafka can parse the stored records. -->
     <dependency>
       <groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId><version>${kafka.version}</version>
       <scope>test</scope>

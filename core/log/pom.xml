@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>log</artifactId>
-  <description>One partition's log, the journal of a directory, and the state machine engine</description>
+  <description>Partition logs, the write-ahead journal, recovery and compaction</description>
   <properties>
     <forkCount>2</forkCount>
   </properties>

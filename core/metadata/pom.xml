@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>metadata</artifactId>
-  <description>The cluster's state machine, its image and its controller</description>
+  <description>Cluster metadata: the image, its changes and the controller</description>
   <properties>
     <schema.phase>generate-sources</schema.phase>
     <schema.package>barnabas.metadata.schema</schema.package>

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>replica</artifactId>
-  <description>A partition on this broker</description>
+  <description>Partition replication: leader, follower and repair</description>
   <properties>
     <schema.phase>generate-sources</schema.phase>
     <schema.package>barnabas.replica.schema</schema.package>

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>world</artifactId>
-  <description>The ports: Loop, Network, Disk, Work, Randomness, Meter</description>
+  <description>Interfaces for event loops, network, disk, background work, randomness and metrics</description>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
   </dependencies>

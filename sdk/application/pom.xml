@@ -32,7 +32,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- One jar with the rooms that a client needs. This module's own jar, which `tools` runs with, stays. -->
+        <!-- One jar with the modules that a client needs. `tools` uses this module's plain jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
@@ -61,7 +61,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Behind the shading, whose jar it links. -->
+      <!-- After the shade plugin, whose jar it links. -->
       <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
     </plugins>
   </build>

@@ -10,14 +10,14 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>bench</artifactId>
-  <description>Barnabas beside Apache Kafka in one run</description>
+  <description>Benchmarks of Barnabas and Apache Kafka in the same run</description>
   <dependencies>
     <!-- For JournalBench, which drives logs without a broker. -->
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId></dependency>
-    <!-- For TestStart, which runs with this jar and without the rooms, whose classes it holds once more. -->
+    <!-- For TestStart, which runs with this jar instead of the modules that it contains. -->
     <dependency><groupId>dev.barnabas</groupId><artifactId>testkit</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId></dependency>
-    <!-- Encodes the prepared requests: neither contender's own server code. -->
+    <!-- Encodes the prepared requests, independently of either broker's server code. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
   </dependencies>
 

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ruin</artifactId>
-  <description>The real process, killed and starved, with stock clients and the simulator's checkers</description>
+  <description>Chaos tests: real brokers under faults, with standard clients and the simulator's checkers</description>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>client</artifactId></dependency>
@@ -19,7 +19,7 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>runtime</scope></dependency>
     <dependency>
-      <!-- Only to be built before: the tests start the packaged broker. -->
+      <!-- Only for the build order: the tests start the packaged broker. -->
       <groupId>dev.barnabas</groupId><artifactId>tools</artifactId><version>${project.version}</version>
       <type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

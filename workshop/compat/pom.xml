@@ -10,9 +10,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>compat</artifactId>
-  <description>Other people's clients against us</description>
+  <description>Compatibility tests with other projects' clients, and tests of the packages</description>
   <properties>
-    <!-- Tests with this tag need servers and minutes: ./check connectors runs them. -->
+    <!-- Tests with this tag need database servers and take minutes: ./check connectors runs them. -->
     <excludedGroups>connectors</excludedGroups>
   </properties>
   <dependencies>
@@ -20,13 +20,13 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version><scope>test</scope></dependency>
     <dependency>
-      <!-- Only to be built before: its jar holds the rooms' classes once more. -->
+      <!-- Only for the build order: its jar duplicates the classes of other modules. -->
       <groupId>dev.barnabas</groupId><artifactId>testkit</artifactId><version>${project.version}</version>
       <type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
-    <!-- To compile an application of Spring's; it runs with what clients/spring-kafka names. -->
+    <!-- To compile a Spring application, which runs with the jars of clients/spring-kafka. -->
     <dependency>
       <groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.1.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -51,7 +51,7 @@
       <groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>7.0.9</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- To compile an application of Spring Cloud Stream's; it runs with what clients/spring-cloud-stream names. -->
+    <!-- To compile a Spring Cloud Stream application, which runs with the jars of clients/spring-cloud-stream. -->
     <dependency>
       <groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>4.1.0</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -64,7 +64,7 @@
       <groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-stream</artifactId><version>5.0.2</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- To compile an application of Streams; it runs with what clients/streams names. -->
+    <!-- To compile a Kafka Streams application, which runs with the jars of clients/streams. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
@@ -78,7 +78,7 @@
       <groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>${kafka.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- To compile jobs of Flink; they run with what clients/flink names. -->
+    <!-- To compile Flink jobs, which run with the jars of clients/flink. -->
     <dependency>
       <groupId>org.apache.flink</groupId><artifactId>flink-annotations</artifactId><version>2.2.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -117,7 +117,7 @@
             <compat.root>${maven.multiModuleProjectDirectory}</compat.root>
             <compat.target>${project.build.directory}</compat.target>
           </systemPropertyVariables>
-          <!-- These brokers end before the optimizing compiler pays. PackageTest and ruin have the usual one. -->
+          <!-- These brokers exit before the optimizing compiler pays off. PackageTest and the chaos tests use it. -->
           <environmentVariables><BARNABAS_OPTS>-XX:TieredStopAtLevel=1</BARNABAS_OPTS></environmentVariables>
         </configuration>
         <!-- These tests run against the packaged broker. -->

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>generator</artifactId>
-  <description>Reads the commented schema files and writes Java</description>
+  <description>Generates Java classes from the message schemas</description>
   <dependencies>
   </dependencies>
 </project>

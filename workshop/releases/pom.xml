@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>releases</artifactId>
-  <description>Data folders that earlier releases wrote, opened by this one</description>
+  <description>Tests that open the data folders of earlier releases</description>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
@@ -19,7 +19,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The libraries with which Release compiles and runs earlier releases; those of f18e3c6 in its versions. -->
+        <!-- The libraries for compiling and running earlier releases, in the versions of release 0.1. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

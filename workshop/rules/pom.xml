@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>rules</artifactId>
-  <description>The tests that keep the house: directions, purity, sizes</description>
+  <description>Architecture tests: package order, determinism of the core, size limits, documentation</description>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId><scope>test</scope></dependency>

@@ -10,10 +10,10 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sim</artifactId>
-  <description>Whole clusters with their clients in one thread, from one seed</description>
+  <description>The deterministic simulator: clusters and their clients in one thread, from one seed</description>
 
   <properties>
-    <!-- These tests compute for minutes: the optimizing compiler and a large young generation pay. -->
+    <!-- These tests compute for minutes, so the optimizing compiler and a large young generation pay off. -->
     <test.argLine>-XX:+UseSerialGC -Xmx768m -Xmn256m -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.argLine>
   </properties>
   <dependencies>
@@ -33,7 +33,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 
-  <!-- target/dist holds everything that the launcher's class path names. -->
+  <!-- target/dist is the launcher's class path. -->
   <build>
     <plugins>
       <plugin>

@@ -10,7 +10,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>sim-ports</artifactId>
-  <description>The ports, simulated: loops, disks, network from one seed</description>
+  <description>Simulated event loops, disks and network, driven by one seed</description>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>

@@ -7,7 +7,7 @@
   <artifactId>application</artifactId>
   <version>${project.version}</version>
   <name>Barnabas: client</name>
-  <description>Producer, consumer and admin for Barnabas, Apache Kafka and whatever else speaks their protocol</description>
+  <description>Producer, consumer and admin client for Barnabas and other brokers of the Apache Kafka protocol</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -20,7 +20,7 @@
       <artifactId>slf4j-api</artifactId>
       <version>${slf4j.version}</version>
     </dependency>
-    <!-- Records may be compressed by any of them. -->
+    <!-- Records may be compressed with any of these codecs. -->
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
