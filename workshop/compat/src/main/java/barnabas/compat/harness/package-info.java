@@ -1,5 +1,4 @@
 /// Starts Barnabas or Apache Kafka and runs a client's test suite as a process.
 ///
 /// Start with [Suites].
-@org.jspecify.annotations.NullMarked
 package barnabas.compat.harness;

@@ -1,5 +1,4 @@
 /// Test suites for Kafka Streams.
 ///
 /// Start with [StreamsScenarios].
-@org.jspecify.annotations.NullMarked
 package barnabas.compat.streams;
