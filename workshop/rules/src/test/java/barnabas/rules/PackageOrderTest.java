@@ -74,10 +74,16 @@ class PackageOrderTest {
   }
 
   @Test
-  void everyPackageIsNullCheckedAndSaysWhereToStart() {
-    assertThat(FILES.values())
-        .map(files -> files.getFirst().resolveSibling("package-info.java"))
-        .filteredOn(info -> !Sources.read(info).matches("(?s).*Start with .*NullMarked.*"))
+  void everyPackageSaysWhereToStart() {
+    assertThat(FILES.keySet()).filteredOn(name -> !info(name).contains("Start with ")).isEmpty();
+  }
+
+  /// The client test suites and the schema generator are not null-checked.
+  @Test
+  void everyOtherPackageIsNullChecked() {
+    assertThat(FILES.keySet())
+        .filteredOn(name -> !name.matches("barnabas\\.(compat.*|generator)"))
+        .filteredOn(name -> !info(name).contains("NullMarked"))
         .isEmpty();
   }
 
@@ -90,6 +96,11 @@ class PackageOrderTest {
         .dependOnClassesThat()
         .resideInAPackage("barnabas.sim..")
         .check(Packages.classes());
+  }
+
+  private static String info(String name) {
+    Path file = FILES.get(name).getFirst().resolveSibling("package-info.java");
+    return Sources.read(file).replaceAll("\\s*\\n/// ", " ");
   }
 
   private static boolean isLater(String used, String user) {
