@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// The authentication settings of a listener.
 ///
 /// @param currentOffers supplies its SASL mechanisms, which dynamic configs may replace; empty if
-///     and only if the protocol has no SASL
+///   and only if the protocol has no SASL
 /// @param principalRules map a certificate to a principal if the protocol is SSL
 public record ListenerSecurity(
     SecurityProtocol protocol,

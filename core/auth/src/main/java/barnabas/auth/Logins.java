@@ -105,7 +105,8 @@ public final class Logins {
       } catch (RuntimeException | StackOverflowError bug) {
         StackTraceElement[] trace = bug.getStackTrace();
         String where = trace.length == 0 ? "" : " at " + trace[0];
-        return new ServerExchange.Refused("", "the credential check threw " + bug.getClass().getName() + where);
+        return new ServerExchange.Refused(
+            "", "the credential check threw " + bug.getClass().getName() + where);
       }
     }
   }

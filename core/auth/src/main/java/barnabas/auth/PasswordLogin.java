@@ -46,7 +46,10 @@ public record PasswordLogin(ListenerSecurity listener, boolean orCertificate)
       }
       if (checks.isEmpty()) {
         String user = parts.length == 3 ? parts[1] : "";
-        then.accept(new Refused(user, "password login is not possible with the mechanisms " + listener.mechanismNames()));
+        then.accept(
+            new Refused(
+                user,
+                "password login is not possible with the mechanisms " + listener.mechanismNames()));
       } else {
         tryInTurn(checks, then);
       }

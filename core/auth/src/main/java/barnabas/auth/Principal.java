@@ -17,7 +17,8 @@ public record Principal(String type, String name) {
   public static Principal parse(String text) {
     int colon = text.indexOf(':');
     if (colon < 0) {
-      throw new IllegalArgumentException("'" + text + "' is not a valid principal; expected a form such as User:alice");
+      throw new IllegalArgumentException(
+          "'" + text + "' is not a valid principal; expected a form such as User:alice");
     }
     return new Principal(text.substring(0, colon), text.substring(colon + 1));
   }

@@ -104,12 +104,16 @@ public final class ScramClient implements ClientMechanism {
     private void answer(byte[] challenge, Consumer<Step> then) {
       Matcher message = ScramText.parse(ScramText.SERVER_FIRST, challenge);
       if (message == null || !message.group("nonce").startsWith(nonce)) {
-        then.accept(new Failed("the server's SCRAM challenge is malformed or has the wrong nonce", false));
+        then.accept(
+            new Failed("the server's SCRAM challenge is malformed or has the wrong nonce", false));
         return;
       }
       int iterations = Integer.parseInt(message.group("iterations"));
       if (!Scram.allows(iterations)) {
-        then.accept(new Failed("the server requests an unsupported number of " + iterations + " SCRAM iterations", false));
+        then.accept(
+            new Failed(
+                "the server requests an unsupported number of " + iterations + " SCRAM iterations",
+                false));
         return;
       }
       byte[] salt = ScramText.decode(message.group("salt"));

@@ -73,11 +73,13 @@ public record ScramServer(Scram scram) implements ServerMechanism {
         return new Refused(round.user, "malformed SCRAM client-final message");
       }
       if (!round.hasNonce(message.group("nonce")) || !round.hasHeader(message.group("header"))) {
-        return new Refused(round.user, "the SCRAM client-final message has the wrong nonce or header");
+        return new Refused(
+            round.user, "the SCRAM client-final message has the wrong nonce or header");
       }
       byte[] proof = ScramText.decode(message.group("proof"));
       if (proof.length != scram.keyBytes()) {
-        return new Refused(round.user, "the client proof has the wrong length for " + scram.mechanism());
+        return new Refused(
+            round.user, "the client proof has the wrong length for " + scram.mechanism());
       }
       // Looked up again: the user may have been deleted since the first round.
       Account account = Account.of(context.users(), round.user, scram);

@@ -77,7 +77,8 @@ class PlainTest {
     ServerLogin server = talk.server(SERVER);
     talk.tell(server, "\0alice\0pen");
 
-    assertThat(Conversation.words(talk.tell(server, "\0alice\0pencil"))).contains("unexpected SASL token");
+    assertThat(Conversation.words(talk.tell(server, "\0alice\0pencil")))
+        .contains("unexpected SASL token");
   }
 
   @Test

@@ -35,7 +35,8 @@ final class LoopHealth {
       }
     }
     if (beats == STUCK_AFTER_BEATS) {
-      LOG.error("{} has been stalled for {} heartbeats: the broker asks to be fenced", awaited, beats);
+      LOG.error(
+          "{} has been stalled for {} heartbeats: the broker asks to be fenced", awaited, beats);
     }
     return beats < STUCK_AFTER_BEATS;
   }

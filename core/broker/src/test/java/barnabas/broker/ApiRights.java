@@ -112,8 +112,7 @@ final class ApiRights {
       case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> "Served before authentication.";
       case PRODUCE -> "In a transaction also `WRITE` on the transactional id.";
       case FETCH -> "No client may fetch as a replica.";
-      case METADATA ->
-          "Omits other topics. Creating a topic also needs what CreateTopics needs.";
+      case METADATA -> "Omits other topics. Creating a topic also needs what CreateTopics needs.";
       case DESCRIBE_TOPIC_PARTITIONS, OFFSET_FETCH, DESCRIBE_TRANSACTIONS ->
           "Omits topics without `DESCRIBE`.";
       case FIND_COORDINATOR -> "For a transactional id, `DESCRIBE` on that id.";

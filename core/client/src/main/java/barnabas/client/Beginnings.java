@@ -63,13 +63,18 @@ final class Beginnings {
   void reset(List<FetchPosition> lost) {
     boolean earliest = settings.reset() == ConsumerSettings.Reset.EARLIEST;
     moveTo(
-        earliest ? OffsetLookup.EARLIEST : OffsetLookup.LATEST, "auto.offset.reset is none, and there is no valid offset for ", lost);
+        earliest ? OffsetLookup.EARLIEST : OffsetLookup.LATEST,
+        "auto.offset.reset is none, and there is no valid offset for ",
+        lost);
   }
 
   /// Seeks to the first record of recreated topics, all of whose records are newer than what the
   /// consumer has read.
   void first(List<FetchPosition> lost) {
-    moveTo(OffsetLookup.EARLIEST, "auto.offset.reset is none, and the topic was deleted and recreated: ", lost);
+    moveTo(
+        OffsetLookup.EARLIEST,
+        "auto.offset.reset is none, and the topic was deleted and recreated: ",
+        lost);
   }
 
   /// Abandons pending lookups.

@@ -16,7 +16,7 @@ import java.util.Map;
 /// @param requestTimeoutMs `request.timeout.ms`
 /// @param connectTimeoutMs `socket.connection.setup.timeout.ms`
 /// @param silenceMs `connection.silence.ms`: how long a new connection may stay without a response
-///     before a warning is logged; defaults to the connection setup timeout
+///   before a warning is logged; defaults to the connection setup timeout
 /// @param reconnectBackoffMs `reconnect.backoff.ms`, doubled with each failure
 /// @param reconnectBackoffMaxMs `reconnect.backoff.max.ms`
 /// @param retryBackoffMs `retry.backoff.ms`, doubled with each failure

@@ -129,7 +129,7 @@ public final class ClusterAdmin {
   /// Triggers leader elections (KIP-460).
   ///
   /// @param unclean if true, elects any running replica for leaderless partitions; otherwise the
-  ///     preferred replica
+  ///   preferred replica
   public void elect(
       boolean unclean, Collection<TopicPartition> partitions, Reply<ElectLeadersResponse> outcome) {
     SortedMap<String, List<Integer>> byTopic = new TreeMap<>();

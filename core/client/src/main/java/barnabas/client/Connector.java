@@ -18,7 +18,8 @@ public record Connector(
 
   public Connector {
     if (protocol.hasSasl() != (credentials != null)) {
-      throw new IllegalArgumentException("SASL credentials must be given exactly if the protocol has SASL, but it is " + protocol);
+      throw new IllegalArgumentException(
+          "SASL credentials must be given exactly if the protocol has SASL, but it is " + protocol);
     }
   }
 

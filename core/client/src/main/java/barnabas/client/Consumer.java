@@ -389,7 +389,8 @@ public final class Consumer {
         Reply.of(
             committed -> done.run(),
             (code, words) -> {
-              log.warn("group {}: failed to commit offsets: {} {}", settings.groupId(), code, words);
+              log.warn(
+                  "group {}: failed to commit offsets: {} {}", settings.groupId(), code, words);
               done.run();
             }));
   }

@@ -250,7 +250,10 @@ final class ConsumerMember implements Membership {
   private void waitForRelease(String words) {
     if (!waitsForRelease) {
       waitsForRelease = true;
-      log.warn("group {}: waiting for the group.instance.id to be released: {}", coordinator.key(), words);
+      log.warn(
+          "group {}: waiting for the group.instance.id to be released: {}",
+          coordinator.key(),
+          words);
     }
     beatIn(settings.client().retryBackoffMs(failures));
   }

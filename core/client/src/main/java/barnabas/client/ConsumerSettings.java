@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param groupInstanceId `group.instance.id` of a static member, or null
 /// @param protocol `group.protocol`
 /// @param autoCommitMs `auto.commit.interval.ms`; 0 with `enable.auto.commit` off, or without a
-///     group
+///   group
 /// @param reset `auto.offset.reset`
 /// @param fetchMinBytes `fetch.min.bytes`
 /// @param fetchMaxWaitMs `fetch.max.wait.ms`

@@ -79,7 +79,8 @@ final class FetchedBatches {
     }
     RecordBatch batch = batches.next();
     if (settings.checkCrcs() && !batch.crcIsValid()) {
-      throw new MalformedBatchException("the batch at " + batch.baseOffset() + " has an invalid CRC");
+      throw new MalformedBatchException(
+          "the batch at " + batch.baseOffset() + " has an invalid CRC");
     }
     boolean visible = settings.readCommitted() ? aborted.visible(batch) : !batch.isControl();
     List<Record> records = new ArrayList<>();

@@ -224,7 +224,8 @@ final class Fetcher {
         position.pause(true);
         listener.failed(code, "failed to fetch " + position.partition);
       } else if (code == ErrorCode.CORRUPT_MESSAGE) {
-        listener.failed(code, position.partition + " has corrupt records at offset " + position.offset());
+        listener.failed(
+            code, position.partition + " has corrupt records at offset " + position.offset());
       }
     }
   }

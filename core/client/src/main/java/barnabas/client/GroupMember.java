@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// offsets if their partitions may have been reassigned since (KIP-447).
 ///
 /// @param generation the group's generation or the member epoch; -1 with manual assignment; or
-///     [#NOT_JOINED]
+///   [#NOT_JOINED]
 /// @param memberId empty with manual assignment
 /// @param instanceId `group.instance.id`, or null
 public record GroupMember(

@@ -37,7 +37,7 @@ final class GroupOffsets {
   ///
   /// @param member the committing member
   /// @param topicIds the topic id of each offset, or zero to use the name; with ids, nothing is
-  ///     committed for a topic that was recreated since
+  ///   committed for a topic that was recreated since
   void commit(
       Member member,
       Map<TopicPartition, CommittedOffset> offsets,

@@ -114,7 +114,9 @@ public final class Producer {
       return true;
     }
     if (bytes > settings.requestBytesMax() || bytes > settings.bufferBytes()) {
-      delivery.failed(ErrorCode.MESSAGE_TOO_LARGE, "the record exceeds max.request.size or buffer.memory: it has " + bytes + " bytes");
+      delivery.failed(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "the record exceeds max.request.size or buffer.memory: it has " + bytes + " bytes");
       return true;
     }
     if (heldBytes + bytes > settings.bufferBytes()) {

@@ -42,7 +42,7 @@ public record ProducerSettings(
   /// @param id `transactional.id`
   /// @param timeoutMs `transaction.timeout.ms`
   /// @param versionMax `transaction.version.max`, which Kafka does not have: below 2, the older
-  ///     protocol is used regardless of the cluster's level
+  ///   protocol is used regardless of the cluster's level
   public record Transactional(String id, int timeoutMs, int versionMax) {}
 
   /// Brokers remember only this many batches per producer and partition.

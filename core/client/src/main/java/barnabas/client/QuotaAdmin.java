@@ -25,7 +25,7 @@ public final class QuotaAdmin {
   /// Describes the quotas of all entities that have these components, and possibly others.
   ///
   /// @param like the components by type: `user`, `client-id` or `ip`; a null value means the
-  ///     default; empty for all entities
+  ///   default; empty for all entities
   public void describe(SortedMap<String, @Nullable String> like, Reply<List<Quotas>> outcome) {
     List<DescribeClientQuotasRequest.ComponentData> components = new ArrayList<>();
     like.forEach(

@@ -47,7 +47,7 @@ public final class ReassignmentAdmin {
   /// assignment.
   ///
   /// @param current whether the broker must first catch up with the controller, which needs a
-  ///     quorum
+  ///   quorum
   public void assignments(boolean current, Reply<Assignments> outcome) {
     var request =
         ListPartitionReassignmentsRequest.DEFAULT.withTimeoutMs(

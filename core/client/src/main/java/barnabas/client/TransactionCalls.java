@@ -80,7 +80,7 @@ final class TransactionCalls {
   /// Gets a new epoch.
   ///
   /// @param had the current identity, which is rejected if the producer has been fenced;
-  ///     [Identity#NONE] fences all others
+  ///   [Identity#NONE] fences all others
   void init(Identity had, Reply<Identity> outcome) {
     InitProducerIdRequest request =
         InitProducerIdRequest.DEFAULT

@@ -100,7 +100,8 @@ class ReachTest {
   void aWebServerIsNoBroker() {
     listen("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII), true);
 
-    assertThat(troubleOf(admin(STRANGER))).isEqualTo("stranger:9093: is an HTTP server, not a broker");
+    assertThat(troubleOf(admin(STRANGER)))
+        .isEqualTo("stranger:9093: is an HTTP server, not a broker");
   }
 
   @Test

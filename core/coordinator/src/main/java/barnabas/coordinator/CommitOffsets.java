@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param generation the member epoch in a group of the consumer protocol
 /// @param producer the producer whose open transaction the offsets belong to; null if not
-///     transactional
+///   transactional
 record CommitOffsets(
     String groupId,
     String memberId,

@@ -13,7 +13,7 @@ import java.util.List;
 ///
 /// @param state Kafka's name for it, such as `Stable`
 /// @param rebalances the rebalances since it got its first member; with the consumer protocol, the
-///     target assignment epoch
+///   target assignment epoch
 /// @param positions its committed offsets
 public record GroupSurvey(
     String groupId, String state, int members, int rebalances, List<Position> positions) {

@@ -200,7 +200,8 @@ class MigrationTest {
                     .contains("; partitions moved 4, assigned 4: a-0..3 to " + old.memberId()),
             second ->
                 assertThat(second.words())
-                    .startsWith("began because a member joined; joined n; partitions moved 2, assigned 4: ")
+                    .startsWith(
+                        "began because a member joined; joined n; partitions moved 2, assigned 4: ")
                     .contains(" from " + old.memberId() + " to n"));
   }
 

@@ -43,7 +43,8 @@ final class DialledLogin extends LoginPhase {
   void take(Handshake step) {
     switch (step) {
       case Challenge challenge -> answer(challenge);
-      case Unwelcome unwelcome -> fail("rejected by the peer: " + Links.legible(unwelcome.reason()));
+      case Unwelcome unwelcome ->
+          fail("rejected by the peer: " + Links.legible(unwelcome.reason()));
       case Hello _, Welcome _, Login _ -> throw Frames.noHandshake();
     }
   }

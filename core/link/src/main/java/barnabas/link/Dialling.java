@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param currentLogin supplies the current SASL mechanism; null if the listener has no SASL
 /// @param tls null if the listener has no TLS
 /// @param certificate supplies this node's current certificate; null only if the listener requests
-///     none
+///   none
 public record Dialling(
     Supplier<@Nullable ClientMechanism> currentLogin,
     @Nullable Network tls,

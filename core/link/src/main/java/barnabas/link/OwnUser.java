@@ -106,7 +106,8 @@ final class OwnUser {
           switch (step) {
             case ClientExchange.Send send -> askServer(client, server, send.token());
             case ClientExchange.Failed failed -> fail(failed.reason());
-            case ClientExchange.Done _ -> fail("the exchange ended before the listener accepted it");
+            case ClientExchange.Done _ ->
+                fail("the exchange ended before the listener accepted it");
           }
         });
   }

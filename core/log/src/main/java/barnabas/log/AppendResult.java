@@ -9,7 +9,7 @@ public sealed interface AppendResult {
   ///
   /// @param baseOffset the first record's offset
   /// @param endOffset the offset after the last record; the append is safe once
-  /// [PartitionLog#safeOffset] reaches it
+  ///   [PartitionLog#safeOffset] reaches it
   record Appended(long baseOffset, long endOffset) implements AppendResult {}
 
   /// Nothing was appended.

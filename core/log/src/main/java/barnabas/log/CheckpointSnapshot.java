@@ -23,7 +23,7 @@ import java.util.List;
 /// @param epochs empty if the stored epochs are still current
 /// @param keepFrom producer snapshots before this offset are no longer needed
 /// @param committedOffset the lowest offset to which the log may be truncated; -1 if it is not
-/// replicated
+///   replicated
 record CheckpointSnapshot(
     LogId log,
     DiskFile file,

@@ -84,7 +84,7 @@ public final class CheckpointSnapshots {
   /// written.
   ///
   /// @param captured receives the entry for the checkpoint file; the previous entry if the segment
-  /// cannot be opened or the disk is full
+  ///   cannot be opened or the disk is full
   public void capture(Outcome<Checkpoint.Entry> captured) {
     environment.loop().requireCurrent();
     if (capturing != null || !isDirty() || !state.takesAppends()) {

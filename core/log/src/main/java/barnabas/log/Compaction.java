@@ -6,9 +6,9 @@ package barnabas.log;
 /// @param lagMinMs `min.compaction.lag.ms`: younger records are not compacted
 /// @param lagMaxMs `max.compaction.lag.ms`: older records make the log eligible for compaction
 /// @param dirtyRatioMin `min.cleanable.dirty.ratio`: the log is compacted when a larger share of
-/// its bytes is uncompacted
+///   its bytes is uncompacted
 /// @param deleteRetentionMs `delete.retention.ms`: how long a tombstone is kept after the pass that
-/// removed the records it deletes
+///   removed the records it deletes
 public record Compaction(
     boolean enabled, long lagMinMs, long lagMaxMs, double dirtyRatioMin, long deleteRetentionMs) {
 

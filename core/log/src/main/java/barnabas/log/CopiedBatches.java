@@ -42,7 +42,11 @@ public final class CopiedBatches {
       }
       if (batch.partitionLeaderEpoch() < epoch) {
         return corrupt(
-            next, "has leader epoch " + batch.partitionLeaderEpoch() + ", lower than the preceding epoch " + epoch);
+            next,
+            "has leader epoch "
+                + batch.partitionLeaderEpoch()
+                + ", lower than the preceding epoch "
+                + epoch);
       }
       next = batch.nextOffset();
       epoch = batch.partitionLeaderEpoch();

@@ -57,7 +57,9 @@ record LoadedSegment(DiskFile file, BlockBuilder blocks, SegmentTimes times, Lis
     if (scan.endOffset() < facts.nextOffset()) {
       damages.add(
           new Damage(
-              scan.endOffset(), facts.nextOffset(), "no valid batch at position " + blocks.endPosition()));
+              scan.endOffset(),
+              facts.nextOffset(),
+              "no valid batch at position " + blocks.endPosition()));
     }
     if (blocks.endPosition() < facts.size()) {
       blocks.skip(facts.size(), (int) (facts.nextOffset() - base));

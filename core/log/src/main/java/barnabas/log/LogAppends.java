@@ -41,8 +41,7 @@ final class LogAppends {
     }
     int size = batches.remaining();
     if (size > state.settings().segmentBytes()) {
-      String reason =
-          size + " bytes exceed the segment size of " + state.settings().segmentBytes();
+      String reason = size + " bytes exceed the segment size of " + state.settings().segmentBytes();
       return new AppendResult.Refused(new Refusal(ErrorCode.RECORD_LIST_TOO_LARGE, reason));
     }
     long base = state.offsets().end();

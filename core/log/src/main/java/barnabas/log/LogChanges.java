@@ -270,7 +270,7 @@ final class LogChanges {
   }
 
   /// @param rebuild is called with the journal floor, when this change is next and no append is in
-  /// progress
+  ///   progress
   private void ask(LongFunction<LogRebuild> rebuild, Outcome<Long> done) {
     state.refuseAppends(
         new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the log is being truncated or repaired"));

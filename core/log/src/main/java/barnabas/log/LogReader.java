@@ -118,7 +118,9 @@ final class LogReader {
       result.accept(nothingAt(wanted.offset()));
     } else {
       refuse(
-          new Damage(wanted.offset(), segments.baseBehind(wanted.offset()), "their segment is missing"), result);
+          new Damage(
+              wanted.offset(), segments.baseBehind(wanted.offset()), "their segment is missing"),
+          result);
     }
   }
 

@@ -6,17 +6,17 @@ package barnabas.log;
 /// @param segmentBytes `segment.bytes`: a segment that would grow beyond is closed
 /// @param segmentMs `segment.ms`: a segment whose first record is older is closed
 /// @param segmentJitterMs `segment.jitter.ms`: the most by which a segment closes earlier, so that
-/// the segments of many partitions don't all close at once
+///   the segments of many partitions don't all close at once
 /// @param segmentIndexBytes `segment.index.bytes`: a segment whose block table would grow beyond is
-/// closed
+///   closed
 /// @param retentionMs `retention.ms`: closed segments whose newest record is older are deleted
 /// @param retentionBytes `retention.bytes`: the oldest segments are deleted while the others hold
-/// at least this much
+///   at least this much
 /// @param flushMessages `flush.messages`: synced when this many records are unsynced; 1 means that
-/// each append is synced before it counts
+///   each append is synced before it counts
 /// @param flushMs `flush.ms`: synced after at most this long; Long.MAX_VALUE means never by time
 /// @param producerExpirationMs `producer.id.expiration.ms`: how long a producer's state is kept
-/// after its last append
+///   after its last append
 /// @param compaction whether and when the log is compacted
 public record LogSettings(
     int segmentBytes,
@@ -48,7 +48,8 @@ public record LogSettings(
 
   public LogSettings {
     if (segmentBytes < 1 || segmentMs < 1 || segmentIndexBytes < 1 || flushMessages < 1) {
-      throw new IllegalArgumentException("segment size, segment time, index size and flush count must be at least 1");
+      throw new IllegalArgumentException(
+          "segment size, segment time, index size and flush count must be at least 1");
     }
   }
 

@@ -18,7 +18,8 @@ final class LogState {
   private static final long READ_LATELY_NANOS = 60_000_000_000L;
 
   private static final Refusal SWITCHING =
-      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the log is being moved to another log directory");
+      new Refusal(
+          ErrorCode.NOT_LEADER_OR_FOLLOWER, "the log is being moved to another log directory");
 
   private final LogId id;
   private final LogOffsets offsets;
@@ -91,7 +92,8 @@ final class LogState {
   /// Adopts metadata that has been stored durably.
   void facts(LogMetadata stored) {
     if (stored.generation() != facts.generation() || stored.startOffset() < facts.startOffset()) {
-      throw new IllegalStateException("log " + id + ": metadata regressed from " + facts + " to " + stored);
+      throw new IllegalStateException(
+          "log " + id + ": metadata regressed from " + facts + " to " + stored);
     }
     facts = stored;
     offsets.startsAt(stored.startOffset());
@@ -186,7 +188,8 @@ final class LogState {
   /// Adopts the state recovered after a cut.
   void replace(RecoveredLog recovered, long nowNanos) {
     if (recovered.facts().generation() <= facts.generation()) {
-      throw new IllegalStateException("log " + id + " was truncated, but its generation did not advance: " + recovered.facts());
+      throw new IllegalStateException(
+          "log " + id + " was truncated, but its generation did not advance: " + recovered.facts());
     }
     facts = recovered.facts();
     epochs = recovered.epochs();

@@ -135,7 +135,7 @@ final class Channels implements LinkHandler {
   ///
   /// @param failed whether a connection attempt has failed
   /// @param rejection why TLS, authentication or the handshake failed; empty if the last node
-  /// reached there accepted the link, or none was reached
+  ///   reached there accepted the link, or none was reached
   record Missing(Network.Address address, boolean failed, String rejection) {}
 
   /// The attempts to reach one address.

@@ -41,8 +41,8 @@ public interface Consensus {
   /// Gets the commit index for a linearizable read. On the leader only.
   ///
   /// @param proposal receives `committed` once a majority has confirmed this node's leadership,
-  /// with the index of the last entry or snapshot delivered to the listener; otherwise `NOT_LEADER`
-  /// or `BUSY`. May be called before this call returns
+  ///   with the index of the last entry or snapshot delivered to the listener; otherwise
+  ///   `NOT_LEADER` or `BUSY`. May be called before this call returns
   void read(Proposal proposal);
 
   /// Makes an observer a voter (KIP-853). On the leader only; one change at a time.

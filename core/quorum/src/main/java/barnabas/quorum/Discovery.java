@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /// The settings that determine how a node finds the quorum, and whether it may vote.
 ///
 /// @param voters `controller.quorum.voters` or `initial.controllers`: the nodes that form a new
-/// cluster
+///   cluster
 /// @param bootstrap `controller.quorum.bootstrap.servers`: where to ask for the leader
 /// @param mayVote whether `process.roles` includes `controller`
 /// @param autoJoin `controller.quorum.auto.join.enable`

@@ -253,16 +253,16 @@ final class Driver {
   private static DamagedException olderCopyOfOnlyVoter() {
     return new DamagedException(
         ("its metadata is an older copy in which this node is the only voter, and other"
-            + " nodes have seen a newer one; restore the newer one. If the cluster now has other"
-            + " voters, remove the folder '%s' here. To accept the data loss, remove that folder"
-            + " on all other nodes and restore the older copy again")
+                + " nodes have seen a newer one; restore the newer one. If the cluster now has other"
+                + " voters, remove the folder '%s' here. To accept the data loss, remove that folder"
+                + " on all other nodes and restore the older copy again")
             .formatted(StoredFiles.FOLDER));
   }
 
   private static DamagedException contradicted(long index) {
     return new DamagedException(
         ("the leader lacks committed metadata entry %d: a majority of the voters has lost"
-            + " data. To follow this leader anyway, remove the folder '%s' and restart")
+                + " data. To follow this leader anyway, remove the folder '%s' and restart")
             .formatted(index, StoredFiles.FOLDER));
   }
 }

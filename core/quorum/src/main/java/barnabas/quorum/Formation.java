@@ -73,9 +73,9 @@ record Formation(Discovery discovery, Voter self, String clusterId, boolean blan
       if (!its.isEmpty() && !its.equals(discovery.voterIds())) {
         return new Refuse(
             ("node %d is configured as the only initial voter, but the node at %s has the"
-                + " initial voters %s. Set initial.controllers=standalone (--standalone) on one"
-                + " node only, and initial.controllers=none (--no-initial-controllers) on the"
-                + " others")
+                    + " initial voters %s. Set initial.controllers=standalone (--standalone) on one"
+                    + " node only, and initial.controllers=none (--no-initial-controllers) on the"
+                    + " others")
                 .formatted(self.nodeId(), answer.getKey(), its));
       }
     }
@@ -98,7 +98,8 @@ record Formation(Discovery discovery, Voter self, String clusterId, boolean blan
     int id = member.key().nodeId();
     if (id == self.nodeId()) {
       return new Refuse(
-          "node.id %d is already used by the controller at %s".formatted(id, member.sender().address()));
+          "node.id %d is already used by the controller at %s"
+              .formatted(id, member.sender().address()));
     }
     return clusterId.isEmpty() || clusterId.equals(its)
         ? new Join(its, member.founders(), "node " + id + " belongs to it")

@@ -76,7 +76,7 @@ public record Identity(String clusterId, int nodeId, Uuid directoryId) {
   /// a disk task.
   ///
   /// @throws DamagedException if the directory belongs to another node or cluster, or the file is
-  /// corrupt
+  ///   corrupt
   public static @Nullable Identity read(Folder folder, Wanted wanted) throws IOException {
     if (!folder.exists(FILE)) {
       if (folder.exists(KAFKA_FILE)) {

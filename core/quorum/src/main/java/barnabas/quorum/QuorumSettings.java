@@ -3,7 +3,7 @@ package barnabas.quorum;
 /// The size limits of the metadata log.
 ///
 /// @param snapshotAfterBytes a log file that has grown by more than this is replaced by a snapshot
-/// and a new file
+///   and a new file
 /// @param snapshotAfterEntries the same limit as an entry count; 10 or more
 /// @param entryBytesMax the largest entry that may be proposed
 /// @param pendingBytesMax the limit on uncommitted bytes; further proposals are rejected
@@ -21,7 +21,8 @@ public record QuorumSettings(
         || snapshotAfterEntries < 10
         || entryBytesMax < 1
         || pendingBytesMax < entryBytesMax) {
-      throw new IllegalArgumentException("invalid metadata log limits, with snapshotAfterBytes=" + snapshotAfterBytes);
+      throw new IllegalArgumentException(
+          "invalid metadata log limits, with snapshotAfterBytes=" + snapshotAfterBytes);
     }
   }
 }

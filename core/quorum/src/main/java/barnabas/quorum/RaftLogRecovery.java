@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param snapshot the snapshot that precedes the entries, if there is one
 /// @param state the replayed log; its entries start after the snapshot
 /// @param log open and synced, with its torn tail cleared and a first group of this startup
-/// appended
+///   appended
 /// @param cutBytes the size of the torn, never acknowledged group that was cleared
 record RaftLogRecovery(
     @Nullable LogSnapshot snapshot, VoterState state, LogFile log, long cutBytes) {

@@ -49,7 +49,8 @@ final class StoredFiles {
   static ByteBuffer readAll(DiskFile file, int sizeMax) throws IOException {
     long size = file.size();
     if (size > sizeMax) {
-      throw new DamagedException("%s: the file is too large (%d bytes)".formatted(file.path(), size));
+      throw new DamagedException(
+          "%s: the file is too large (%d bytes)".formatted(file.path(), size));
     }
     ByteBuffer bytes = ByteBuffer.allocate((int) size);
     while (bytes.hasRemaining()) {

@@ -289,10 +289,10 @@ final class Transport implements Channel.Listener {
   private void refuseSecondCluster(Introduction peer) {
     owner.refuse(
         ("node %1$d has formed a second cluster on an empty disk: node %2$d belongs to the"
-            + " original cluster, in which node %1$d is a voter. Records written here since then"
-            + " exist on no other node. To copy them, start this node on other ports and without"
-            + " controller.quorum.bootstrap.servers; then empty the log directories and start"
-            + " with initial.controllers=none")
+                + " original cluster, in which node %1$d is a voter. Records written here since then"
+                + " exist on no other node. To copy them, start this node on other ports and without"
+                + " controller.quorum.bootstrap.servers; then empty the log directories and start"
+                + " with initial.controllers=none")
             .formatted(local().self.nodeId(), peer.key().nodeId()));
   }
 

@@ -111,7 +111,8 @@ public final class BatchBuilder {
       List<Header> headers) {
     if (offsetDelta <= lastOffsetDelta || built) {
       throw new IllegalStateException(
-          "offset delta %d does not follow %d, or the batch is already built".formatted(offsetDelta, lastOffsetDelta));
+          "offset delta %d does not follow %d, or the batch is already built"
+              .formatted(offsetDelta, lastOffsetDelta));
     }
     if (count == 0) {
       baseTimestampMs = timestampMs;

@@ -45,7 +45,8 @@ public final class BatchCheck {
     int available = records.remaining();
     int start = records.position();
     if (available <= RecordBatch.MAGIC) {
-      return Refused.ofBytes(ErrorCode.INVALID_RECORD, "too short for a record batch: " + available + " bytes");
+      return Refused.ofBytes(
+          ErrorCode.INVALID_RECORD, "too short for a record batch: " + available + " bytes");
     }
     byte magic = records.get(start + RecordBatch.MAGIC);
     if (magic == 0 || magic == 1) {
@@ -62,19 +63,23 @@ public final class BatchCheck {
     if (size > rules.batchBytesMax()) {
       return Refused.ofBytes(
           ErrorCode.MESSAGE_TOO_LARGE,
-          "the batch has %d bytes, but the topic's limit is %d".formatted(size, rules.batchBytesMax()));
+          "the batch has %d bytes, but the topic's limit is %d"
+              .formatted(size, rules.batchBytesMax()));
     }
     return size == available
         ? null
         : Refused.ofBytes(
             ErrorCode.INVALID_RECORD,
-            "expected exactly one batch, but the first has %d bytes of %d in total".formatted(size, available));
+            "expected exactly one batch, but the first has %d bytes of %d in total"
+                .formatted(size, available));
   }
 
   private static @Nullable Refused refusedHeader(RecordBatch batch) {
     int count = batch.recordCount();
     if (count <= 0 || batch.lastOffsetDelta() != count - 1) {
-      return invalid("invalid record count %d for last offset delta %d".formatted(count, batch.lastOffsetDelta()));
+      return invalid(
+          "invalid record count %d for last offset delta %d"
+              .formatted(count, batch.lastOffsetDelta()));
     }
     if (batch.baseOffset() != 0) {
       return invalid("the base offset is " + batch.baseOffset() + ", not 0");
@@ -84,7 +89,8 @@ public final class BatchCheck {
     }
     if (batch.compressionId() >= Compression.values().length) {
       return Refused.ofContents(
-          ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, "unknown compression type " + batch.compressionId());
+          ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+          "unknown compression type " + batch.compressionId());
     }
     return refusedProducer(batch);
   }
@@ -95,7 +101,9 @@ public final class BatchCheck {
       return invalid("invalid producer id " + batch.producerId());
     }
     if (batch.producerId() == NONE) {
-      return batch.isTransactional() ? invalid("a transactional batch must have a producer id") : null;
+      return batch.isTransactional()
+          ? invalid("a transactional batch must have a producer id")
+          : null;
     }
     return batch.producerEpoch() < 0 || batch.baseSequence() < 0
         ? invalid("a batch with a producer id must have an epoch and a sequence number")

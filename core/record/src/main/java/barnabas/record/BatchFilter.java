@@ -195,7 +195,7 @@ public final class BatchFilter {
   /// has no gaps and a lost batch is never mistaken for a compacted one.
   ///
   /// @param maxTimestampMs the largest timestamp of those batches, which retention uses for their
-  ///     segment
+  ///   segment
   public static RecordBatch placeholder(
       long baseOffset, long lastOffset, int leaderEpoch, long maxTimestampMs) {
     ByteBuffer made = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);

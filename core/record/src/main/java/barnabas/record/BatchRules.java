@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param recordBytesMax `max.decompressed.message.bytes`: the largest record of a compressed batch
 /// @param decompressedBytesMax the limit on the decompressed size of all records of a batch
 /// @param logAppendTime whether `message.timestamp.type` is `LogAppendTime`, in which case the
-///     client's timestamps are ignored
+///   client's timestamps are ignored
 /// @param timestampBeforeMaxMs `message.timestamp.before.max.ms`
 /// @param timestampAfterMaxMs `message.timestamp.after.max.ms`
 /// @param nowMs the wall clock

@@ -10,9 +10,9 @@ public sealed interface BatchVerdict {
   /// One valid batch.
   ///
   /// @param maxTimestampMs the largest timestamp of its records, for [RecordBatch#stampCreateTime];
-  ///     the header's value may differ
+  ///   the header's value may differ
   /// @param recompression the codec that [Recompression] must apply before the append; null for no
-  ///     change
+  ///   change
   record Accepted(RecordBatch batch, long maxTimestampMs, @Nullable CompressionChoice recompression)
       implements BatchVerdict {}
 
@@ -21,7 +21,7 @@ public sealed interface BatchVerdict {
   /// @param words the error message for the client
   /// @param faults the invalid records, if specific ones are to blame
   /// @param ofContents whether the input is one complete batch with invalid contents. Only then
-  ///     does Apache Kafka's response include the log start offset.
+  ///   does Apache Kafka's response include the log start offset.
   record Refused(ErrorCode code, String words, List<RecordFault> faults, boolean ofContents)
       implements BatchVerdict {
 

@@ -10,7 +10,7 @@ import java.util.zip.GZIPOutputStream;
 /// A compression codec and level.
 ///
 /// @param level as in `compression.gzip.level`, `compression.lz4.level` and
-///     `compression.zstd.level`; ignored for the other codecs
+///   `compression.zstd.level`; ignored for the other codecs
 public record CompressionChoice(Compression type, int level) {
 
   /// No compression.

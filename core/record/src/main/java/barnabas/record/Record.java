@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param offset its offset in the partition
 /// @param timestampMs the create time or log append time, in milliseconds since the epoch; -1 if
-///     the producer set none
+///   the producer set none
 public record Record(
     long offset,
     long timestampMs,

@@ -142,7 +142,8 @@ final class RecordInput implements AutoCloseable {
       left -= limit - at;
       at = limit;
       if (!fill()) {
-        throw new MalformedBatchException("the records are truncated: " + left + " bytes are missing");
+        throw new MalformedBatchException(
+            "the records are truncated: " + left + " bytes are missing");
       }
     }
     at += left;
@@ -153,7 +154,8 @@ final class RecordInput implements AutoCloseable {
     int left = count;
     while (left > 0) {
       if (at == limit && !fill()) {
-        throw new MalformedBatchException("the records are truncated: " + left + " bytes are missing");
+        throw new MalformedBatchException(
+            "the records are truncated: " + left + " bytes are missing");
       }
       int piece = Math.min(left, limit - at);
       pieces.accept(window.slice(at, piece));
@@ -165,7 +167,8 @@ final class RecordInput implements AutoCloseable {
   /// Copies at most `count` of the next bytes, and returns how many it copied.
   int copy(int count, RecordOutput target) {
     if (at == limit && !fill()) {
-      throw new MalformedBatchException("the records are truncated: " + count + " bytes are missing");
+      throw new MalformedBatchException(
+          "the records are truncated: " + count + " bytes are missing");
     }
     int piece = Math.min(count, limit - at);
     target.bytes(window, at, piece);

@@ -31,7 +31,8 @@ final class RecordIterator implements Iterator<Record> {
   @Override
   public boolean hasNext() {
     if (index == count && input.remaining() > 0) {
-      throw new MalformedBatchException(input.remaining() + " trailing bytes after the last record");
+      throw new MalformedBatchException(
+          input.remaining() + " trailing bytes after the last record");
     }
     return index < count;
   }
@@ -52,7 +53,10 @@ final class RecordIterator implements Iterator<Record> {
     List<Header> headers = headers(input.varint());
     if (input.position() != end) {
       throw new MalformedBatchException(
-          "record declares " + length + " bytes, but its actual size differs by " + (input.position() - end));
+          "record declares "
+              + length
+              + " bytes, but its actual size differs by "
+              + (input.position() - end));
     }
     long timestamp =
         batch.isLogAppendTime() ? batch.maxTimestamp() : batch.baseTimestamp() + timestampDelta;

@@ -123,7 +123,9 @@ final class RecordWalk {
     }
     if (faults.size() < FAULTS_MAX) {
       String words =
-          keyMissing ? "a compacted topic does not accept records without a key" : outOfTime(timestampMs);
+          keyMissing
+              ? "a compacted topic does not accept records without a key"
+              : outOfTime(timestampMs);
       faults.add(new RecordFault(index, words));
     }
   }

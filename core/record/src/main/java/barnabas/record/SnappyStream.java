@@ -108,7 +108,9 @@ final class SnappyStream extends BlockStream {
 
   private void uncompress(ByteBuffer next, int length, long size) throws IOException {
     if (size > (long) length * RATIO_MAX) {
-      throw new IOException("snappy block of %d bytes declares an impossible uncompressed size of %d".formatted(length, size));
+      throw new IOException(
+          "snappy block of %d bytes declares an impossible uncompressed size of %d"
+              .formatted(length, size));
     }
     byte[] source = new byte[length];
     next.get(source);

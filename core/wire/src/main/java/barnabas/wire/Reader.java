@@ -165,7 +165,11 @@ public final class Reader {
     int count = flexible ? unsignedVarint() - 1 : int32();
     if (count < -1 || count > ELEMENTS_MAX || (long) count * bytesMin > remaining()) {
       throw new MalformedMessageException(
-          "a list of " + count + " elements is invalid or does not fit in " + remaining() + " bytes");
+          "a list of "
+              + count
+              + " elements is invalid or does not fit in "
+              + remaining()
+              + " bytes");
     }
     if (count > elementsLeft) {
       throw new MalformedMessageException("the message has too many list elements");
@@ -178,7 +182,12 @@ public final class Reader {
   public void checkVersion(int version, int lowest, int highest) {
     if (version < lowest || version > highest) {
       throw new MalformedMessageException(
-          "unsupported record version " + version + "; supported versions are " + lowest + " to " + highest);
+          "unsupported record version "
+              + version
+              + "; supported versions are "
+              + lowest
+              + " to "
+              + highest);
     }
   }
 
@@ -196,7 +205,8 @@ public final class Reader {
   public int tag(int last) {
     int tag = unsignedVarint();
     if (tag <= last) {
-      throw new MalformedMessageException("tagged fields are out of order: tag " + tag + " follows tag " + last);
+      throw new MalformedMessageException(
+          "tagged fields are out of order: tag " + tag + " follows tag " + last);
     }
     return tag;
   }
@@ -254,7 +264,13 @@ public final class Reader {
         || length > bytes.remaining()
         || (bytesOfLength == 2 && length > Short.MAX_VALUE)) {
       throw new MalformedMessageException(
-          "a " + what + " of " + length + " bytes is invalid or does not fit in " + remaining() + " bytes");
+          "a "
+              + what
+              + " of "
+              + length
+              + " bytes is invalid or does not fit in "
+              + remaining()
+              + " bytes");
     }
     return length;
   }

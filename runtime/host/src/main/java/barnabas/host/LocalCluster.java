@@ -70,7 +70,8 @@ final class LocalCluster {
       try {
         Server.withFreePorts(settings);
       } catch (StartRefused e) {
-        throw new StartRefused(e.getMessage() + "; use --override port=19092 to start the cluster on other ports")
+        throw new StartRefused(
+                e.getMessage() + "; use --override port=19092 to start the cluster on other ports")
             .forNow();
       }
     }

@@ -30,7 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The heap that all threads of a real broker allocate for one request, whatever the size of its
-/// records. docs/reference/performance.md states the bounds. They hold without the optimizing compiler.
+/// records. docs/reference/performance.md states the bounds. They hold without the optimizing
+/// compiler.
 class AllocationTest {
   private static final long PRODUCE_BYTES_MAX = 7 << 10;
   private static final long FETCH_BYTES_MAX = 5 << 10;

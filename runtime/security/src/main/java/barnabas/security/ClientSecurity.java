@@ -25,7 +25,8 @@ public record ClientSecurity(
 
   public ClientSecurity {
     if (protocol.hasTls() != (tls != null) || protocol.hasSasl() != (login != null)) {
-      throw new IllegalStateException("the TLS context and SASL mechanism do not match " + protocol);
+      throw new IllegalStateException(
+          "the TLS context and SASL mechanism do not match " + protocol);
     }
   }
 

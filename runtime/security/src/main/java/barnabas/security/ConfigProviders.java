@@ -46,7 +46,7 @@ public final class ConfigProviders {
   /// The value of a setting with its references replaced. Substituted text is not resolved again.
   ///
   /// @throws IllegalArgumentException if a reference cannot be resolved; left in place, its text
-  ///     would become the password
+  ///   would become the password
   public String resolve(String key, String value) {
     return REFERENCE.matcher(value).replaceAll(each -> Matcher.quoteReplacement(find(key, each)));
   }
@@ -65,7 +65,9 @@ public final class ConfigProviders {
         case PACKAGE + "FileConfigProvider" -> property(text(provider, Path.of(path)), name);
         case PACKAGE + "DirectoryConfigProvider" -> text(provider, Path.of(path, name)).strip();
         case PACKAGE + "EnvVarConfigProvider" -> variable(provider, name);
-        default -> throw new IOException(className(provider) + " is not one of Kafka's built-in providers");
+        default ->
+            throw new IOException(
+                className(provider) + " is not one of Kafka's built-in providers");
       };
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException(

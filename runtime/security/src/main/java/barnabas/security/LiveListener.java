@@ -40,7 +40,7 @@ public final class LiveListener {
   /// How nodes use a listener.
   ///
   /// @param mechanismKey the key of the setting that names this node's SASL mechanism at other
-  ///     nodes' listeners of this name; null if it does not connect to them
+  ///   nodes' listeners of this name; null if it does not connect to them
   /// @param forQuorum whether a starting node connects there before it has the dynamic configs
   public record Use(@Nullable String mechanismKey, boolean forQuorum) {}
 

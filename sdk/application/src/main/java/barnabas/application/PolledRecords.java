@@ -102,7 +102,8 @@ final class PolledRecords implements ConsumerListener {
   void poll(long timeoutMs, CompletableFuture<List<Received>> promise) {
     if (poll != null || closed) {
       promise.completeExceptionally(
-          new IllegalStateException(closed ? "the consumer is closed" : "another poll is in progress"));
+          new IllegalStateException(
+              closed ? "the consumer is closed" : "another poll is in progress"));
       return;
     }
     polledNanos = loop.nanos();

@@ -67,8 +67,8 @@ public final class Barnabas implements AutoCloseable {
     this.afterwards = afterwards;
   }
 
-  /// Starts a broker with its data in memory, and with Kafka's defaults except for
-  /// [a few that suit tests][BarnabasBuilder].
+  /// Starts a broker with its data in memory, and with Kafka's defaults except for [a few that suit
+  /// tests][BarnabasBuilder].
   public static Barnabas start() {
     return builder().start();
   }
@@ -120,7 +120,7 @@ public final class Barnabas implements AutoCloseable {
   ///
   /// @param operation Kafka's, such as `READ`, `WRITE` or `DESCRIBE_CONFIGS`
   /// @param resource `topic:NAME`, `group:NAME`, `transactional_id:NAME` or `cluster`. A name that
-  ///     ends with `*` is a prefix
+  ///   ends with `*` is a prefix
   /// @throws IllegalStateException unless it was built with [ACLs][BarnabasBuilder#acls]
   public void allow(String user, String operation, String resource) {
     if (!protection.acls()) {
@@ -223,7 +223,8 @@ public final class Barnabas implements AutoCloseable {
   /// that much older to the broker.
   public void advance(Duration by) {
     if (by.isNegative()) {
-      throw new IllegalArgumentException("the clock can only be advanced, but the duration is " + by);
+      throw new IllegalArgumentException(
+          "the clock can only be advanced, but the duration is " + by);
     }
     long nanos = by.toNanos();
     long steps = machines.all().size() == 1 ? COARSE_STEPS : CLUSTER_COARSE_STEPS;

@@ -69,7 +69,8 @@ public final class BarnabasBuilder {
   /// @param count 1 to 7
   public BarnabasBuilder nodes(int count) {
     if (count < 1 || count > LocalNodes.COUNT_MAX) {
-      throw new IllegalArgumentException("a cluster must have 1 to " + LocalNodes.COUNT_MAX + " nodes, not " + count);
+      throw new IllegalArgumentException(
+          "a cluster must have 1 to " + LocalNodes.COUNT_MAX + " nodes, not " + count);
     }
     nodes = count;
     return this;

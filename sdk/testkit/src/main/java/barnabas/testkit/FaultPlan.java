@@ -73,7 +73,8 @@ public final class FaultPlan {
   /// need not wait for. If it exceeds `transaction.timeout.ms`, a commit arrives too late.
   public Fault advance(Duration by) {
     if (by.isNegative()) {
-      throw new IllegalArgumentException("the clock can only be advanced, but the duration is " + by);
+      throw new IllegalArgumentException(
+          "the clock can only be advanced, but the duration is " + by);
     }
     return happens(new Fault.Advance(by.toNanos()));
   }

@@ -38,6 +38,7 @@ final class Rights {
         .filter(each -> each.name().equalsIgnoreCase(word))
         .findAny()
         .orElseThrow(
-            () -> new IllegalArgumentException(word + " is not one of " + Arrays.toString(choices)));
+            () ->
+                new IllegalArgumentException(word + " is not one of " + Arrays.toString(choices)));
   }
 }

@@ -106,7 +106,8 @@ class ClusterTest {
 
   @Test
   void whatCannotBeIsRefusedWithItsReason() {
-    assertThatThrownBy(() -> Barnabas.cluster(0)).hasMessage("a cluster must have 1 to 7 nodes, not 0");
+    assertThatThrownBy(() -> Barnabas.cluster(0))
+        .hasMessage("a cluster must have 1 to 7 nodes, not 0");
     assertThatThrownBy(() -> Barnabas.builder().nodes(3).config("node.id", "5").start())
         .hasMessageContaining("sets node.id for each node");
     try (var broker = Barnabas.start()) {

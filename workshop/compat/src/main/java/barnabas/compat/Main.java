@@ -11,8 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Runs the suites against Barnabas and Apache Kafka, and writes `scenarios.md`. Exits with 1 if
-/// a scenario fails without a listed reason, or if a listed reason is unused.
+/// Runs the suites against Barnabas and Apache Kafka, and writes `scenarios.md`. Exits with 1 if a
+/// scenario fails without a listed reason, or if a listed reason is unused.
 ///
 /// Arguments: the names of suites, or none for all. The page keeps its results for the other
 /// suites.

@@ -1,10 +1,10 @@
-/// Generates, from schema files, Java records that read and write every version of a message.
-/// Start with [Main].
+/// Generates, from schema files, Java records that read and write every version of a message. Start
+/// with [Main].
 ///
 /// The language is defined in `docs/format/schema-language.md`. `.api` files describe a protocol
 /// message pair (request and response), `.data` files describe stored records. [Main] runs in each
-/// build that has a `src/main/schema` folder, before the compiler; it rewrites only files
-/// whose content changed, so that an unchanged schema recompiles nothing.
+/// build that has a `src/main/schema` folder, before the compiler; it rewrites only files whose
+/// content changed, so that an unchanged schema recompiles nothing.
 ///
 /// A module that stores records has this in its pom:
 ///

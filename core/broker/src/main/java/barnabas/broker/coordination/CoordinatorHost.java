@@ -137,7 +137,9 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
           end - 1,
           COMMIT_MS_MAX);
       stalled = true;
-      undone(new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the partition is not committing records"));
+      undone(
+          new Refusal(
+              ErrorCode.COORDINATOR_NOT_AVAILABLE, "the partition is not committing records"));
     } else {
       watchCommits();
     }

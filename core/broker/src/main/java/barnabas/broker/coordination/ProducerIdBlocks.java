@@ -64,7 +64,8 @@ final class ProducerIdBlocks implements ProducerIds {
   private void tookBlock(TakeProducerIds.Answer answer) {
     asking = false;
     if (answer.refusal().refused()) {
-      LOG.warn("cannot allocate ids for {} producers: {}", waiting.size(), answer.refusal().message());
+      LOG.warn(
+          "cannot allocate ids for {} producers: {}", waiting.size(), answer.refusal().message());
       List<Consumer<ProducerAnswer>> refused = List.copyOf(waiting);
       waiting.clear();
       refused.forEach(

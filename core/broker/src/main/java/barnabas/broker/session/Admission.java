@@ -53,7 +53,9 @@ final class Admission {
       long delayMs = Math.min(waitMs, desk.throttle().longestWaitMs());
       if (LOG.isDebugEnabled()) {
         LOG.debug(
-            "{}: admitted after {} ms because of the connection rate quota", session.whoAndWhere(), delayMs);
+            "{}: admitted after {} ms because of the connection rate quota",
+            session.whoAndWhere(),
+            delayMs);
       }
       desk.loop().after(delayMs, () -> arrive(true));
     }

@@ -198,7 +198,9 @@ public final class Login {
 
   private @Nullable String earlyFault(ApiKey key, boolean sasl) {
     if (!sasl && key != ApiKey.API_VERSIONS) {
-      return key + " before authentication; the client needs security.protocol=" + security.protocol();
+      return key
+          + " before authentication; the client needs security.protocol="
+          + security.protocol();
     }
     return ++earlyRequests > EARLY_REQUESTS_MAX ? "too many requests before authentication" : null;
   }

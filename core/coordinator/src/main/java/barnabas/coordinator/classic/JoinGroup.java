@@ -216,8 +216,7 @@ public final class JoinGroup {
     }
     again(group, member, applicant, member.id);
     rebalances.begin(
-        group,
-        applicant.reason(changed ? "a member changed its metadata" : "the leader rejoined"));
+        group, applicant.reason(changed ? "a member changed its metadata" : "the leader rejoined"));
     rebalances.proceed(group);
   }
 

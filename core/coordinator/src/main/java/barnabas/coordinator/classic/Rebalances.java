@@ -409,7 +409,10 @@ public final class Rebalances {
               : "no heartbeat within its session timeout of " + member.sessionTimeoutMs + " ms";
       group.changes.lost(member.name(), why);
       without(
-          group, member, ErrorCode.UNKNOWN_MEMBER_ID, "the session of " + member.name() + " expired");
+          group,
+          member,
+          ErrorCode.UNKNOWN_MEMBER_ID,
+          "the session of " + member.name() + " expired");
       return true;
     }
   }

@@ -141,7 +141,10 @@ public final class ConsumerHeartbeats {
     int membersMax = context.settings().consumer().membersMax();
     Refusal refusal = groups.rules().refusal(group.id, draft.group(), heartbeat, membersMax);
     if (refusal == null && joins && !hasRoomFor(group.id, heartbeat)) {
-      refusal = new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "The coordinator's memory limit for groups has been reached.");
+      refusal =
+          new Refusal(
+              ErrorCode.COORDINATOR_NOT_AVAILABLE,
+              "The coordinator's memory limit for groups has been reached.");
     }
     if (refusal != null) {
       return GroupChange.none(before, refused(refusal));

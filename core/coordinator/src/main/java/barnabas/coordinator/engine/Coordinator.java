@@ -11,7 +11,7 @@ public interface Coordinator {
   /// Loads the state from the log. Meanwhile all requests get COORDINATOR_LOAD_IN_PROGRESS.
   ///
   /// @param loaded called with null on success, or with the error; not called if [#lost] comes
-  ///     first
+  ///   first
   void load(Consumer<@Nullable Refusal> loaded);
 
   /// Whether the state is loaded and requests are accepted.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param events appended in order as one atomic batch; empty if nothing changes
 /// @param answer the response to send once they are committed
 /// @param producer the producer whose open transaction the events belong to; null if not
-///     transactional
+///   transactional
 public record Decision<E, A>(List<E> events, A answer, @Nullable ProducerIdentity producer) {
 
   public Decision {

@@ -23,10 +23,13 @@ public final class Engine<M extends Machine<E>, E> {
       new Refusal(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "the state is being loaded");
 
   private static final Refusal LOST =
-      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the coordinator was unloaded while it processed the request");
+      new Refusal(
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          "the coordinator was unloaded while it processed the request");
 
   private static final Refusal CROWDED =
-      new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED, "too many responses are waiting for a commit");
+      new Refusal(
+          ErrorCode.THROTTLING_QUOTA_EXCEEDED, "too many responses are waiting for a commit");
 
   private final M machine;
   private final EventLog<E> log;
@@ -52,7 +55,7 @@ public final class Engine<M extends Machine<E>, E> {
   /// Rebuilds the state by replaying the log from its start. Until then, commands are rejected.
   ///
   /// @param loaded called with null on success, or with the error; not called if [#lost] comes
-  ///     first
+  ///   first
   public void load(Consumer<@Nullable Refusal> loaded) {
     long began = ++term;
     refuseHeld(LOADING);
@@ -111,7 +114,7 @@ public final class Engine<M extends Machine<E>, E> {
   /// callback gets the response when all state that it depends on is committed.
   ///
   /// @return the response, possibly not committed yet, for updating in-memory state; null if the
-  ///     command was rejected, or the state was lost before this call returned
+  ///   command was rejected, or the state was lost before this call returned
   public <A> @Nullable A submit(
       MachineCommand<? super M, E, A> command, Callback<? super A> callback) {
     if (closed != null) {
@@ -142,7 +145,8 @@ public final class Engine<M extends Machine<E>, E> {
       return;
     }
     if (offset < committedOffset) {
-      throw new IllegalStateException("the committed offset went back to " + offset + " from " + committedOffset);
+      throw new IllegalStateException(
+          "the committed offset went back to " + offset + " from " + committedOffset);
     }
     committedOffset = offset;
     while (!held.isEmpty() && held.getFirst().dependsOn() <= committedOffset) {
@@ -193,7 +197,10 @@ public final class Engine<M extends Machine<E>, E> {
         }
         if (endOffset <= appendedOffset) {
           throw new IllegalStateException(
-              "an append ended at offset " + endOffset + ", not after the previous end offset " + appendedOffset);
+              "an append ended at offset "
+                  + endOffset
+                  + ", not after the previous end offset "
+                  + appendedOffset);
         }
         appendedOffset = endOffset;
         events.forEach(

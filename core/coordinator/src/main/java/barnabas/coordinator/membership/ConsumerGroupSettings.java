@@ -35,12 +35,12 @@ public record ConsumerGroupSettings(
   /// The session timeout and intervals of one group.
   ///
   /// @param sessionMs `consumer.session.timeout.ms`, or the broker's
-  ///     `group.consumer.session.timeout.ms`
+  ///   `group.consumer.session.timeout.ms`
   /// @param heartbeatMs `consumer.heartbeat.interval.ms`, or the broker's
-  ///     `group.consumer.heartbeat.interval.ms`: the heartbeat interval while the group is stable
+  ///   `group.consumer.heartbeat.interval.ms`: the heartbeat interval while the group is stable
   /// @param assignmentMs `consumer.assignment.interval.ms`, or the broker's
-  ///     `group.consumer.assignment.interval.ms`: the shortest time between two assignments of a
-  ///     large group
+  ///   `group.consumer.assignment.interval.ms`: the shortest time between two assignments of a
+  ///   large group
   public record Timeouts(int sessionMs, int heartbeatMs, int assignmentMs) {
     public static final Timeouts DEFAULT = new Timeouts(45_000, 5_000, 1_000);
 

@@ -6,14 +6,14 @@ package barnabas.coordinator.membership;
 /// @param sessionTimeoutMaxMs `group.max.session.timeout.ms`
 /// @param membersMax `group.max.size`; Kafka has no bound by default
 /// @param initialDelayMs `group.initial.rebalance.delay.ms`: how long a new group waits for more
-///     members after the last arrival, see [Arrivals]; 3,000 in Kafka
+///   members after the last arrival, see [Arrivals]; 3,000 in Kafka
 /// @param metadataCharsMax `offset.metadata.max.bytes`
 /// @param batchBytesMax the largest batch that `__consumer_offsets` accepts, which limits a group's
-///     total metadata and the size of one commit
+///   total metadata and the size of one commit
 /// @param offsetsRetentionMs `offsets.retention.minutes`: how long the offsets of a group without
-///     members are kept, see [Expiry]
+///   members are kept, see [Expiry]
 /// @param offsetsCheckMs `offsets.retention.check.interval.ms`: how often offsets are checked for
-///     expiry
+///   expiry
 /// @param consumer the settings for consumer-protocol groups
 public record GroupSettings(
     int sessionTimeoutMinMs,

@@ -89,7 +89,13 @@ public record PartitionMoves(List<String> moved, int count, int unnamed, int of)
       return "no partitions moved";
     }
     String more = unnamed > 0 ? " and " + unnamed + " more" : "";
-    return "partitions moved " + count + ", assigned " + of + ": " + String.join(", ", moved) + more;
+    return "partitions moved "
+        + count
+        + ", assigned "
+        + of
+        + ": "
+        + String.join(", ", moved)
+        + more;
   }
 
   /// A topic with the old and the new owner of some of its partitions.

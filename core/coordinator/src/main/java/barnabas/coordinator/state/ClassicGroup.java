@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param protocolType such as `consumer`
 /// @param protocol the selected protocol; null without members
 /// @param leader the member that computes the assignment; null without members, and between a
-///     downgrade and the next rebalance
+///   downgrade and the next rebalance
 /// @param stateSinceMs wall-clock time of the last state change, −1 if unknown
 /// @param unassigned whether the leader has yet to assign
 public record ClassicGroup(

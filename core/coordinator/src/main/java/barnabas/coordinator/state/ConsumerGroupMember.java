@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param topics the subscribed topic names
 /// @param regex the subscribed regular expression; empty for none
 /// @param principal the expression matches only topics that this principal may describe; empty for
-///     no limit
+///   no limit
 /// @param rebalanceTimeoutMs the time limit for revoking partitions
 /// @param assignor its preferred assignor, or null
 /// @param classic the extra state of a classic member; null for a consumer-protocol member

@@ -42,7 +42,8 @@ public record CurrentAssignment(
     assigned = Collections.unmodifiableSortedMap(assigned);
     revoking = Collections.unmodifiableSortedMap(revoking);
     if (epoch != AWAY && (state == State.UNREVOKED) == revoking.isEmpty()) {
-      throw new IllegalArgumentException(state + " member with " + revoking.size() + " partitions pending revocation");
+      throw new IllegalArgumentException(
+          state + " member with " + revoking.size() + " partitions pending revocation");
     }
   }
 

@@ -56,7 +56,8 @@ final class StoredTransactions implements Machine<TransactionEvent> {
         && next != null
         && before.producer().id() == next.producer().id()
         && before.producer().epoch() > next.producer().epoch()) {
-      throw new IllegalStateException("the producer epoch would decrease from " + before + " to " + next);
+      throw new IllegalStateException(
+          "the producer epoch would decrease from " + before + " to " + next);
     }
   }
 

@@ -10,10 +10,10 @@ import java.util.TreeSet;
 /// The stored state of a transactional id: its producer and its latest transaction.
 ///
 /// @param producer the current id and epoch; while the transaction is prepared, those of its
-///     markers
+///   markers
 /// @param previous the same client's id and epoch before the last bump, so that it can retry its
-///     request or recover from a timeout; NONE if another client has fenced it, and once the next
-///     transaction begins
+///   request or recover from a timeout; NONE if another client has fenced it, and once the next
+///   transaction begins
 /// @param nextProducerId the id to use after the markers, if they take the last epoch; otherwise -1
 /// @param partitions sorted; empty unless the transaction is open
 /// @param startMs when the transaction began, -1 if none has

@@ -27,7 +27,8 @@ class PartitionMovesTest {
     had.remove(new PartitionId(a, 5));
 
     assertThat(words())
-        .isEqualTo("partitions moved 6, assigned 8: a-0..2,6 from old to new, a-4 from old to third, a-5 to old");
+        .isEqualTo(
+            "partitions moved 6, assigned 8: a-0..2,6 from old to new, a-4 from old to third, a-5 to old");
   }
 
   @Test
@@ -47,7 +48,8 @@ class PartitionMovesTest {
     }
 
     assertThat(words())
-        .isEqualTo("partitions moved 100, assigned 100: a-0,2,4,6,8 to even, a-1,3,5,7,9 to odd and 90 more");
+        .isEqualTo(
+            "partitions moved 100, assigned 100: a-0,2,4,6,8 to even, a-1,3,5,7,9 to odd and 90 more");
   }
 
   @Test

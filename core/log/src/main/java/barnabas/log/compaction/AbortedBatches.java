@@ -43,7 +43,8 @@ final class AbortedBatches {
     }
     for (AbortedTransaction doubt : doubts) {
       if (doubt.firstOffset() <= offset && offset <= doubt.lastOffset()) {
-        throw new SegmentDamaged("the transaction marker for the batch at offset " + offset + " may be lost");
+        throw new SegmentDamaged(
+            "the transaction marker for the batch at offset " + offset + " may be lost");
       }
     }
     AbortedTransaction before =

@@ -91,6 +91,7 @@ final class BatchCursor {
 
   private SegmentDamaged damaged(String what) {
     return new SegmentDamaged(
-        "%s at position %d, offset %d, of %s".formatted(what, position, offset, file.path()), offset);
+        "%s at position %d, offset %d, of %s".formatted(what, position, offset, file.path()),
+        offset);
   }
 }

@@ -22,7 +22,8 @@ public record CompactorSettings(
 
   public CompactorSettings {
     if (backoffMs < 0 || mapLoad <= 0 || mapLoad > 1 || bytesPerSecond <= 0 || pieceBytes < 1) {
-      throw new IllegalArgumentException("log cleaner backoff, load factor, rate or chunk size is out of range");
+      throw new IllegalArgumentException(
+          "log cleaner backoff, load factor, rate or chunk size is out of range");
     }
   }
 }

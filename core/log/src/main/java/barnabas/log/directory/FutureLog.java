@@ -28,7 +28,9 @@ public record FutureLog(LogId log, LogRegistry shelf) {
               if (made) {
                 outcome.done(this);
               } else {
-                outcome.failed(new IOException("the destination already has a folder " + log + " for this log"));
+                outcome.failed(
+                    new IOException(
+                        "the destination already has a folder " + log + " for this log"));
               }
             },
             outcome::failed));
@@ -45,7 +47,11 @@ public record FutureLog(LogId log, LogRegistry shelf) {
           Outcome.of(
               _ -> {},
               cause ->
-                  LOG.warn("cannot delete the copy of log {} in {}: {}", log, path(), cause.getMessage())));
+                  LOG.warn(
+                      "cannot delete the copy of log {} in {}: {}",
+                      log,
+                      path(),
+                      cause.getMessage())));
     }
   }
 

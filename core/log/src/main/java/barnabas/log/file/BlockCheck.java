@@ -76,7 +76,10 @@ public final class BlockCheck {
     }
     long from = segmentBase + block.offsetDelta();
     Damage whole =
-        new Damage(from, segmentBase + block.nextDelta(), "header checksum mismatch at position " + place(block.position()));
+        new Damage(
+            from,
+            segmentBase + block.nextDelta(),
+            "header checksum mismatch at position " + place(block.position()));
     return new Found(block, new BatchMap(), List.of(whole));
   }
 
@@ -99,7 +102,10 @@ public final class BlockCheck {
           batches.add((int) (expected - segmentBase), next, position, batch.sizeInBytes());
         } else {
           damages.add(
-              new Damage(expected, batch.nextOffset(), "wrong leader epoch at position " + place(position)));
+              new Damage(
+                  expected,
+                  batch.nextOffset(),
+                  "wrong leader epoch at position " + place(position)));
         }
         position += batch.sizeInBytes();
         expected = batch.nextOffset();

@@ -32,9 +32,9 @@ public final class Checkpoint {
   /// @param generation the generation of the log's [LogMetadata] at that time
   /// @param startOffset the first readable offset
   /// @param durableEnd everything before it is synced. Equals the point's offset, or exceeds it if
-  /// recovery stored only the log's end
+  ///   recovery stored only the log's end
   /// @param hasProducers whether there is a producer snapshot at the point's offset; if not, the
-  /// producer state was empty there
+  ///   producer state was empty there
   /// @param committedOffset an earlier high watermark; 0 for an unreplicated log
   /// @param tags tagged fields written by a later release
   public record Entry(

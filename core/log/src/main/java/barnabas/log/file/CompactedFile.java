@@ -19,10 +19,10 @@ public final class CompactedFile {
   /// A log's compaction progress.
   ///
   /// @param generation the generation of the log's [LogMetadata] at that time; the content is
-  /// invalid in any other
+  ///   invalid in any other
   /// @param compactedTo records before this offset are compacted
   /// @param tombstonesGoMs when the first tombstone before `compactedTo` may be removed;
-  /// Long.MAX_VALUE if there are none
+  ///   Long.MAX_VALUE if there are none
   /// @param tags tagged fields written by a later release
   public record Content(
       int generation, long compactedTo, long tombstonesGoMs, List<UnknownTag> tags) {

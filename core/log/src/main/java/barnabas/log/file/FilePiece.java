@@ -10,7 +10,7 @@ import java.util.Optional;
 /// A chunk of a file that is being copied to another log directory. For use inside disk tasks.
 ///
 /// @param changedMs the file's modification time, which retention uses if records have no
-/// timestamps; -1 if irrelevant
+///   timestamps; -1 if irrelevant
 public record FilePiece(String path, int position, ByteBuffer bytes, long changedMs) {
   /// A piece that is made in memory.
   public FilePiece(String path, int position, ByteBuffer bytes) {

@@ -168,7 +168,12 @@ public final class FileWindow {
       int read = file.read(position, window);
       window.position(0).limit(read);
       if (read < bytes) {
-        throw new IOException(file.path() + " ends at byte " + (position + read) + ", but its expected size is " + size);
+        throw new IOException(
+            file.path()
+                + " ends at byte "
+                + (position + read)
+                + ", but its expected size is "
+                + size);
       }
     }
     return (int) (position - windowStart);

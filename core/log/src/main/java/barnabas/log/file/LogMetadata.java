@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// needs no free space, and one copy is always intact.
 ///
 /// @param generation incremented on each truncation; a checkpoint entry of another generation is
-/// invalid
+///   invalid
 /// @param startOffset the first readable offset
 /// @param journalFloor entries of earlier journal groups are ignored for this log
 /// @param cut where the log began or was last truncated, or a later point before which segments may
-/// have been rewritten; the log is synced up to here
+///   have been rewritten; the log is synced up to here
 /// @param tags tagged fields written by a later release
 public record LogMetadata(
     int generation, long startOffset, long journalFloor, RecoveryPoint cut, List<UnknownTag> tags) {

@@ -149,7 +149,7 @@ public final class LogTasks {
   /// Files that are skipped for lack of resources are deleted another time.
   ///
   /// @param committedOffset the latest snapshot up to this offset is kept, because a truncation
-  /// replays from there
+  ///   replays from there
   /// @param aborted the name offsets of the files that are still needed
   public static void deleteOldState(
       Folder folder, LogId log, long offset, long committedOffset, Set<Long> aborted)

@@ -130,8 +130,7 @@ public final class Journal {
             return ring.nextGroup();
           };
       Outcome<Long> outcome =
-          Outcome.of(
-              _ -> groupWritten(startNanos), cause -> fail("journal write failed", cause));
+          Outcome.of(_ -> groupWritten(startNanos), cause -> fail("journal write failed", cause));
       inCall = true;
       if (ring.groupBytes() <= SHORT_BYTES) {
         disk.runSoon(loop, LANE, group, outcome);
@@ -150,7 +149,8 @@ public final class Journal {
           loop,
           BUFFER_LANE,
           folder -> folder.contiguousBuffer(size),
-          Outcome.of(ring::gatherIn, cause -> fail("cannot allocate the journal's write buffer", cause)));
+          Outcome.of(
+              ring::gatherIn, cause -> fail("cannot allocate the journal's write buffer", cause)));
     }
   }
 

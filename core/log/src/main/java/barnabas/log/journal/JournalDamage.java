@@ -8,5 +8,5 @@ import java.util.List;
 /// @param words a description of the problem and its position in the ring
 /// @param frames the corrupt batches whose frame headers are still readable
 /// @param allNamed whether `frames` covers all the corruption; if not, unidentified batches are
-/// affected too
+///   affected too
 public record JournalDamage(String words, List<JournalFrame> frames, boolean allNamed) {}

@@ -214,7 +214,7 @@ public final class JournalFormat {
   ///
   /// @param group the group number
   /// @param position the start position in the unbounded stream; the ring stores it modulo its
-  /// capacity
+  ///   capacity
   /// @param length bytes of header and frames, excluding the padding to whole blocks
   record GroupHead(long runId, long group, long position, int length, int frameCount) {}
 }

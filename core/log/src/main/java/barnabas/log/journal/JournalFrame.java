@@ -10,7 +10,7 @@ import barnabas.log.file.LogId;
 /// @param position where in the segment's file the batch belongs, in bytes
 /// @param length of the batch, in bytes
 /// @param durableEnd the log's synced offset when the batch was handed over: a gap below it is
-/// corruption, a gap at or above it is an unacknowledged tail
+///   corruption, a gap at or above it is an unacknowledged tail
 public record JournalFrame(
     long group,
     LogId log,

@@ -11,7 +11,7 @@ import java.util.List;
 /// @param groupVersion of the format of the groups and frames after the tail
 /// @param generation counts the versions of the head
 /// @param runId chosen randomly at each startup, so that groups of an earlier run are never
-/// mistaken for this one's
+///   mistaken for this one's
 /// @param capacityBytes of the ring, heads not counted
 /// @param basePosition the stream position that lies at the ring's beginning
 /// @param tailGroup the number of the first group that is still needed

@@ -146,7 +146,8 @@ public final class JournalReplay {
       throw new IllegalStateException("the journal was not replayed");
     }
     if (head.capacityBytes() < 4L * settings.groupBytesMax()) {
-      throw new IOException("the journal ring is too small for a group size of " + settings.groupBytesMax());
+      throw new IOException(
+          "the journal ring is too small for a group size of " + settings.groupBytesMax());
     }
     JournalHead begun = head.forRun(runId, nextGroup, endPosition, settings.groupBytesMax());
     new JournalRing(file, begun).writeHead(begun);

@@ -67,7 +67,7 @@ public final class ProducerStates {
   /// Whether a batch may be appended. Changes nothing. A batch without a producer id always may.
   ///
   /// @param fromZero whether a producer of which no batch is known must begin with sequence 0:
-  /// after a batch that was refused, and where each transaction has an epoch of its own (KIP-890)
+  ///   after a batch that was refused, and where each transaction has an epoch of its own (KIP-890)
   public ProducerDecision decide(RecordBatch batch, boolean fromZero) {
     if (!batch.hasProducerId()) {
       return ProducerDecision.Accept.ACCEPT;

@@ -269,7 +269,7 @@ public final class LogInspection {
   ///
   /// @param endOffset the offset after its last valid batch
   /// @param tornBytes bytes after the last valid batch of the last segment, usually a write
-  /// interrupted by a crash
+  ///   interrupted by a crash
   /// @param doubtedBlocks the number of block index entries that are not trusted
   public record Check(
       long batches, long endOffset, List<Damage> damages, long tornBytes, int doubtedBlocks) {}

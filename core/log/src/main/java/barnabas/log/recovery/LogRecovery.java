@@ -77,7 +77,7 @@ public final class LogRecovery {
   /// Recovers a log whose metadata was just written and whose files are all synced.
   ///
   /// @param epochs the log's epochs, possibly including truncated ones; null to rebuild them from
-  /// the batches
+  ///   the batches
   public static RecoveredLog of(
       Folder folder, LogId log, LogMetadata facts, @Nullable List<EpochHistory.Entry> epochs)
       throws IOException {
@@ -317,7 +317,11 @@ public final class LogRecovery {
       boolean joined = base == end;
       boolean overlaps = base < end;
       if (overlaps || !joined && base > proven) {
-        LOG.debug("log {}: deleting segment {}, which does not continue the log at offset {}", log, base, end);
+        LOG.debug(
+            "log {}: deleting segment {}, which does not continue the log at offset {}",
+            log,
+            base,
+            end);
         deleteSegment(base);
         continue;
       }
@@ -441,7 +445,7 @@ public final class LogRecovery {
   /// @param durableEnd everything below this offset was acknowledged; 0 if unknown
   /// @param clean whether all data in the files is known to be durable
   /// @param pointsLost whether the checkpoint is corrupt and the journal has nothing for this log;
-  /// then invalid bytes before a valid batch count as corruption, not as a torn write
+  ///   then invalid bytes before a valid batch count as corruption, not as a torn write
   record Evidence(long durableEnd, boolean clean, boolean pointsLost) {
     static final Evidence CLEAN = new Evidence(0, true, false);
   }

@@ -34,7 +34,7 @@ public final class LogTruncation implements LogRebuild {
   private @Nullable RecoveryPoint place;
 
   /// @param whole the cut as it would be if a segment started at its offset, which is not before
-  /// the log's start
+  ///   the log's start
   /// @param blankOffset an offset at which the producer state was empty
   public LogTruncation(LogCut whole, List<SegmentFacts> segments, long blankOffset) {
     this.whole = whole;

@@ -44,7 +44,11 @@ final class ProducerReplay {
     try {
       states.applyControl(RecordBatch.of(batch, scan::recordBytes), 0);
     } catch (MalformedBatchException unreadable) {
-      LOG.error("log {}: cannot read the transaction marker at offset {}", log, batch.baseOffset(), unreadable);
+      LOG.error(
+          "log {}: cannot read the transaction marker at offset {}",
+          log,
+          batch.baseOffset(),
+          unreadable);
       lostFrom(batch.baseOffset());
     }
     storePages();

@@ -99,7 +99,8 @@ public record AlterQuotas(List<Change> changes, boolean validateOnly)
     }
     String ip = entity.ip();
     if (ip != null && entity.parts().size() > 1) {
-      return Verdict.of(INVALID_REQUEST, "An ip entity cannot be combined with a user or a client-id.");
+      return Verdict.of(
+          INVALID_REQUEST, "An ip entity cannot be combined with a user or a client-id.");
     }
     if (ip != null && !ip.equals(QuotaEntity.DEFAULT) && IpAddress.canonical(ip) == null) {
       return Verdict.of(

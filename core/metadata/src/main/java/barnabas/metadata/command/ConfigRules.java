@@ -185,7 +185,8 @@ final class ConfigRules {
                     && configs.catalogue().broker(name) != null
                     && isWithin(set.get(name), 0))) {
       return Verdict.of(
-          INVALID_REQUEST, "max.connections can't be 0: no client could connect to change it again.");
+          INVALID_REQUEST,
+          "max.connections can't be 0: no client could connect to change it again.");
     }
     String key = "max.connections.per.ip.overrides";
     boolean excepted = !set.getOrDefault(key, configs.fixed().getOrDefault(key, "")).isBlank();

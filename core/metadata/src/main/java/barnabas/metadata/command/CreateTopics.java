@@ -147,7 +147,8 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
         return Verdict.of(INVALID_TOPIC_EXCEPTION, "%s", fault);
       }
       if (name.equals(TopicNames.CLUSTER_METADATA)) {
-        return Verdict.of(INVALID_REQUEST, "'%s' is the metadata log and cannot be created as a topic.", name);
+        return Verdict.of(
+            INVALID_REQUEST, "'%s' is the metadata log and cannot be created as a topic.", name);
       }
       if (timesNamed.getOrDefault(name, 0) > 1) {
         return Verdict.of(INVALID_REQUEST, "Topic '%s' is in the request more than once.", name);

@@ -31,7 +31,8 @@ public record ResignFromIsr(int brokerId, long brokerEpoch, List<Replica> replic
         elections.change(id, each -> each.stepAside(brokerId, elections.preference(id)));
       }
     }
-    return elections.decision(Verdict.NONE, "broker " + brokerId + " resigns from the ISR: " + reason);
+    return elections.decision(
+        Verdict.NONE, "broker " + brokerId + " resigns from the ISR: " + reason);
   }
 
   @Override

@@ -85,8 +85,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
         events.add(new FeatureSet(update.feature(), update.level(), List.of()));
         notes.add(
             Note.info(
-                "%s was set to level %d by a client"
-                    .formatted(update.feature(), update.level())));
+                "%s was set to level %d by a client".formatted(update.feature(), update.level())));
       }
     }
     return validateOnly

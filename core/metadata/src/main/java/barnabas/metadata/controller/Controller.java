@@ -162,7 +162,8 @@ public final class Controller {
   private boolean admits(Reply<?> reply, Queue<Undecided> queue) {
     boolean admitted = active && pending.size() + queue.size() < PENDING_MAX;
     if (!admitted) {
-      reply.failed(active ? "too many metadata changes are pending" : "the controller changed", false);
+      reply.failed(
+          active ? "too many metadata changes are pending" : "the controller changed", false);
     }
     return admitted;
   }
@@ -213,7 +214,8 @@ public final class Controller {
       // Nothing has changed yet, so it costs the command and no more.
       return () -> {
         listener.bug(bug);
-        Verdict refusal = Verdict.of(ErrorCode.UNKNOWN_SERVER_ERROR, "The controller had an internal error.");
+        Verdict refusal =
+            Verdict.of(ErrorCode.UNKNOWN_SERVER_ERROR, "The controller had an internal error.");
         reply.answered(command.refused(refusal), 0);
       };
     }

@@ -163,6 +163,7 @@ public final class ImageFollower {
   /// entry may be applied.
   private void giveUp(MalformedMessageException cause) {
     unreadable = true;
-    failure.accept("the metadata log contains an entry that this release cannot read: " + cause.getMessage());
+    failure.accept(
+        "the metadata log contains an entry that this release cannot read: " + cause.getMessage());
   }
 }

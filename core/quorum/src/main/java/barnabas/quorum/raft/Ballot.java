@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param vote the node that it voted for in this term
 /// @param outdated whether its disk may have lost votes or entries. If so, it counts towards no
-/// majority until a leader readmits it
+///   majority until a leader readmits it
 public record Ballot(int term, @Nullable NodeKey vote, boolean outdated) {
   /// The ballot of an empty disk.
   public static final Ballot FIRST = new Ballot(0, null, false);

@@ -14,7 +14,7 @@ public sealed interface Effect {
   ///
   /// @param entries replace the stored entries from the first one's index on
   /// @param snapshot if present, replaces the whole log together with `behindSnapshot`; `entries`
-  /// are then needed only if the disk is too full for the snapshot
+  ///   are then needed only if the disk is too full for the snapshot
   record Store(
       Ballot ballot,
       List<LogEntry> entries,

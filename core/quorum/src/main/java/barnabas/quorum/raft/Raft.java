@@ -279,7 +279,7 @@ public final class Raft {
   /// Adopts a message's term if it is later; returns false if it is earlier (section 5.1).
   ///
   /// @param preVote whether the message is a pre-vote, which implies no leader or candidate in that
-  /// term
+  ///   term
   private boolean isCurrent(NodeKey from, int term, boolean preVote) {
     if (term == Integer.MAX_VALUE) {
       throw new MalformedMessageException("the term is at its maximum value");

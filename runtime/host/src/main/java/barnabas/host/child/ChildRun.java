@@ -147,7 +147,9 @@ final class ChildRun implements Child.Listener {
     if (problem.contains("OutOfMemoryError")) {
       return "it ran out of memory; raise -Xmx in " + role.optionsKey();
     }
-    return problem.isEmpty() ? "it exited with code " + exitCode + "; see " + role.details() : problem;
+    return problem.isEmpty()
+        ? "it exited with code " + exitCode + "; see " + role.details()
+        : problem;
   }
 
   private void ready(Message message) {

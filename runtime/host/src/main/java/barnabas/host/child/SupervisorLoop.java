@@ -24,8 +24,11 @@ public final class SupervisorLoop {
             name,
             Meter.NONE,
             (_, bug) -> {
-              LOG.error("unexpected error on {}; its processes are unsupervised until the broker"
-                  + " restarts", name, bug);
+              LOG.error(
+                  "unexpected error on {}; its processes are unsupervised until the broker"
+                      + " restarts",
+                  name,
+                  bug);
               failed.accept("unexpected error in the broker: " + bug);
               stopped.complete(false);
             });

@@ -146,8 +146,7 @@ final class AccessKeys {
         text("ssl.client.auth").equalsIgnoreCase("required") && !given.containsKey(own);
     if (expected && security.sessions().protocol() == SecurityProtocol.SASL_SSL) {
       warnings.add(
-          "ssl.client.auth does not apply to %s, which uses SASL; set %s"
-              .formatted(listener, own));
+          "ssl.client.auth does not apply to %s, which uses SASL; set %s".formatted(listener, own));
     }
   }
 

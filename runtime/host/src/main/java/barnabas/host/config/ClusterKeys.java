@@ -199,7 +199,8 @@ public final class ClusterKeys {
     }
     if (voters.size() == 2) {
       warnings.add(
-          QuorumKeys.voterKey(given) + " has two voters, which tolerate no failure; three tolerate one");
+          QuorumKeys.voterKey(given)
+              + " has two voters, which tolerate no failure; three tolerate one");
     }
   }
 

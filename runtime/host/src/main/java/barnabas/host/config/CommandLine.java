@@ -192,7 +192,6 @@ public record CommandLine(
 
   private static StartRefused usage(String line) {
     return new StartRefused(
-        line + LauncherName.in(" (see ./barnabas start --help)"),
-        StartRefused.USAGE_EXIT_CODE);
+        line + LauncherName.in(" (see ./barnabas start --help)"), StartRefused.USAGE_EXIT_CODE);
   }
 }

@@ -64,7 +64,7 @@ final class DataFolders {
       warnings.add(
           setting.about(
               ("the text from # on in %s is treated as a comment; put the value in quotes"
-                  + " if it is not")
+                      + " if it is not")
                   .formatted(setting.key())));
     }
     return folders;
@@ -89,7 +89,7 @@ final class DataFolders {
         throw StartRefused.of(
             setting.key(),
             ("%s: '%s' is not expanded or converted; write the full path, such as"
-                + " /srv/barnabas")
+                    + " /srv/barnabas")
                 .formatted(setting.key(), element));
       }
       if (folders.contains(folder)) {
@@ -135,7 +135,7 @@ final class DataFolders {
       throw StartRefused.of(
           key,
           ("%s: cannot represent the directory name %s (%s); use a UTF-8 locale, such as"
-              + " LC_ALL=C.UTF-8")
+                  + " LC_ALL=C.UTF-8")
               .formatted(key, element, e.getReason()));
     }
   }

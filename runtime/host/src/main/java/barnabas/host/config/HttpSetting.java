@@ -94,7 +94,8 @@ public record HttpSetting(Network.Address address, boolean secure) {
                 key,
                 listener.bind(),
                 listener.security() == null ? "authentication" : "encryption");
-    return listener.checkOpen(key, danger, "an https:// prefix enables TLS and authentication", given);
+    return listener.checkOpen(
+        key, danger, "an https:// prefix enables TLS and authentication", given);
   }
 
   /// The value for the same listener at another port.

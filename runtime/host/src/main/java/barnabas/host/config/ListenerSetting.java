@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param advertised the advertised address; port 0 stands for the bound port
 /// @param security null for plaintext
 /// @param hosts for a Connect or SQL endpoint: the host advertised to each broker listener's
-/// clients
+///   clients
 public record ListenerSetting(
     String name,
     Network.Address bind,

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 ///
 /// @param listeners for clients and other brokers; empty on a controller-only node
 /// @param optional whether the settings also suit a single node, which then starts standalone if it
-/// cannot accept other nodes
+///   cannot accept other nodes
 public record Membership(List<ListenerSetting> listeners, ClusterPlace cluster, boolean optional) {
 
   static Membership of(

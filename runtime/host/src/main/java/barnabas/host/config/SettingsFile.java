@@ -57,7 +57,10 @@ public final class SettingsFile {
     boolean isKey = KeyLooks.isKeyInFile(key, value, catalogue);
     String fault = entry.foreign();
     if (fault == null && !KEY.matcher(entry.key()).matches()) {
-      fault = isKey ? "'" + entry.key() + "' is not a valid key" : "this line does not begin with a key";
+      fault =
+          isKey
+              ? "'" + entry.key() + "' is not a valid key"
+              : "this line does not begin with a key";
     }
     if (fault != null) {
       throw new StartRefused(entry.place() + ": " + fault + REMEDY);

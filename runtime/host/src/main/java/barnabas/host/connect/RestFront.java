@@ -182,7 +182,8 @@ final class RestFront implements AutoCloseable {
         refuse(exchange, 401, guard.requiresCertificate() ? words + certificate : words);
       }
       case FORBIDDEN -> refuse(exchange, 403, "this needs " + need.operation() + " on the cluster");
-      case UNAVAILABLE -> refuse(exchange, 503, "authentication and authorization are temporarily unavailable");
+      case UNAVAILABLE ->
+          refuse(exchange, 503, "authentication and authorization are temporarily unavailable");
     }
   }
 

@@ -19,19 +19,19 @@ import org.jspecify.annotations.Nullable;
 enum Metric {
   BUILD(INFO, "version node_id cluster_id", "The running version, node id and cluster id."),
   TOPICS(GAUGE, "Topics in the cluster."),
-  TOPIC_IN_BYTES(
-      COUNTER, "topic", "Bytes of record batches appended, as stored on disk."),
+  TOPIC_IN_BYTES(COUNTER, "topic", "Bytes of record batches appended, as stored on disk."),
   TOPIC_IN_RECORDS(COUNTER, "topic", "Records that were appended."),
   TOPIC_OUT_BYTES(COUNTER, "topic", "Bytes of record batches sent to consumers."),
   TOPIC_OUT_RECORDS(
       COUNTER,
       "topic",
-      "Records sent to consumers, counted by offsets; an upper bound for a compacted"
-          + " topic."),
-  TOPIC_REFUSED_APPENDS(
-      COUNTER, "topic", "Batches rejected before anything was written."),
+      "Records sent to consumers, counted by offsets; an upper bound for a compacted" + " topic."),
+  TOPIC_REFUSED_APPENDS(COUNTER, "topic", "Batches rejected before anything was written."),
   PARTITION_START_OFFSET(GAUGE, "topic partition", "The log start offset."),
-  PARTITION_HIGH_WATERMARK(GAUGE, "topic partition", "The high watermark: the end of the records that consumers can read."),
+  PARTITION_HIGH_WATERMARK(
+      GAUGE,
+      "topic partition",
+      "The high watermark: the end of the records that consumers can read."),
   PARTITION_LAST_STABLE_OFFSET_LAG(
       GAUGE,
       "topic partition",
@@ -63,8 +63,7 @@ enum Metric {
   CLUSTER_PARTITIONS_LEADERLESS(GAUGE, "Partitions of the cluster that have no leader."),
   CLUSTER_LEADERS_NOT_PREFERRED(
       GAUGE, "Partitions in the cluster that are not led by their preferred replica."),
-  CLUSTER_PARTITIONS_REASSIGNING(
-      GAUGE, "Partitions in the cluster that are being reassigned."),
+  CLUSTER_PARTITIONS_REASSIGNING(GAUGE, "Partitions in the cluster that are being reassigned."),
   CLUSTER_REPLICAS_ADDING(GAUGE, "New replicas in the cluster that have not caught up yet."),
   CLUSTER_BROKERS_CORDONED(GAUGE, "Brokers that accept no new replicas."),
   CONTROLLER_ACTIVE(GAUGE, "Whether this node is the active controller: 1 or 0."),
@@ -95,7 +94,8 @@ enum Metric {
       "api",
       "Time from a request's last byte until its response was sent: the sum of the four"
           + " phases."),
-  REQUEST_QUEUE_SECONDS(HISTOGRAM, "api", "Time from a request's last byte until its handling began."),
+  REQUEST_QUEUE_SECONDS(
+      HISTOGRAM, "api", "Time from a request's last byte until its handling began."),
   REQUEST_LOCAL_SECONDS(HISTOGRAM, "api", "Time spent handling a request on its network thread."),
   REQUEST_REMOTE_SECONDS(
       HISTOGRAM,
@@ -103,13 +103,14 @@ enum Metric {
       "Time spent waiting for the disk, other threads, other group members, or data to"
           + " fetch."),
   REQUEST_SEND_SECONDS(
-      HISTOGRAM, "api", "Time from a completed response until its last byte was written to the socket."),
+      HISTOGRAM,
+      "api",
+      "Time from a completed response until its last byte was written to the socket."),
   REQUEST_MEMORY_BYTES(GAUGE, "Memory held by requests that are being received or handled."),
   RESPONSE_MEMORY_BYTES(GAUGE, "Memory held by unsent responses."),
   CONNECTIONS(GAUGE, "listener", "Open connections."),
   NETWORK_CONNECTIONS_ACCEPTED(METER_COUNTER, "Connections that were accepted."),
-  NETWORK_CONNECTIONS_REFUSED(
-      METER_COUNTER, "Connections closed on arrival because of a limit."),
+  NETWORK_CONNECTIONS_REFUSED(METER_COUNTER, "Connections closed on arrival because of a limit."),
   NETWORK_ACCEPT_FAILURES(METER_COUNTER, "Connections that the operating system failed to accept."),
   GROUPS(GAUGE, "state", "Consumer groups, by their state."),
   GROUP_MEMBERS(GAUGE, "group", "Members of a group."),
@@ -130,9 +131,12 @@ enum Metric {
       "Time until retention deletes the oldest record that a group has not read; absent if"
           + " it never will."),
   GROUP_ENDANGERED(
-      GAUGE, "group", "Partitions in which retention is about to delete records that a group has not read."),
+      GAUGE,
+      "group",
+      "Partitions in which retention is about to delete records that a group has not read."),
   GROUP_LOST_RECORDS(COUNTER, "Records that retention deleted before a group had read them."),
-  GROUP_LAGS_LEFT_OUT(GAUGE, "Group partitions beyond the first 20,000, for which no lag is reported."),
+  GROUP_LAGS_LEFT_OUT(
+      GAUGE, "Group partitions beyond the first 20,000, for which no lag is reported."),
   TRANSACTIONAL_IDS(GAUGE, "Transactional ids that the coordinators know."),
   TRANSACTIONS_OPEN(GAUGE, "Transactions that have begun and are not complete."),
   TRANSACTIONS_COMMITTED(COUNTER, "Transactions that were committed."),
@@ -148,12 +152,13 @@ enum Metric {
       GAUGE,
       "transactional_id producer_id",
       "Records that each of the 20 oldest blocking transactions holds back."),
-  LOOP_TURN_SECONDS(METER_TIMING, "loop", "Duration of event loop iterations, during which other work on the loop waits."),
+  LOOP_TURN_SECONDS(
+      METER_TIMING,
+      "loop",
+      "Duration of event loop iterations, during which other work on the loop waits."),
   LOOP_SLOW_TURNS(METER_COUNTER, "loop", "Event loop iterations that took more than 25 ms."),
   JOURNAL_WRITE_SECONDS(
-      METER_TIMING,
-      "directory",
-      "Duration of journal writes, including the sync."),
+      METER_TIMING, "directory", "Duration of journal writes, including the sync."),
   JOURNAL_GROUPS(METER_COUNTER, "directory", "Journal writes."),
   JOURNAL_BYTES(METER_COUNTER, "directory", "Bytes that were written to the journal."),
   LOG_CHECKPOINTS(
@@ -164,7 +169,8 @@ enum Metric {
   LOG_CLEANER_SAVED_BYTES(METER_COUNTER, "directory", "Bytes freed by compaction."),
   LOG_CLEANER_PASS_SECONDS(METER_TIMING, "directory", "Duration of compaction passes."),
   LOG_SCRUB_PASSES(
-      METER_COUNTER, "Completed scrub passes, each reading one event loop's logs in full to detect"
+      METER_COUNTER,
+      "Completed scrub passes, each reading one event loop's logs in full to detect"
           + " corruption."),
   LOG_SCRUB_READ_BYTES(METER_COUNTER, "Bytes read to detect corruption."),
   LOG_SCRUB_DAMAGES(METER_COUNTER, "Corruptions found on disk. Must stay 0."),
@@ -185,7 +191,8 @@ enum Metric {
   CONNECT_STATE(
       METER_GAUGE, "connector task state", "A connector or task on this worker, in that state: 1."),
   CONNECT_RESTARTS(METER_COUNTER, "connector task", "Restarts after a failure."),
-  CONNECT_RECORDS(METER_COUNTER, "connector task", "Records that a task has processed since it started."),
+  CONNECT_RECORDS(
+      METER_COUNTER, "connector task", "Records that a task has processed since it started."),
   CONNECT_LAG_RECORDS(METER_GAUGE, "connector", "Records that a sink has not committed yet."),
   CONNECT_SOURCE_LAG_MILLISECONDS(
       METER_GAUGE, "connector", "How long after its commit Debezium read the last change."),

@@ -180,8 +180,10 @@ public final class MetricsEndpoint implements AutoCloseable {
         HttpCarrier.askForLogin(exchange, "metrics");
         say(exchange, 401, "metrics need a user's name and password\n");
       }
-      case FORBIDDEN -> say(exchange, 403, "metrics require the DESCRIBE permission on the cluster\n");
-      case UNAVAILABLE -> say(exchange, 503, "authentication and authorization are temporarily unavailable\n");
+      case FORBIDDEN ->
+          say(exchange, 403, "metrics require the DESCRIBE permission on the cluster\n");
+      case UNAVAILABLE ->
+          say(exchange, 503, "authentication and authorization are temporarily unavailable\n");
     }
   }
 

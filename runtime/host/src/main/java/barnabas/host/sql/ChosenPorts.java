@@ -30,8 +30,10 @@ record ChosenPorts(int rest, int postgres) {
       Files.writeString(directory.resolve(FILE), "rest=" + rest + "\npostgres=" + postgres + "\n");
     } catch (IOException e) {
       LoggerFactory.getLogger(ChosenPorts.class)
-          .warn("failed to store the SQL server's ports; they will change at the next restart:"
-              + " {}", e.toString());
+          .warn(
+              "failed to store the SQL server's ports; they will change at the next restart:"
+                  + " {}",
+              e.toString());
     }
   }
 

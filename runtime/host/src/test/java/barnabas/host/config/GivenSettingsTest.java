@@ -141,12 +141,10 @@ class GivenSettingsTest {
         .startsWith("line 1: \\u needs four hexadecimal digits");
     assertThat(refusal("log.dirs=C:\\\\data"))
         .startsWith("line 1: log.dirs: 'C:\\data' is not expanded");
-    assertThat(refusal("log.dirs=~/data"))
-        .startsWith("line 1: log.dirs: '~/data' is not expanded");
+    assertThat(refusal("log.dirs=~/data")).startsWith("line 1: log.dirs: '~/data' is not expanded");
     assertThat(refusal("log.dirs=/data/${HOSTNAME}"))
         .startsWith("line 1: log.dirs: '/data/${HOSTN");
-    assertThat(refusal("log.dirs=/a;/b"))
-        .startsWith("line 1: log.dirs: '/a;/b' is not expanded");
+    assertThat(refusal("log.dirs=/a;/b")).startsWith("line 1: log.dirs: '/a;/b' is not expanded");
     assertThat(refusal("log.dirs=\"/a\",\"/b\""))
         .startsWith("line 1: log.dirs: '\"/a\"' is not expanded");
     assertThat(refusal("log.dirs=,")).startsWith("line 1: log.dirs names no folder");

@@ -28,8 +28,7 @@ class MonitoringDocsTest {
 
   @Test
   void theDashboardIsJsonAndAsksForNothingThatIsNotThere() throws IOException {
-    JsonNode dashboard =
-        new ObjectMapper().readTree(DOCS.resolve("operate/grafana.json").toFile());
+    JsonNode dashboard = new ObjectMapper().readTree(DOCS.resolve("operate/grafana.json").toFile());
 
     assertThat(dashboard.get("panels")).hasSizeGreaterThan(30);
     assertThat(known).containsAll(names(dashboard.toString()));

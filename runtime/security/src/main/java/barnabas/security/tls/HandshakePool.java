@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /// connections. A flood in one pool does not delay another, such as the controller's.
 ///
 /// @param threads at most half the number of cores, and none while idle. Their queue has at most
-///     one task for each handshake with a slot
+///   one task for each handshake with a slot
 record HandshakePool(Places places, Executor threads) {
   static final int PLACES = 128;
   private static final long IDLE_SECONDS = 2;

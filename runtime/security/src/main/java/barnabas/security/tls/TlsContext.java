@@ -99,7 +99,7 @@ public final class TlsContext {
   /// several changes in one step.
   ///
   /// @throws IllegalArgumentException if the new certificate is not valid now, or a node with this
-  ///     context and one with the other could not connect to each other
+  ///   context and one with the other could not connect to each other
   public synchronized void checkReplacement(TlsContext next) {
     if (dialsNodes) {
       next.useBetweenNodes();

@@ -26,7 +26,8 @@ final class Warnings {
       return;
     }
     lines++;
-    LOG.warn("{}{}", line, leftOut == 0 ? "" : " (" + leftOut + " similar warnings were suppressed)");
+    LOG.warn(
+        "{}{}", line, leftOut == 0 ? "" : " (" + leftOut + " similar warnings were suppressed)");
     leftOut = 0;
   }
 }

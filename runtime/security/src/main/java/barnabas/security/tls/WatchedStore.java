@@ -57,7 +57,8 @@ final class WatchedStore {
     } catch (IllegalArgumentException e) {
       if (!Objects.equals(e.getMessage(), toldFault)) {
         toldFault = e.getMessage();
-        LOG.warn("{}: keeping the current certificates, because the reload failed: {}", name, toldFault);
+        LOG.warn(
+            "{}: keeping the current certificates, because the reload failed: {}", name, toldFault);
       }
     }
   }

@@ -147,7 +147,8 @@ public final class Cast {
         throw new Violation("a healed broker serves", player.name() + " did not stop");
       }
       if (writers.contains(player) && !player.done(Map.of())) {
-        throw new Violation("a healed broker serves", player.name() + " has unacknowledged records");
+        throw new Violation(
+            "a healed broker serves", player.name() + " has unacknowledged records");
       }
     }
   }

@@ -50,7 +50,8 @@ public record Survey(SortedMap<Long, Long> values, SortedSet<Long> refused) {
     long deadline = System.nanoTime() + TIMEOUT_NANOS;
     for (long next; (next = consumer.position(partition)) < end; ) {
       if (System.nanoTime() > deadline) {
-        throw new Violation("the rest stays readable", partition + " returns no record at offset " + next);
+        throw new Violation(
+            "the rest stays readable", partition + " returns no record at offset " + next);
       }
       try {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {

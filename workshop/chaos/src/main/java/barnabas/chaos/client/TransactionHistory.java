@@ -106,7 +106,9 @@ public final class TransactionHistory {
     last.forEach(
         (partition, content) -> {
           if (content.unstable > 0) {
-            throw new Violation(ENDS, content.unstable + " offsets are above the last stable offset in " + partition);
+            throw new Violation(
+                ENDS,
+                content.unstable + " offsets are above the last stable offset in " + partition);
           }
         });
   }

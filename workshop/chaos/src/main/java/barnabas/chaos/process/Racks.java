@@ -98,7 +98,8 @@ public final class Racks implements Checker {
     }
   }
 
-  /// In Fetch 11, a follower's later refusals name the leader without an error (docs/deploy/racks.md).
+  /// In Fetch 11, a follower's later refusals name the leader without an error
+  /// (docs/deploy/racks.md).
   private boolean isSentBackAgain(Exchange exchange) {
     return exchange.version() == 11 && sentBackOn.contains(exchange.connection());
   }

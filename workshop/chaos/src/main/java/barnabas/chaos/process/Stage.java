@@ -55,7 +55,8 @@ public record Stage(
     witness.say("CHAOS waits until " + what);
     while (witness.violation() == null && !condition.holds()) {
       if (System.nanoTime() > deadline) {
-        throw new Violation("a healed broker serves", "timed out after two minutes waiting until " + what);
+        throw new Violation(
+            "a healed broker serves", "timed out after two minutes waiting until " + what);
       }
       Pause.ms(200);
     }

@@ -213,7 +213,8 @@ public record DamageScenario(
   private void append(TopicPartition place, long end) throws InterruptedException {
     long offset = look.append(place);
     if (offset < end) {
-      throw new Violation("no offset is given twice", place + " assigns offset " + offset + " again");
+      throw new Violation(
+          "no offset is given twice", place + " assigns offset " + offset + " again");
     }
   }
 }

@@ -124,7 +124,8 @@ public final class Securing implements OperatedCluster.Procedure {
     for (Machine node : nodes()) {
       if (!certificates.answers(node, certificates.renewed())
           || certificates.answers(node, certificates.old())) {
-        throw new Violation("changed certificates count", node + " still uses the old certificate authority");
+        throw new Violation(
+            "changed certificates count", node + " still uses the old certificate authority");
       }
     }
   }

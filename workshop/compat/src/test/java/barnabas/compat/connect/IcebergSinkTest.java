@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Iceberg's sink fills a table, by the recipes of docs/develop/connect-recipes.md. DuckDB reads it.
+/// Iceberg's sink fills a table, by the recipes of docs/develop/connect-recipes.md. DuckDB reads
+/// it.
 @Tag("connectors")
 final class IcebergSinkTest {
   private static final Path CLIENTS =

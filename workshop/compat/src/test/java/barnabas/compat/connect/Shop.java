@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A PostgreSQL that is prepared for Debezium as docs/develop/connect-databases.md says, with a table
-/// `orders` and a writer for it. Owned by the test's thread.
+/// A PostgreSQL that is prepared for Debezium as docs/develop/connect-databases.md says, with a
+/// table `orders` and a writer for it. Owned by the test's thread.
 public final class Shop implements AutoCloseable {
   public static final String PLUGIN = "io.debezium:debezium-connector-postgres:";
   public static final String PASSWORD = "tangerine-Walrus-41";

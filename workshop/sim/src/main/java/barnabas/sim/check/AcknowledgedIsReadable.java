@@ -56,7 +56,8 @@ public final class AcknowledgedIsReadable implements Checker {
       throw new Violation(PROMISE, name + " is missing, with all of its records");
     }
     if (found.start() > topics.of(name.topic()).startMax(name.partition())) {
-      throw new Violation(PROMISE, name + " starts at offset " + found.start() + ", but no deletion was requested");
+      throw new Violation(
+          PROMISE, name + " starts at offset " + found.start() + ", but no deletion was requested");
     }
     return found;
   }

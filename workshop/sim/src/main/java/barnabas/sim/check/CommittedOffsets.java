@@ -151,7 +151,9 @@ public final class CommittedOffsets implements Checker {
                             && writes.stream().noneMatch(w -> hides(w, write, askedNanos)));
     if (!legal && !transactional.contains(group)) {
       throw new Violation(
-          PROMISE, "offset of group %s for %s is %d, expected one of %s".formatted(group, name, offset, writes));
+          PROMISE,
+          "offset of group %s for %s is %d, expected one of %s"
+              .formatted(group, name, offset, writes));
     }
   }
 

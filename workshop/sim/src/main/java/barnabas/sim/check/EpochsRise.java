@@ -67,7 +67,8 @@ public final class EpochsRise implements Checker {
     if (before != null && lasting.contains(group) && epoch < before.getValue()) {
       throw new Violation(
           PROMISE,
-          "group %s has epoch %d, but had epoch %d before".formatted(group, epoch, before.getValue()));
+          "group %s has epoch %d, but had epoch %d before"
+              .formatted(group, epoch, before.getValue()));
     }
   }
 }

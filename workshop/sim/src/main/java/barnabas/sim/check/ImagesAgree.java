@@ -20,7 +20,9 @@ public final class ImagesAgree {
     ClusterImage known = images.putIfAbsent(index, image);
     if (known != null && !known.equals(image)) {
       throw new Violation(
-          PROMISE, "at index %d, %s has %s, but another process had %s".formatted(index, process, image, known));
+          PROMISE,
+          "at index %d, %s has %s, but another process had %s"
+              .formatted(index, process, image, known));
     }
   }
 }

@@ -46,7 +46,8 @@ public final class MovesAsAsked {
             ? known.stream().anyMatch(is.replicas()::containsAll)
             : known.contains(Set.copyOf(is.replicas()));
     if (!whole) {
-      throw new Violation(PROMISE, "%s was %s, and changed without a request to %s".formatted(name, was, is));
+      throw new Violation(
+          PROMISE, "%s was %s, and changed without a request to %s".formatted(name, was, is));
     }
     boolean shrunk = !is.replicas().containsAll(was.replicas());
     // One image may show the end of a move and then the growth of an internal topic.

@@ -57,7 +57,8 @@ public final class NothingReadVanishes implements Checker {
     if (topic.rotEnd(name.partition(), offset) < found.end()) {
       throw new Violation(
           PROMISE,
-          "%s returns no record at offset %d, but its end offset is %d".formatted(name, offset, found.end()));
+          "%s returns no record at offset %d, but its end offset is %d"
+              .formatted(name, offset, found.end()));
     }
   }
 }

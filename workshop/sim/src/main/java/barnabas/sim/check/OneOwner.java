@@ -37,7 +37,8 @@ public final class OneOwner implements Checker {
         owners.computeIfAbsent(generation, g -> new TreeMap<>()).putIfAbsent(partition, owner);
     if (known != null && !known.equals(owner)) {
       throw new Violation(
-          PROMISE, "%s: %s is assigned to both %s and %s".formatted(generation, partition, known, owner));
+          PROMISE,
+          "%s: %s is assigned to both %s and %s".formatted(generation, partition, known, owner));
     }
   }
 }

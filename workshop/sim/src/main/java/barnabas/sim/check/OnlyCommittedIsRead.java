@@ -25,7 +25,8 @@ public final class OnlyCommittedIsRead implements Checker {
 
   @Override
   public void ended(Inventory inventory) {
-    inventory.forEachValue((partition, offset, id) -> read("the final snapshot", partition, offset, id));
+    inventory.forEachValue(
+        (partition, offset, id) -> read("the final snapshot", partition, offset, id));
     for (TransactionFacts transaction : outcomes.committed()) {
       if (!transaction.mayHaveCommitted()) {
         throw new Violation(PROMISE, transaction + " was read");

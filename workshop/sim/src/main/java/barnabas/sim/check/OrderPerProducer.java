@@ -48,7 +48,8 @@ public final class OrderPerProducer implements Checker {
               if (before != null && before > id) {
                 throw new Violation(
                     PROMISE,
-                    "%s at %s %d is stored after record %d".formatted(record, name, offset, before));
+                    "%s at %s %d is stored after record %d"
+                        .formatted(record, name, offset, before));
               }
             });
   }

@@ -104,7 +104,8 @@ public final class Operator {
 
   private Consumer<@Nullable Refusal> counting(Sometimes success) {
     return refusal -> {
-      chronicle.say(() -> "the operator receives: " + (refusal == null ? success.words() : refusal));
+      chronicle.say(
+          () -> "the operator receives: " + (refusal == null ? success.words() : refusal));
       if (refusal == null) {
         world.count(success.words());
       }

@@ -58,7 +58,11 @@ final class Rotting {
   /// Damages what a broker stores, if it has served since it was damaged last.
   void befall(Event.Rot fault, BrokerMachine broker) {
     if (Integer.valueOf(broker.starts()).equals(startsBefore.get(broker))) {
-      chronicle.say(() -> "no corruption injected: " + broker.machine().name() + " has not served since the last one");
+      chronicle.say(
+          () ->
+              "no corruption injected: "
+                  + broker.machine().name()
+                  + " has not served since the last one");
       return;
     }
     startsBefore.put(broker, broker.starts());

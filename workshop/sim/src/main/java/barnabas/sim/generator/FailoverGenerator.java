@@ -19,7 +19,8 @@ final class FailoverGenerator extends ClusterEventGenerator {
   /// All faults of a sequence aim at the same partition.
   private int choice;
 
-  FailoverGenerator(SimRandomness random, ScenarioGenerator scenario, long safetyMs, Layout layout) {
+  FailoverGenerator(
+      SimRandomness random, ScenarioGenerator scenario, long safetyMs, Layout layout) {
     super(random, scenario, safetyMs, layout);
   }
 

@@ -68,7 +68,8 @@ public final class Values {
   /// @throws Violation if the bytes are not those that were written
   public static long id(@Nullable ByteBuffer value, String where) {
     if (value == null || value.remaining() < ID_BYTES) {
-      throw new Violation("bytes are kept", where + " has a value that the simulator did not write");
+      throw new Violation(
+          "bytes are kept", where + " has a value that the simulator did not write");
     }
     long id = value.getLong(value.position());
     for (int i = ID_BYTES; i < value.remaining(); i++) {

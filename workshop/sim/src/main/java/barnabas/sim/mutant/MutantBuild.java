@@ -40,7 +40,8 @@ final class MutantBuild extends ClassLoader {
         ROOMS.stream()
             .map(room -> "barnabas." + room + ".")
             .takeWhile(
-                room -> safeguard.off().stream().noneMatch(each -> each.className().startsWith(room)))
+                room ->
+                    safeguard.off().stream().noneMatch(each -> each.className().startsWith(room)))
             .toList();
   }
 

@@ -68,7 +68,8 @@ final class DirectoryDrill {
     client.moveDirectory(name, node, home);
     world.runFor(500);
     convergence.await(
-        ARRIVES, () -> throttling.lift(Operation.Rate.DIRECTORIES) ? "" : "the throttle is not removed");
+        ARRIVES,
+        () -> throttling.lift(Operation.Rate.DIRECTORIES) ? "" : "the throttle is not removed");
     convergence.await(
         "no folder is left behind",
         () -> isOnlyIn(home) ? "" : "node %d keeps a copy of %s".formatted(node.id(), name));

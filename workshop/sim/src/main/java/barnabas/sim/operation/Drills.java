@@ -134,7 +134,8 @@ final class Drills {
         });
     meanwhile.run();
     if (!world.runUntil(() -> !answers.isEmpty(), thenMs)) {
-      throw new Violation(NEAR, "node %d did not answer a fetch in time: %s".formatted(broker.id(), state()));
+      throw new Violation(
+          NEAR, "node %d did not answer a fetch in time: %s".formatted(broker.id(), state()));
     }
     return answers.getFirst().responses().getFirst().partitions().getFirst();
   }

@@ -96,7 +96,8 @@ final class MoveClient extends Client {
     if (answer instanceof AlterReplicaLogDirsResponse moved
         && moved.results().getFirst().partitions().getFirst().errorCode() == 0) {
       if (!Oversight.isFinalized(insight.image())) {
-        throw new Violation(Oversight.PROMISE, "a directory move was accepted before the level was raised");
+        throw new Violation(
+            Oversight.PROMISE, "a directory move was accepted before the level was raised");
       }
       stage.world().count(Sometimes.DIRECTORY_ACCEPTED.words());
     }

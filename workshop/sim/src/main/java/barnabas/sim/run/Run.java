@@ -296,7 +296,8 @@ public final class Run {
   private void await(long ms, BooleanSupplier condition, Supplier<String> words) {
     for (long leftMs = ms; !condition.getAsBoolean(); leftMs -= LOOK_MS) {
       if (leftMs <= 0) {
-        throw new Violation(LIVENESS, "timed out after %d s waiting for: %s".formatted(ms / 1000, words.get()));
+        throw new Violation(
+            LIVENESS, "timed out after %d s waiting for: %s".formatted(ms / 1000, words.get()));
       }
       world.runFor(LOOK_MS);
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param seed the seed of the simulated world, which determines all delays
 /// @param safetyMs the duration of the phase with faults
 /// @param outages faults that the recovered cluster must tolerate one at a time, while writes
-///     continue
+///   continue
 public record Scenario(
     long seed,
     SimTuning tuning,
@@ -78,7 +78,7 @@ public record Scenario(
   ///
   /// @param voters the number of initial voters, which are the first nodes
   /// @param bootstrap the number of its bootstrap servers, which are the first nodes; 0 if it has a
-  ///     static list of voters
+  ///   static list of voters
   /// @param sharedListener whether brokers and clients use the same listener
   public record Roles(
       boolean broker,
@@ -166,7 +166,7 @@ public record Scenario(
   /// The protocol and behaviour of a group's members.
   ///
   /// @param fixed whether they are static members; a new member reuses the instance id of one that
-  ///     is gone
+  ///   is gone
   /// @param assignor what those of the consumer protocol prefer; empty to leave it to the broker
   /// @param byExpression whether members of the consumer protocol subscribe by a regular expression
   /// @param byHand whether they commit manually after each read, with auto-commit off

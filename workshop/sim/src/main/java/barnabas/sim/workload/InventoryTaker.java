@@ -216,7 +216,8 @@ public final class InventoryTaker {
       } else if (next == from) {
         throw new Violation(
             "nothing read vanishes",
-            "%s-%d returns no record at offset %d, but its end offset is %d".formatted(topic, index, from, end));
+            "%s-%d returns no record at offset %d, but its end offset is %d"
+                .formatted(topic, index, from, end));
       }
     }
     return new Inventory.Content(start, end, values);

@@ -25,7 +25,8 @@ final class SaslAuthenticateHandler implements Handler {
     Login login = context.session().login();
     if (login == null) {
       context.noteRefusal(SaslHandshakeHandler.NO_SASL);
-      context.answer(refused(ErrorCode.ILLEGAL_SASL_STATE, "SASL is not enabled on this listener."));
+      context.answer(
+          refused(ErrorCode.ILLEGAL_SASL_STATE, "SASL is not enabled on this listener."));
     } else {
       login.authenticate(context, token);
     }

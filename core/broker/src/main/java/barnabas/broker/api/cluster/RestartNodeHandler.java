@@ -55,7 +55,9 @@ final class RestartNodeHandler implements Handler {
       return;
     }
     if (request.nodeId() != nodeId || request.startedMs() != process.startedMs()) {
-      context.answer(response(ErrorCode.STALE_BROKER_EPOCH, "another process now runs at this node's address"));
+      context.answer(
+          response(
+              ErrorCode.STALE_BROKER_EPOCH, "another process now runs at this node's address"));
       return;
     }
     security

@@ -30,7 +30,9 @@ public record BrokerLoggers(LogLevels levels, int brokerId) {
         ? null
         : new Verdict(
             ErrorCode.INVALID_REQUEST,
-            "This is broker " + brokerId + "; send the request to the broker whose loggers it names.");
+            "This is broker "
+                + brokerId
+                + "; send the request to the broker whose loggers it names.");
   }
 
   /// All loggers, or those of these names.

@@ -181,7 +181,9 @@ final class ConfigChanges {
         }
         return Cordons.fault(value, List.of()) == null
             ? null
-            : "Only the broker itself accepts paths in " + Cordons.KEY + "; other nodes accept only *.";
+            : "Only the broker itself accepts paths in "
+                + Cordons.KEY
+                + "; other nodes accept only *.";
       }
     }
     return null;

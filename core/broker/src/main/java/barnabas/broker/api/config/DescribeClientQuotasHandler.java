@@ -94,7 +94,9 @@ final class DescribeClientQuotasHandler implements Handler {
       }
     }
     return seen.contains(Part.IP) && seen.size() > 1
-        ? new Verdict(ErrorCode.INVALID_REQUEST, "An ip entity cannot be combined with a user or a client-id.")
+        ? new Verdict(
+            ErrorCode.INVALID_REQUEST,
+            "An ip entity cannot be combined with a user or a client-id.")
         : Verdict.NONE;
   }
 

@@ -153,7 +153,8 @@ final class DescribeConfigsHandler implements Handler {
       return refused(
           resource,
           ErrorCode.INVALID_REQUEST,
-          "This is broker %d; send the request to the broker whose configs it names.".formatted(parts.nodeId()));
+          "This is broker %d; send the request to the broker whose configs it names."
+              .formatted(parts.nodeId()));
     }
     return answers.answered(
         resource, resource, () -> parts.configs().describeBroker(image, parts.nodeId()));

@@ -41,7 +41,8 @@ final class ConsumerGroupHeartbeatHandler implements Handler {
       context.answer(
           ConsumerGroupHeartbeatResponse.DEFAULT
               .withErrorCode(ErrorCode.UNSUPPORTED_VERSION.code())
-              .withErrorMessage("The consumer group protocol is disabled: the cluster's group.version is 0."));
+              .withErrorMessage(
+                  "The consumer group protocol is disabled: the cluster's group.version is 0."));
       return;
     }
     if (context.refusedWithout(READ, Resource.group(request.groupId()))) {

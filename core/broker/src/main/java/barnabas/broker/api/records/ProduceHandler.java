@@ -135,8 +135,7 @@ final class ProduceHandler implements Handler {
     String id = request.transactionalId();
     if (hasTransactionalBatch(request)
         && (id == null || !context.allows(Operation.WRITE, Resource.transactionalId(id)))) {
-      context.noteRefusal(
-          "a transactional batch was sent without an authorized transactional id");
+      context.noteRefusal("a transactional batch was sent without an authorized transactional id");
       return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
     return request.acks() < -1 || request.acks() > 1

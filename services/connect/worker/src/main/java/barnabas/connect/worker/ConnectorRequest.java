@@ -64,7 +64,8 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
   /// Null if it may go on to Connect.
   @Nullable Refusal refusal() throws IOException {
     if (creates && name.length() > NAME_LETTERS_MAX) {
-      return new Refusal(400, "a connector's name can have at most " + NAME_LETTERS_MAX + " characters");
+      return new Refusal(
+          400, "a connector's name can have at most " + NAME_LETTERS_MAX + " characters");
     }
     // The name is in the record's key, and among the settings.
     int bytesMax = RECORD_BYTES_MAX - OVERHEAD_BYTES - 2 * name.getBytes(UTF_8).length;

@@ -14,7 +14,7 @@ public interface Dataflow extends AutoCloseable {
   /// Creates the reader of the partitions whose number modulo `readers` equals `reader`.
   ///
   /// @param positions from [Intake#positions] of any readers. Other partitions are read from their
-  /// start
+  ///   start
   Intake intake(int reader, int readers, List<String> positions);
 
   /// Releases the table views.

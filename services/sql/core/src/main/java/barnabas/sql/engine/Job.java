@@ -10,7 +10,7 @@ import java.util.List;
 /// @param persistent whether it writes to a topic, or else returns rows to its client
 /// @param starts the start positions if it has no checkpoint, in the form of [Intake#positions]
 /// @param upstream for a join: the id and topic of each query that writes its inputs, in dependency
-/// order
+///   order
 public record Job(
     String id,
     List<String> statements,

@@ -24,7 +24,7 @@ public sealed interface Result {
   /// A record that was skipped or only partly processed.
   ///
   /// @param offset -1 if a stage no longer knows the source record; the topic is then empty and the
-  /// partition -1
+  ///   partition -1
   record Problem(Kind kind, String topic, int partition, long offset, String reason)
       implements Result {
     /// Reasons are stored, and may quote a value.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// process list.
 ///
 /// @param ticket the server's id for one `START`, `STOP` or `REMOVE`; 0 if the message concerns
-/// none
+///   none
 /// @param fields values that [Packed] can encode
 public record Signal(Kind kind, long ticket, List<?> fields) {
   /// Distinguishes a signal from output of the JVM or a native library.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param slots one per value of a row
 /// @param ungrouped after a GROUP BY, the scope before it, whose columns are reachable only through
-/// [Slot#meaning]s
+///   [Slot#meaning]s
 public record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
   public static final Scope EMPTY = new Scope(List.of(), null);
 

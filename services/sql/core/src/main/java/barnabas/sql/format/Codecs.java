@@ -44,7 +44,9 @@ public final class Codecs {
                   + " is not supported: it needs a schema registry, which Barnabas doesn't have yet.");
       default ->
           throw SqlRefusal.invalid(
-              "Unknown format: " + format.name() + ". Supported formats are JSON, DELIMITED, KAFKA and NONE.");
+              "Unknown format: "
+                  + format.name()
+                  + ". Supported formats are JSON, DELIMITED, KAFKA and NONE.");
     };
   }
 
@@ -54,7 +56,7 @@ public final class Codecs {
   }
 
   /// @param text the constant to write. A record's value is never null, because that would be a
-  /// tombstone
+  ///   tombstone
   private record NoColumns(@Nullable String text) implements Codec {
     @Override
     public @Nullable Object[] read(ByteBuffer bytes) {

@@ -232,7 +232,9 @@ final class JsonReader {
       values += count;
       if (values > VALUES_MAX) {
         throw SqlRefusal.limit(
-            "A record can have at most " + VALUES_MAX + " fields and elements, including missing fields.");
+            "A record can have at most "
+                + VALUES_MAX
+                + " fields and elements, including missing fields.");
       }
     }
   }

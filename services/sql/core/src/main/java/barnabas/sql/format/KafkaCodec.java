@@ -27,9 +27,11 @@ final class KafkaCodec implements Codec {
     this.lenient = lenient;
     column = columns.getFirst();
     if (columns.size() > 1) {
-      throw Scalars.cannotHold("KAFKA", columns.get(1), "It supports only one column. Use JSON for more.");
+      throw Scalars.cannotHold(
+          "KAFKA", columns.get(1), "It supports only one column. Use JSON for more.");
     } else if (!TYPES.contains(column.type())) {
-      throw Scalars.cannotHold("KAFKA", column, "It supports only INT, BIGINT, DOUBLE, STRING and BYTES.");
+      throw Scalars.cannotHold(
+          "KAFKA", column, "It supports only INT, BIGINT, DOUBLE, STRING and BYTES.");
     }
   }
 

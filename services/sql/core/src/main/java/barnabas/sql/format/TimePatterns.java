@@ -99,7 +99,8 @@ public final class TimePatterns {
           .appendPattern(pattern)
           .toFormatter(Locale.US);
     } catch (IllegalArgumentException e) {
-      throw SqlRefusal.invalid("'" + pattern + "' is not a valid time pattern. " + e.getMessage() + ".");
+      throw SqlRefusal.invalid(
+          "'" + pattern + "' is not a valid time pattern. " + e.getMessage() + ".");
     }
   }
 

@@ -43,7 +43,8 @@ final class NumberFunctions {
         .strict("(x NUMBER) -> NUMBER", floor);
     Entry.Body round = a -> round(a, a.real(0) < 0 ? RoundingMode.HALF_DOWN : RoundingMode.HALF_UP);
     c.scalar(
-            "ROUND", "Rounds to places after the decimal point, or before it if negative. Halves"
+            "ROUND",
+            "Rounds to places after the decimal point, or before it if negative. Halves"
                 + " round up.")
         .strict("(x DECIMAL) -> WHOLE", round)
         .strict("(x NUMBER) -> BIGINT", round)
@@ -155,7 +156,8 @@ final class NumberFunctions {
         };
     for (int i = 0; i < 4; i++) {
       if (Math.abs(call.real(i)) > (i % 2 == 0 ? 90 : 180)) {
-        throw call.refusal("Latitude must be between -90 and 90, and longitude between -180 and 180.");
+        throw call.refusal(
+            "Latitude must be between -90 and 90, and longitude between -180 and 180.");
       }
     }
     double north = Math.sin(Math.toRadians(call.real(2) - call.real(0)) / 2);

@@ -37,7 +37,8 @@ final class TimeFunctions {
     try {
       return ZoneId.of(OFFSETS.getOrDefault(name, name), ZoneId.SHORT_IDS);
     } catch (DateTimeException _) {
-      throw SqlRefusal.invalid("'" + name + "' is not a valid time zone, such as 'UTC' or 'Europe/Paris'.");
+      throw SqlRefusal.invalid(
+          "'" + name + "' is not a valid time zone, such as 'UTC' or 'Europe/Paris'.");
     }
   }
 

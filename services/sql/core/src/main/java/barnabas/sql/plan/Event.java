@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// A stream row or table change that is passing through a query.
 ///
 /// @param key the key columns' values, followed by the window's start and end if it has one; empty
-/// for a record without a key
+///   for a record without a key
 /// @param values laid out according to its `Scope`; null for a table's tombstone and for a stream
-/// record with a null value
+///   record with a null value
 /// @param timeMs ROWTIME
 @SuppressWarnings("ArrayRecordComponent")
 record Event(

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 /// The upper-case names of the columns and fields that a query uses.
 ///
 /// @param computed the names whose type matters: all except those that are only selected, cast,
-/// counted, grouped by, or tested for equality with a non-number
+///   counted, grouped by, or tested for equality with a non-number
 /// @param numeric `always` has the names compared or combined with a number; `ifMajority` has the
-/// names that are ordered
+///   names that are ordered
 record NamesInQuery(Set<String> all, Set<String> computed, Numeric numeric, boolean star) {
   private static final Set<Operator> ON_NUMBERS =
       Set.of(

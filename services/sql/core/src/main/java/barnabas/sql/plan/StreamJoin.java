@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// whether it has already produced a result.
 ///
 /// @param eager whether an unmatched row is emitted immediately, as in ksqlDB without GRACE PERIOD,
-/// or only once no match can arrive
+///   or only once no match can arrive
 record StreamJoin(Joined joined, long beforeMs, long afterMs, long graceMs, boolean eager)
     implements Stage {
   /// A key's rows that expire within this time share a timer.

@@ -99,8 +99,7 @@ public final class Parser {
             && tokens.peek(2).is("CONNECTOR")
             && (tokens.peek(1).is("SOURCE") || tokens.peek(1).is("SINK")))
         || (tokens.sees("SHOW") && tokens.peek(2).is("CONNECTORS"))) {
-      throw SqlRefusal.unsupported(
-          "Managing connectors in SQL (use `barnabas connect`)");
+      throw SqlRefusal.unsupported("Managing connectors in SQL (use `barnabas connect`)");
     }
     String verb =
         tokens.acceptAny(

@@ -38,7 +38,7 @@ public record Select(
   /// An expression item.
   ///
   /// @param asNumber if it ends in a name such as `2x`: the alternative reading as a number with an
-  /// alias, used if there is no such column
+  ///   alias, used if there is no such column
   public record Single(Expression value, @Nullable String alias, @Nullable Single asNumber)
       implements Item {}
 

@@ -45,7 +45,8 @@ final class Heartbeat {
     unsoundSeconds = sound.getNow(false) ? 0 : unsoundSeconds + 1;
     refusals = !sound.isDone() ? refusals : unsoundSeconds == 0 ? 0 : refusals + 1;
     if (refusals > UNSOUND_SECONDS_MAX || unsoundSeconds > UNANSWERED_SECONDS_MAX) {
-      Main.giveUp(new IllegalStateException("Flink is not responding, or has lost its task manager"));
+      Main.giveUp(
+          new IllegalStateException("Flink is not responding, or has lost its task manager"));
     }
     if (sound.isDone() && cluster.isDone()) {
       sound = cluster.thenCompose(Flink::isSound).exceptionally(_ -> false);

@@ -96,8 +96,8 @@ final class Ledger {
       if (!spool.has(checkpointId)) {
         throw new IllegalStateException(
             ("its checkpoint is missing or too old: it has written %d results, but the"
-                + " checkpoint covers only %d. Continuing would write duplicates. Restore the"
-                + " checkpoint folder, or terminate the query and create it again")
+                    + " checkpoint covers only %d. Continuing would write duplicates. Restore the"
+                    + " checkpoint folder, or terminate the query and create it again")
                 .formatted(found.count(), marker.count()));
       }
       List<Result> results = next();
@@ -171,7 +171,8 @@ final class Ledger {
         culprits.removeIf(Culprit::isAlone);
         culprits.add(new Culprit(records.getFirst(), refusal));
       } else if (records.isEmpty()) {
-        throw new IllegalStateException("its progress record can't be written: " + refusal.reason());
+        throw new IllegalStateException(
+            "its progress record can't be written: " + refusal.reason());
       } else {
         step = part.size() / 2;
       }

@@ -102,7 +102,8 @@ public final class TrainingRun {
     while (true) {
       Signal answer = heard.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (answer == null || answer.kind() == Signal.Kind.FAILED) {
-        throw new IllegalStateException(answer == null ? "no response to " + order : answer.text(0));
+        throw new IllegalStateException(
+            answer == null ? "no response to " + order : answer.text(0));
       }
       if (answer.kind() == expected && answer.ticket() == order.ticket()) {
         return;

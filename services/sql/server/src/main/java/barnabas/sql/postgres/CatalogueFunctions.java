@@ -269,7 +269,8 @@ final class CatalogueFunctions {
         default -> Math.divideExact(a, b);
       };
     } catch (ArithmeticException _) {
-      throw new Refusal(b == 0 ? "22012" : "22003", a + " " + sign + " " + b + " cannot be computed.");
+      throw new Refusal(
+          b == 0 ? "22012" : "22003", a + " " + sign + " " + b + " cannot be computed.");
     }
   }
 

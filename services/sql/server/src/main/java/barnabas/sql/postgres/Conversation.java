@@ -49,7 +49,8 @@ final class Conversation implements AutoCloseable {
     ready();
     for (char type = wire.type(); type != 'X'; type = wire.type()) {
       if ("QPBDECHS".indexOf(type) < 0) {
-        throw new Refusal(Refusal.PROTOCOL, "Messages of the type '" + type + "' are not supported.");
+        throw new Refusal(
+            Refusal.PROTOCOL, "Messages of the type '" + type + "' are not supported.");
       }
       Wire.Body body = wire.body(MESSAGE_BYTES_MAX);
       if (idle) {

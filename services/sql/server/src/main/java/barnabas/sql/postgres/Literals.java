@@ -38,7 +38,8 @@ final class Literals {
     try {
       return fromText(type, binary ? toText(type, value) : Wire.Body.text(value));
     } catch (IllegalArgumentException | DateTimeException | SqlRefusal _) {
-      throw new Refusal(binary ? "22P03" : "22P02", "A parameter is not a valid " + type.title + ".");
+      throw new Refusal(
+          binary ? "22P03" : "22P02", "A parameter is not a valid " + type.title + ".");
     }
   }
 

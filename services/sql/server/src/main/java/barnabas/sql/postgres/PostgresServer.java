@@ -130,7 +130,8 @@ public final class PostgresServer implements AutoCloseable {
       } catch (RuntimeException e) {
         Refusal refusal = Refusal.of(e);
         if (refusal.state().equals(Refusal.BUG)) {
-          LOG.error("An internal error closed the connection of {}", socket.getRemoteSocketAddress(), e);
+          LOG.error(
+              "An internal error closed the connection of {}", socket.getRemoteSocketAddress(), e);
         }
         wire.replies().error("FATAL", refusal);
         wire.flush();

@@ -35,7 +35,8 @@ final class Refusal extends RuntimeException {
       case Refusal refusal -> refusal;
       case SqlRefusal refusal -> new Refusal(state(refusal), refusal.getMessage());
       case BufferUnderflowException _ -> new Refusal(PROTOCOL, "A message is truncated.");
-      default -> new Refusal(BUG, "An internal error has occurred. See the server's log for details.");
+      default ->
+          new Refusal(BUG, "An internal error has occurred. See the server's log for details.");
     };
   }
 

@@ -163,7 +163,8 @@ final class Settings {
         || (find(name) == null && values.size() + local.size() >= COUNT_MAX)) {
       throw new Refusal(
           Refusal.LIMIT,
-          "A session can have at most %d settings of %d characters each.".formatted(COUNT_MAX, LETTERS_MAX));
+          "A session can have at most %d settings of %d characters each."
+              .formatted(COUNT_MAX, LETTERS_MAX));
     } else if (name.equalsIgnoreCase("statement_timeout") && millis(value) < 0) {
       throw new Refusal("22023", "\"" + value + "\" is not a valid duration.");
     }

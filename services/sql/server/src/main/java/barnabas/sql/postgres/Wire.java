@@ -55,7 +55,8 @@ final class Wire implements AutoCloseable {
   void secure(SSLContext context, SSLParameters parameters) throws IOException {
     // Else these bytes would count as if they had been encrypted: CVE-2021-23214.
     if (in.hasRemaining()) {
-      throw new Refusal(Refusal.PROTOCOL, "Unencrypted data was received after the request for TLS.");
+      throw new Refusal(
+          Refusal.PROTOCOL, "Unencrypted data was received after the request for TLS.");
     }
     replies.letter('S');
     var secured = (SSLSocket) context.getSocketFactory().createSocket(socket, null, true);

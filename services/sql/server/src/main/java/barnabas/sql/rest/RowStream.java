@@ -83,7 +83,8 @@ final class RowStream {
   private static void prepare(Sql sql, List<String> statements, Session session, Form form) {
     for (String before : statements.subList(0, statements.size() - 1)) {
       if (sql.effect(before, session) != Sql.Effect.SESSION) {
-        throw SqlRefusal.invalid("A request may contain one query, preceded only by SET or DEFINE.");
+        throw SqlRefusal.invalid(
+            "A request may contain one query, preceded only by SET or DEFINE.");
       }
       sql.execute(before, session);
     }
@@ -91,7 +92,8 @@ final class RowStream {
       case PULL, PUSH -> {}
       case PRINT -> {
         if (form == Form.JSON) {
-          throw new HttpRefusal(406, "PRINT supports only the content type " + Form.DELIMITED.contentType());
+          throw new HttpRefusal(
+              406, "PRINT supports only the content type " + Form.DELIMITED.contentType());
         }
       }
       case DESCRIBE, SESSION, CHANGE ->

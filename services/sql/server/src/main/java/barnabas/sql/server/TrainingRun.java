@@ -96,7 +96,9 @@ public final class TrainingRun {
     public void start(Job job, Listener listener) {
       var _ =
           CompletableFuture.runAsync(
-              job.persistent() ? listener::running : () -> listener.failed("this is a training run"));
+              job.persistent()
+                  ? listener::running
+                  : () -> listener.failed("this is a training run"));
     }
 
     @Override

@@ -199,7 +199,8 @@ final class Verdicts {
     Verdict decided() {
       if (isUndecided()) {
         throw new SqlRefusal(
-            SqlRefusal.Kind.UNAVAILABLE, "Authentication and authorization are temporarily unavailable.");
+            SqlRefusal.Kind.UNAVAILABLE,
+            "Authentication and authorization are temporarily unavailable.");
       }
       return this;
     }

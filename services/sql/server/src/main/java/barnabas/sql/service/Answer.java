@@ -16,7 +16,7 @@ public sealed interface Answer {
   /// The result of a statement that returns no rows.
   ///
   /// @param commandId in ksqlDB's form, such as ``stream/`ORDERS`/create``; empty for INSERT …
-  /// VALUES and for statements that change only the session
+  ///   VALUES and for statements that change only the session
   /// @param queryId the id of the persistent query that was started, if any
   /// @param sequence increases with each change of the catalogue
   /// @param warnings warnings about the executed statement

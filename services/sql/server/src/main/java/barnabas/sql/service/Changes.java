@@ -85,7 +85,9 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
         || (insert.properties().containsKey("QUERY_ID")
             && id.matches("(CSAS|CTAS|INSERTQUERY)_.*"))) {
       throw SqlRefusal.invalid(
-          "The QUERY_ID " + id + " is already in use, or has characters other than letters, digits and _.");
+          "The QUERY_ID "
+              + id
+              + " is already in use, or has characters other than letters, digits and _.");
     }
     List<Source> sources = readable(insert.query());
     Definitions.Checked checked = definitions().insert(sources, sink);

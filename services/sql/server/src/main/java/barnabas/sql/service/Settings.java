@@ -117,7 +117,9 @@ public final class Settings {
             .sum();
     if (assign.value() != null && characters + assign.value().length() > CHARACTERS_MAX) {
       throw SqlRefusal.limit(
-          "The variables or properties of a session can have at most " + CHARACTERS_MAX + " characters.");
+          "The variables or properties of a session can have at most "
+              + CHARACTERS_MAX
+              + " characters.");
     } else if (!assign.variable()) {
       if (assign.value() == null) {
         check(assign.name());

@@ -22,7 +22,7 @@ record SourceTopics(Topics topics, Caller caller) {
   }
 
   /// @param like the topic whose partitions, replicas and retention a new topic inherits; null if
-  /// they must be specified
+  ///   they must be specified
   /// @param windowRetentionMs -1 if there is none
   void prepare(
       Source source,

@@ -141,7 +141,11 @@ public final class SimNetwork implements Network {
     private int accepted;
 
     SimListener(
-        SimWires wires, SimNode.Life processRun, Address address, List<Loop> loops, Acceptor acceptor) {
+        SimWires wires,
+        SimNode.Life processRun,
+        Address address,
+        List<Loop> loops,
+        Acceptor acceptor) {
       this.wires = wires;
       this.life = processRun;
       this.address = address;

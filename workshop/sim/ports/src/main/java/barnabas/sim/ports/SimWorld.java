@@ -177,6 +177,7 @@ public final class SimWorld {
 
   /// Schedules an action, which is dropped if the process ends first.
   void schedule(SimNode.Life processRun, long atNanos, String what, Runnable action) {
-    queue.add(new Event(Math.max(atNanos, nowNanos), ++lastSequence, processRun, what, action), nowNanos);
+    queue.add(
+        new Event(Math.max(atNanos, nowNanos), ++lastSequence, processRun, what, action), nowNanos);
   }
 }
