@@ -1,6 +1,5 @@
 package barnabas.tools.connection;
 
-import barnabas.client.Admin;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
