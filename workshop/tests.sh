@@ -145,14 +145,14 @@ check_module() {
   grep -q 'Tests run: [1-9]' "$logs/tests.log" || { echo "no test has run" >&2; exit 2; }
 }
 
-# Prints the modules with files that differ from a commit. `rules` checks the pages, and `compat` the scripts.
+# Prints the modules with files that differ from a commit. `rules` checks pages and code, and `compat` the scripts.
 changed_modules() {
   local file
   { git diff --name-only --no-renames "$1" -- && git ls-files --others --exclude-standard; } | while read -r file; do
     case $file in
       pom.xml | .mvn/*) modules_like -v "$needs_build" ;;
       barnabas | packaging/* | Dockerfile) echo workshop/compat ;;
-      *.md) echo workshop/rules ;;
+      *.md | *.java) echo workshop/rules ;;
     esac
     while [[ $file = */* ]]; do
       file=${file%/*}
