@@ -39,16 +39,20 @@ final class Cluster implements AutoCloseable {
   private final String contender;
   private final Options options;
   private final Path folder;
+  private final List<String> moreSettings;
   private final List<Contender> contenders = new ArrayList<>();
   private final List<BrokerProcess> processes = new ArrayList<>();
   private final Admin admin;
 
   /// @param name of the contender, as on the command line
   /// @param folder empty, for all that the nodes write
-  Cluster(String name, Options options, Path folder) throws IOException, InterruptedException {
+  /// @param moreSettings for each node, as `key=value`
+  Cluster(String name, Options options, Path folder, List<String> moreSettings)
+      throws IOException, InterruptedException {
     this.contender = name;
     this.options = options;
     this.folder = folder;
+    this.moreSettings = moreSettings;
     for (int id = 1; id <= NODES; id++) {
       launch(id);
     }
@@ -57,7 +61,8 @@ final class Cluster implements AutoCloseable {
 
   private void launch(int id) throws IOException, InterruptedException {
     Path own = Files.createDirectory(folder(id));
-    contenders.add(Contender.node(contender, options, own, settings(id)));
+    List<String> settings = Stream.concat(settings(id).stream(), moreSettings.stream()).toList();
+    contenders.add(Contender.node(contender, options, own, settings));
     processes.add(BrokerProcess.start(contenders.getLast(), own));
   }
 
@@ -120,6 +125,10 @@ final class Cluster implements AutoCloseable {
     return List.copyOf(processes);
   }
 
+  Meter meter() {
+    return new Meter(processes(), List.of(), folder);
+  }
+
   int controller() throws InterruptedException, ExecutionException {
     return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
   }
@@ -128,17 +137,37 @@ final class Cluster implements AutoCloseable {
   ///
   /// @param each how many partitions a node leads: node 1 the first ones, and so on
   void create(String topic, int each) throws IOException, InterruptedException, ExecutionException {
+    create(topic, NODES * each, Map.of());
+  }
+
+  /// The same with [Retention]. Fills the topic if the measurement is sustained.
+  void createFilled(String topic, int partitions, Timing timing)
+      throws IOException, InterruptedException, ExecutionException {
+    Retention retention = Retention.ofThisMachine().dividedAmong(NODES);
+    create(topic, partitions, retention.topicConfigs(partitions));
+    int each = Math.ceilDiv(partitions, NODES);
+    for (int first = 0; first < partitions && timing.isSustained(); first += each) {
+      int led = Math.min(each, partitions - first);
+      Retention.fill(
+          address(1 + first / each), topic, first, led, retention.bytes() * led / partitions);
+    }
+  }
+
+  private void create(String topic, int partitions, Map<String, String> configs)
+      throws IOException, InterruptedException, ExecutionException {
+    int each = Math.ceilDiv(partitions, NODES);
     var assignment = new HashMap<Integer, List<Integer>>();
-    for (int partition = 0; partition < NODES * each; partition++) {
+    for (int partition = 0; partition < partitions; partition++) {
       var replicas = new ArrayList<>(IntStream.rangeClosed(1, NODES).boxed().toList());
       Collections.rotate(replicas, -(partition / each));
       Collections.rotate(replicas.subList(1, NODES), partition);
       assignment.put(partition, replicas);
     }
-    admin.createTopics(List.of(new NewTopic(topic, assignment))).all().get();
-    for (int id = 1; id <= NODES; id++) {
-      InetSocketAddress leader = address(id);
-      ByteBuffer request = Requests.produce(topic, (id - 1) * each, each, Requests.batch(1, 100));
+    admin.createTopics(List.of(new NewTopic(topic, assignment).configs(configs))).all().get();
+    for (int first = 0; first < partitions; first += each) {
+      InetSocketAddress leader = address(1 + first / each);
+      int led = Math.min(each, partitions - first);
+      ByteBuffer request = Requests.produce(topic, first, led, Requests.batch(1, 100));
       await(
           "the leaders of " + topic,
           () -> {
@@ -154,7 +183,8 @@ final class Cluster implements AutoCloseable {
     MeasurementContext.pause(1);
     for (int id = 1; id <= NODES; id++) {
       Path own = folder(id);
-      await("the deletion of " + topic, () -> !Rounds.isDeleting(own));
+      BrokerProcess node = processes.get(id - 1);
+      await("the deletion of " + topic, () -> !Rounds.isDeleting(node, own));
     }
     MeasurementContext.settle();
   }

@@ -11,53 +11,29 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 
 /// Runs the cluster benchmarks for each broker under comparison, one cluster at a time, because
-/// three idle nodes would take CPU time from the measured ones. Load benchmarks come first, after a
-/// warm-up round, because a killed node restarts cold.
+/// three idle nodes would take CPU time from the measured ones. Each row has a new cluster.
 record ClusterRounds(Options options, Path scratch, Results results) {
   private static final int LOG_LINES = 30;
 
   void run() throws IOException, InterruptedException {
-    for (String name : options.only()) {
-      Path folder = Files.createDirectory(scratch.resolve(name));
-      try (var cluster = new Cluster(name, options, folder)) {
-        run(cluster);
-      }
-      Rounds.wipe(folder);
-      MeasurementContext.settle();
-    }
-  }
-
-  private void run(Cluster cluster) throws IOException, InterruptedException {
-    try {
-      List<ClusterRow> loads = rows(ReplicationRow.class);
-      for (int round = 0; round <= options.rounds() && !loads.isEmpty(); round++) {
-        if (round > 0) {
-          results.machine(MachineBaseline.measure(scratch, options.seconds() / 10));
+    for (ClusterRow row : options.clusterRows()) {
+      if (results.begin(row.name(), options.only())) {
+        for (String name : options.only()) {
+          run(row, name);
         }
-        measure(cluster, loads, round);
+        results.finish(row.name());
       }
-      for (int round = 1; round <= options.kills(); round++) {
-        measure(cluster, rows(FailOverRow.class), round);
-      }
-      measure(cluster, rows(MoveRow.class), 1);
-      measure(cluster, rows(ManyPartitionsRow.class), 1);
-    } catch (IOException broken) {
-      fail(cluster, "all further rows", broken);
     }
   }
 
-  private List<ClusterRow> rows(Class<? extends ClusterRow> kind) {
-    return options.clusterRows().stream().filter(kind::isInstance).toList();
-  }
-
-  private void measure(Cluster cluster, List<ClusterRow> rows, int round)
-      throws IOException, InterruptedException {
-    for (ClusterRow row : rows) {
-      cluster.makeWhole();
+  private void run(ClusterRow row, String contender) throws IOException, InterruptedException {
+    Path folder = Files.createDirectory(scratch.resolve(contender));
+    List<String> settings = row.isLoad() ? Retention.BROKER_SETTINGS : List.of();
+    try (var cluster = new Cluster(contender, options, folder, settings)) {
       try {
-        Map<String, Double> figures = row.measure(cluster, options, round);
-        if (round > 0) {
-          results.row(row.name(), cluster.name(), figures);
+        int first = row.isLoad() ? options.firstRound() : 1;
+        for (int round = first; round <= row.rounds(options); round++) {
+          measure(cluster, row, round);
         }
       } catch (IOException
           | UncheckedIOException
@@ -66,6 +42,20 @@ record ClusterRounds(Options options, Path scratch, Results results) {
           | KafkaException failed) {
         fail(cluster, row.name(), failed);
       }
+    }
+    Rounds.wipe(folder);
+    MeasurementContext.settle();
+  }
+
+  private void measure(Cluster cluster, ClusterRow row, int round)
+      throws IOException, InterruptedException, ExecutionException {
+    cluster.makeWhole();
+    if (row.isLoad() && round > 0) {
+      results.machine(MachineBaseline.measure(scratch));
+    }
+    Map<String, Double> figures = row.measure(cluster, options, round);
+    if (round > 0) {
+      results.row(row.name(), cluster.name(), figures);
     }
   }
 

@@ -10,6 +10,16 @@ sealed interface ClusterRow permits ReplicationRow, MoveRow, FailOverRow, ManyPa
   /// In the table and for `--rows`.
   String name();
 
+  /// Whether it writes as fast as it can, which needs retention and a warm-up round.
+  default boolean isLoad() {
+    return false;
+  }
+
+  /// How often it is measured.
+  default int rounds(Options options) {
+    return isLoad() ? options.roundsOf(name()) : 1;
+  }
+
   /// Measures it once, on a healthy cluster.
   ///
   /// @return the results by their labels in the table, which include the unit

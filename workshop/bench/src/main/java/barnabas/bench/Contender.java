@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A broker under comparison: its name in the results table and the command that starts it.
@@ -13,7 +14,24 @@ import org.jspecify.annotations.Nullable;
 /// @param prepare commands to run before a first start in an empty folder
 record Contender(String name, boolean isSynced, List<List<String>> prepare, List<String> start) {
   static final String KAFKA = "Apache Kafka";
+  static final String KAFKA_SYNCED = "Apache Kafka, synced";
+  static final String BARNABAS = "Barnabas";
   static final String BEFORE = "Barnabas before";
+  static final String RELAXED = "Barnabas, relaxed";
+
+  /// The names in the tables, by the names on the command line.
+  static final Map<String, String> NAMES =
+      Map.of(
+          "kafka",
+          KAFKA,
+          "kafka-synced",
+          KAFKA_SYNCED,
+          "barnabas",
+          BARNABAS,
+          "before",
+          BEFORE,
+          "relaxed",
+          RELAXED);
 
   /// The JVM options of `kafka-server-start.sh`.
   private static final List<String> KAFKA_FLAGS =
@@ -29,28 +47,34 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
 
   /// @param name as on the command line
   /// @param folder empty, for all that it writes
+  /// @param moreSettings each as `key=value`
   /// @throws IllegalArgumentException if there is none of that name
-  static Contender named(String name, Options options, Path folder, @Nullable Tls tls)
+  static Contender named(
+      String name, Options options, Path folder, @Nullable Tls tls, List<String> moreSettings)
       throws IOException {
     int port = options.portOf(name);
     List<String> plain =
-        name.equals("kafka")
+        name.startsWith("kafka")
             ? loneKafka(port, folder)
             : List.of(
                 "listeners=PLAINTEXT://127.0.0.1:" + port, "log.dirs=" + folder.resolve("data"));
-    return node(name, options, folder, tls == null ? plain : tls.addListener(plain, port));
+    var settings = new ArrayList<>(tls == null ? plain : tls.addListener(plain, port));
+    settings.addAll(moreSettings);
+    return node(name, options, folder, settings);
   }
 
   /// The same with given settings, each as `key=value`.
   static Contender node(String name, Options options, Path folder, List<String> settings)
       throws IOException {
     return switch (name) {
-      case "kafka" -> kafka(options, folder, settings);
-      case "barnabas" -> barnabas("Barnabas", true, options.launcher(), settings);
+      case "kafka" -> kafka(false, options, folder, settings);
+      case "kafka-synced" ->
+          kafka(true, options, folder, with(settings, "log.flush.interval.messages=1"));
+      case "barnabas" -> barnabas(BARNABAS, true, options.launcher(), settings);
       case "before" -> barnabas(BEFORE, true, options.before(), settings);
       case "relaxed" ->
           barnabas(
-              "Barnabas, relaxed",
+              RELAXED,
               false,
               options.launcher(),
               with(settings, "log.flush.interval.messages=" + Long.MAX_VALUE));
@@ -90,8 +114,8 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
         .toList();
   }
 
-  private static Contender kafka(Options options, Path folder, List<String> settings)
-      throws IOException {
+  private static Contender kafka(
+      boolean isSynced, Options options, Path folder, List<String> settings) throws IOException {
     Path properties = Files.write(folder.resolve("server.properties"), settings);
     var java = new ArrayList<>(List.of(options.jdk().resolve("bin/java").toString()));
     java.addAll(KAFKA_FLAGS);
@@ -99,8 +123,8 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
     String file = properties.toString();
     String id = "rNLusdCaRleBHwG95vwUGA";
     return new Contender(
-        KAFKA,
-        false,
+        isSynced ? KAFKA_SYNCED : KAFKA,
+        isSynced,
         List.of(with(java, "kafka.tools.StorageTool", "format", "-t", id, "-c", file)),
         with(java, "kafka.Kafka", file));
   }

@@ -29,6 +29,11 @@ record FailOverRow(String name, boolean controller) implements ClusterRow {
   private static final long STEADY_NANOS = 700_000_000;
 
   @Override
+  public int rounds(Options options) {
+    return options.kills();
+  }
+
+  @Override
   public Map<String, Double> measure(Cluster cluster, Options options, int round)
       throws IOException, InterruptedException, ExecutionException {
     if (!cluster.admin().listTopics().names().get().contains(TOPIC)) {

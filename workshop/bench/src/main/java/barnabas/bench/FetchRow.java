@@ -23,6 +23,11 @@ record FetchRow(String name, int connections, int partitions, int bytes) impleme
   private static final long STRIDE = 7919;
 
   @Override
+  public boolean isThroughput() {
+    return true;
+  }
+
+  @Override
   public Map<String, Double> measure(MeasurementContext stage, String topic)
       throws IOException, InterruptedException {
     stage.create(topic, partitions, Map.of());
@@ -36,10 +41,11 @@ record FetchRow(String name, int connections, int partitions, int bytes) impleme
       }
       Load.Measured shown = load.measure(stage);
       var figures = new LinkedHashMap<String, Double>();
-      figures.put("MB/s", shown.answeredBytes() / 1e6 / shown.seconds());
-      figures.put(CPU_PER_GB, shown.cpuSeconds() / (shown.answeredBytes() / 1e9));
+      figures.put(MB_PER_SECOND, shown.answeredBytes() / 1e6 / shown.seconds());
+      figures.put(CPU_PER_GB, shown.usage().cpuSeconds() / (shown.answeredBytes() / 1e9));
       figures.put("p50 µs", shown.p50Micros());
       figures.put("p99 µs", shown.p99Micros());
+      shown.usage().addCpuShares(figures);
       return figures;
     }
   }

@@ -26,17 +26,17 @@ final class Load implements AutoCloseable {
   ///
   /// @param requests the number of completed requests
   /// @param answeredBytes including length prefixes
-  /// @param cpuSeconds the broker's CPU time
   /// @param p50Micros from sending to the last byte of the response
   record Measured(
       long requests,
       long answeredBytes,
       double seconds,
-      double cpuSeconds,
+      Meter.Usage usage,
       double p50Micros,
       double p99Micros) {}
 
   private static final int SELECT_MS = 100;
+  private static final double STALL_SECONDS_MAX = 60;
 
   private final Selector selector = Selector.open();
   private final List<Link> links = new ArrayList<>();
@@ -137,38 +137,45 @@ final class Load implements AutoCloseable {
     }
   }
 
+  /// Runs until at least this many requests are answered.
+  void complete(long requests) throws IOException {
+    long progressNanos = System.nanoTime();
+    while (answered() < requests) {
+      long before = answered();
+      keepBusy(SELECT_MS / 1e3);
+      if (answered() > before) {
+        progressNanos = System.nanoTime();
+      } else if (System.nanoTime() - progressNanos > STALL_SECONDS_MAX * 1e9) {
+        throw new IOException("the broker does not respond");
+      }
+    }
+    drain();
+  }
+
   /// Warms up, and then measures.
   Measured measure(MeasurementContext stage) throws IOException, InterruptedException {
-    return measure(List.of(stage.broker()), stage.warmSeconds(), stage.seconds(), stage.turns());
+    return measure(stage.meter(), stage.warmSeconds(), stage.seconds(), stage.turns());
   }
 
-  /// The same with the CPU time of several brokers.
-  Measured measure(List<BrokerProcess> brokers, double warmSeconds, double wantedSeconds)
-      throws IOException, InterruptedException {
-    return measure(brokers, warmSeconds, wantedSeconds, Turns.WHOLE);
-  }
-
-  private Measured measure(
-      List<BrokerProcess> brokers, double warmSeconds, double wantedSeconds, Turns turns)
+  Measured measure(Meter meter, double warmSeconds, double wantedSeconds, Turns turns)
       throws IOException, InterruptedException {
     run(warmSeconds, turns);
-    long requestsBefore = links.stream().mapToLong(Link::answered).sum();
+    long requestsBefore = answered();
     long bytesBefore = links.stream().mapToLong(Link::answeredBytes).sum();
-    for (BrokerProcess broker : brokers) {
-      broker.beginMeasuring();
-    }
+    Meter.Reading before = meter.begin();
     double seconds = run(wantedSeconds, turns);
-    double cpuSeconds = 0;
-    for (BrokerProcess broker : brokers) {
-      cpuSeconds += broker.endMeasuring();
-    }
+    Meter.Usage usage = meter.end(before);
     return new Measured(
-        links.stream().mapToLong(Link::answered).sum() - requestsBefore,
+        answered() - requestsBefore,
         links.stream().mapToLong(Link::answeredBytes).sum() - bytesBefore,
         seconds,
-        cpuSeconds,
+        turns.alternate() ? usage.ofBrokersAlone() : usage,
         latencies.micros(0.5),
         latencies.micros(0.99));
+  }
+
+  private long answered() {
+    return links.stream().mapToLong(Link::answered).sum();
   }
 
   @Override

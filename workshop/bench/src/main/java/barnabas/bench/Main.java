@@ -22,8 +22,10 @@ public final class Main {
       return;
     }
     Options options;
+    Results results;
     try {
       options = Options.parse(args);
+      results = new Results(options.turns().alternate(), options.stored());
       for (int i = 0; i < options.ports(); i++) {
         requireFree(options.port() + i);
       }
@@ -34,12 +36,8 @@ public final class Main {
     }
     Path scratch = Files.createTempDirectory("barnabas-bench");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> leaveNothing(scratch)));
-    var results = new Results(options.turns().alternate());
-    if (options.clusterRows().isEmpty()) {
-      new Rounds(options, scratch, results).run();
-    } else {
-      new ClusterRounds(options, scratch, results).run();
-    }
+    new Rounds(options, scratch, results).run();
+    new ClusterRounds(options, scratch, results).run();
     results.print(System.out);
     Path picture = options.curves();
     if (picture != null && results.isComplete()) {

@@ -18,20 +18,27 @@ import org.jspecify.annotations.Nullable;
 /// @param address of its plain listener
 /// @param tls null unless the load is to come over TLS
 /// @param machine the machine's baseline, measured just before; see `MachineBaseline`
-/// @param warmSeconds the duration of the warm-up
-/// @param seconds the duration of the measurement
 record MeasurementContext(
     Contender contender,
     BrokerProcess broker,
     InetSocketAddress address,
     @Nullable Tls tls,
     Map<String, Double> machine,
-    double warmSeconds,
-    double seconds,
+    Meter meter,
+    Retention retention,
+    Timing timing,
     Turns turns) {
 
   private static final double UP_SECONDS_MAX = 180;
   private static final long RETRY_NANOS = 2_000_000;
+
+  double warmSeconds() {
+    return timing.warmSeconds();
+  }
+
+  double seconds() {
+    return timing.seconds();
+  }
 
   /// As Kafka's clients want it.
   String bootstrapServers() {
@@ -42,6 +49,14 @@ record MeasurementContext(
   void create(String topic, int partitions, Map<String, String> configs) throws IOException {
     until(Requests.createTopic(topic, partitions, configs), Responses::created);
     until(Requests.produce(topic, 0, partitions, Requests.batch(1, 100)), Responses::produced);
+  }
+
+  /// Creates a topic with [Retention], and fills it if the measurement is sustained.
+  void createFilled(String topic, int partitions) throws IOException {
+    create(topic, partitions, retention.topicConfigs(partitions));
+    if (timing.isSustained()) {
+      Retention.fill(address, topic, 0, partitions, retention.bytes());
+    }
   }
 
   /// Creates a topic, and waits until each of its partitions has a leader. Otherwise Apache Kafka

@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,19 +19,25 @@ import org.jspecify.annotations.Nullable;
 /// @param launcher of Barnabas
 /// @param kafka folder of Apache Kafka's jars
 /// @param before launcher of another build of Barnabas; without one, the same once more
-/// @param clusterRows measured in place of `rows`, if there are any
+/// @param rounds for every row; without it, each row has its default
+/// @param isQuick whether there is no warm-up round
+/// @param seconds the duration of a measurement, except in throughput rows
+/// @param clusterRows measured after `rows`
 /// @param kills how often each row with a kill is measured
 /// @param only names of the contenders
 /// @param profile file for a recording of Barnabas
 /// @param curves file for the picture of the curves, which are measured in place of the table
+/// @param stored the results of earlier runs, to which this run adds
 record Options(
     String launcher,
     Path jdk,
     Path kafka,
     String before,
-    int rounds,
+    OptionalInt rounds,
+    boolean isQuick,
     double warmSeconds,
     double seconds,
+    double throughputSeconds,
     Turns turns,
     List<Row> rows,
     List<ClusterRow> clusterRows,
@@ -37,12 +45,19 @@ record Options(
     List<String> only,
     int port,
     @Nullable Path profile,
-    @Nullable Path curves) {
+    @Nullable Path curves,
+    @Nullable ResultsFile stored) {
 
   /// For clients, for Apache Kafka's controller, and for clients with TLS.
   static final int PORTS_OF_LONE_BROKER = 3;
 
-  private static final List<String> CONTENDERS = List.of("kafka", "barnabas", "before", "relaxed");
+  private static final int ROUNDS = 5;
+
+  /// A shorter measurement is a trial, for which filling a topic would take too long.
+  private static final double SUSTAINED_SECONDS_MIN = 10;
+
+  private static final Map<String, String> QUICK =
+      Map.of("quick", "", "rounds", "1", "seconds", "10");
 
   private static final List<String> NAMES =
       List.of(
@@ -59,6 +74,7 @@ record Options(
           "port",
           "profile",
           "curves",
+          "results",
           "soak",
           "nodes",
           "kills",
@@ -67,7 +83,12 @@ record Options(
 
   /// @throws IllegalArgumentException with a line for the user
   static Options parse(String[] args) {
-    return of(given(args));
+    String[] pairs = Stream.of(args).filter(arg -> !arg.equals("--quick")).toArray(String[]::new);
+    Map<String, String> given = given(pairs);
+    if (pairs.length < args.length) {
+      QUICK.forEach(given::putIfAbsent);
+    }
+    return of(given);
   }
 
   private static Map<String, String> given(String[] args) {
@@ -105,8 +126,9 @@ record Options(
                 .toLowerCase(Locale.ROOT)
                 .split(","));
     for (String contender : only) {
-      if (!CONTENDERS.contains(contender)) {
-        throw new IllegalArgumentException("--only knows " + String.join(", ", CONTENDERS));
+      if (!Contender.NAMES.containsKey(contender)) {
+        throw new IllegalArgumentException(
+            "--only knows " + String.join(", ", new TreeSet<>(Contender.NAMES.keySet())));
       }
       if (only.indexOf(contender) != only.lastIndexOf(contender)) {
         throw new IllegalArgumentException("--only names " + contender + " twice");
@@ -117,9 +139,11 @@ record Options(
         Path.of(given.getOrDefault("jdk", "")),
         Path.of(given.getOrDefault("kafka", "")),
         given.containsKey("before") ? program(given.get("before")) : launcher,
-        count("rounds", given.getOrDefault("rounds", profile == null && !soak ? "5" : "1")),
+        rounds(given),
+        given.containsKey("quick"),
         decimal("warm", given.getOrDefault("warm", "5")),
         decimal("seconds", given.getOrDefault("seconds", profile == null ? "5" : "20")),
+        decimal("seconds", given.getOrDefault("seconds", curves == null ? "30" : "5")),
         turns(given),
         rows,
         clusterRows,
@@ -127,7 +151,35 @@ record Options(
         only,
         count("port", given.getOrDefault("port", "29092")),
         profile == null ? null : output(profile),
-        curves == null ? null : output(curves));
+        curves == null ? null : output(curves),
+        given.containsKey("results") ? new ResultsFile(output(given.get("results"))) : null);
+  }
+
+  private static OptionalInt rounds(Map<String, String> given) {
+    String rounds = given.get("rounds");
+    if (rounds != null) {
+      return OptionalInt.of(count("rounds", rounds));
+    }
+    boolean once = given.containsKey("profile") || given.containsKey("soak");
+    return once ? OptionalInt.of(1) : OptionalInt.empty();
+  }
+
+  int roundsOf(String row) {
+    return rounds.orElse(ROUNDS);
+  }
+
+  /// Round 0 is the warm-up round, whose figures are not counted.
+  int firstRound() {
+    return isQuick ? 1 : 0;
+  }
+
+  Timing timing(boolean isThroughput, int round) {
+    double wanted = isThroughput ? throughputSeconds : seconds;
+    if (round == 0) {
+      return new Timing(warmSeconds, Math.min(wanted, SUSTAINED_SECONDS_MIN), false);
+    }
+    boolean isSustained = isThroughput && wanted >= SUSTAINED_SECONDS_MIN && !turns.alternate();
+    return new Timing(warmSeconds, wanted, isSustained);
   }
 
   private static Turns turns(Map<String, String> given) {
@@ -144,7 +196,8 @@ record Options(
 
   /// How many ports are needed, from `port` on.
   int ports() {
-    return clusterRows.isEmpty() ? PORTS_OF_LONE_BROKER * only.size() : 2 * Cluster.FOURTH;
+    return Math.max(
+        PORTS_OF_LONE_BROKER * only.size(), clusterRows.isEmpty() ? 0 : 2 * Cluster.FOURTH);
   }
 
   /// The first of a contender's ports.
@@ -154,7 +207,7 @@ record Options(
 
   /// A tuning step does not need Apache Kafka.
   @Nullable Profile profileOf(String contender) {
-    return profile == null || contender.equals("kafka") ? null : new Profile(jdk, profile);
+    return profile == null || contender.startsWith("kafka") ? null : new Profile(jdk, profile);
   }
 
   private static int count(String name, String text) {

@@ -28,6 +28,9 @@ record ProduceRow(
     implements Row {
 
   static final String CPU_PER_REQUEST = "CPU µs/request";
+  static final String REQUESTS_PER_SECOND = "requests/s";
+  static final String ABOVE_SYNC = "p50 above the disk's own sync, µs";
+  static final String RESIDENT = "resident MiB";
 
   /// All requests write to the same partitions.
   ProduceRow(
@@ -36,9 +39,14 @@ record ProduceRow(
   }
 
   @Override
+  public boolean isThroughput() {
+    return connections * underWay > 1;
+  }
+
+  @Override
   public Map<String, Double> measure(MeasurementContext stage, String topic)
       throws IOException, InterruptedException {
-    stage.create(topic, partitions * turns, Map.of());
+    stage.createFilled(topic, partitions * turns);
     MemoryRecords batch = Requests.batch(records, valueBytes);
     var requests = new ArrayList<ByteBuffer>();
     for (int turn = 0; turn < turns; turn++) {
@@ -50,37 +58,32 @@ record ProduceRow(
         load.connect(stage, requests, underWay, Responses.producedTo(topic, partitions));
       }
       Load.Measured shown = load.measure(stage);
-      return records == 1 ? small(shown, stage) : large(shown, requests.getFirst().limit());
+      Map<String, Double> figures = figures(shown, records, partitions * batch.sizeInBytes());
+      figures.put(RESIDENT, stage.broker().residentMiB());
+      if (!isThroughput() && stage.contender().isSynced()) {
+        double syncMicros = stage.machine().getOrDefault(MachineBaseline.SYNCED_4_KIB, Double.NaN);
+        figures.put(ABOVE_SYNC, shown.p50Micros() - syncMicros);
+      }
+      return figures;
     }
   }
 
-  static Map<String, Double> small(Load.Measured shown) {
+  /// @param records in a batch
+  /// @param batchesBytes the size of a request's batches
+  static Map<String, Double> figures(Load.Measured shown, int records, int batchesBytes) {
+    double bytes = (double) shown.requests() * batchesBytes;
+    double cpuSeconds = shown.usage().cpuSeconds();
     var figures = new LinkedHashMap<String, Double>();
-    figures.put("requests/s", shown.requests() / shown.seconds());
-    figures.put(CPU_PER_REQUEST, shown.cpuSeconds() * 1e6 / shown.requests());
-    figures.put("p50 µs", shown.p50Micros());
-    figures.put("p99 µs", shown.p99Micros());
-    return figures;
-  }
-
-  private Map<String, Double> small(Load.Measured shown, MeasurementContext stage) {
-    Map<String, Double> figures = small(shown);
-    if (connections == 1 && stage.contender().isSynced()) {
-      figures.put(
-          "p50 above the disk's own sync, µs",
-          shown.p50Micros()
-              - stage.machine().getOrDefault(MachineBaseline.SYNCED_4_KIB, Double.NaN));
+    if (records == 1) {
+      figures.put(REQUESTS_PER_SECOND, shown.requests() / shown.seconds());
+      figures.put(CPU_PER_REQUEST, cpuSeconds * 1e6 / shown.requests());
+    } else {
+      figures.put(MB_PER_SECOND, bytes / 1e6 / shown.seconds());
+      figures.put(CPU_PER_GB, cpuSeconds / (bytes / 1e9));
     }
-    return figures;
-  }
-
-  static Map<String, Double> large(Load.Measured shown, int requestBytes) {
-    double bytes = (double) shown.requests() * requestBytes;
-    var figures = new LinkedHashMap<String, Double>();
-    figures.put("MB/s", bytes / 1e6 / shown.seconds());
-    figures.put(CPU_PER_GB, shown.cpuSeconds() / (bytes / 1e9));
     figures.put("p50 µs", shown.p50Micros());
     figures.put("p99 µs", shown.p99Micros());
+    shown.usage().addProduceFigures(figures, bytes);
     return figures;
   }
 }

@@ -1,51 +1,81 @@
 package barnabas.bench;
 
+import barnabas.bench.ResultsFile.Sample;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Collects the measurements and prints them as Markdown tables: median, range, and the ratio to
-/// Apache Kafka or, without it, to the previous build.
+/// Apache Kafka or, without it, to the previous build. With a [ResultsFile], it begins with the
+/// stored rows and stores each row that is finished.
 final class Results {
   private static final String MACHINE = "the machine itself";
 
   private final long beganNanos = System.nanoTime();
-  private final Map<Line, Map<String, List<Double>>> machine = new LinkedHashMap<>();
-  private final Map<Line, Map<String, List<Double>>> rows = new LinkedHashMap<>();
-  private final List<String> contenders = new ArrayList<>();
+  private final List<Sample> machine = new ArrayList<>();
+  private final List<Sample> samples = new ArrayList<>();
+  private final Set<String> failedRows = new HashSet<>();
   private final boolean paired;
-  private boolean complete = true;
+  private final @Nullable ResultsFile file;
 
   /// @param paired whether the contenders of a round meet the same machine, so that a ratio is the
   ///   median of the rounds' ratios
-  Results(boolean paired) {
+  Results(boolean paired, @Nullable ResultsFile file) throws IOException {
     this.paired = paired;
+    this.file = file;
+    if (file != null) {
+      samples.addAll(file.read());
+    }
+  }
+
+  /// Decides whether a row must be measured. If a contender is missing, all are measured again,
+  /// because a ratio must come from one run.
+  ///
+  /// @param contenders their names on the command line
+  /// @return false if the row is stored
+  boolean begin(String row, List<String> contenders) {
+    List<String> stored =
+        samples.stream().filter(each -> each.row().equals(row)).map(Sample::contender).toList();
+    if (contenders.stream().map(Contender.NAMES::get).allMatch(stored::contains)) {
+      say(row + ": stored");
+      return false;
+    }
+    samples.removeIf(each -> each.row().equals(row));
+    return true;
+  }
+
+  /// Stores a row, unless one of its measurements has failed.
+  void finish(String row) throws IOException {
+    if (file != null && !failedRows.contains(row)) {
+      file.write(samples.stream().filter(each -> !failedRows.contains(each.row())).toList());
+    }
   }
 
   void machine(Map<String, Double> figures) {
-    add(machine, "", MACHINE, figures);
+    figures.forEach((unit, value) -> machine.add(new Sample("", MACHINE, unit, value)));
   }
 
   void row(String row, String contender, Map<String, Double> figures) {
     say(contender + ", " + row + ": " + format(figures));
-    add(rows, row, contender, figures);
-    if (!contenders.contains(contender)) {
-      contenders.add(contender);
-    }
+    figures.forEach((unit, value) -> samples.add(new Sample(row, contender, unit, value)));
   }
 
   void failure(String row, String contender, Exception cause) {
     say(contender + ", " + row + ": " + cause);
-    complete = false;
+    failedRows.add(row);
   }
 
   /// Whether every row could be measured.
   boolean isComplete() {
-    return complete;
+    return failedRows.isEmpty();
   }
 
   /// Prints progress for the user.
@@ -59,35 +89,35 @@ final class Results {
     return String.join(", ", parts);
   }
 
-  private static void add(
-      Map<Line, Map<String, List<Double>>> lines,
-      String row,
-      String column,
-      Map<String, Double> figures) {
-    figures.forEach(
-        (unit, value) ->
-            lines
-                .computeIfAbsent(new Line(row, unit), line -> new TreeMap<>())
-                .computeIfAbsent(column, name -> new ArrayList<>())
-                .add(value));
+  private static Map<Line, Map<String, List<Double>>> lines(List<Sample> samples) {
+    var lines = new LinkedHashMap<Line, Map<String, List<Double>>>();
+    for (Sample sample : samples) {
+      lines
+          .computeIfAbsent(new Line(sample.row(), sample.unit()), _ -> new TreeMap<>())
+          .computeIfAbsent(sample.contender(), _ -> new ArrayList<>())
+          .add(sample.value());
+    }
+    return lines;
   }
 
   void print(PrintStream out) {
     if (!machine.isEmpty()) {
-      print(out, List.of(MACHINE), machine);
+      print(out, List.of(MACHINE), lines(machine));
       out.println();
     }
-    print(out, contenders(), rows);
+    print(out, contenders(), lines(samples));
   }
 
   List<String> contenders() {
-    return contenders.stream().sorted().toList();
+    return samples.stream().map(Sample::contender).distinct().sorted().toList();
   }
 
-  /// The median of a figure that was measured.
+  /// The median of a figure; NaN if it was not measured, or if its row has failed.
   double median(String row, String unit, String contender) {
-    Map<String, List<Double>> line = rows.getOrDefault(new Line(row, unit), Map.of());
-    return median(line.getOrDefault(contender, List.of()).stream().sorted().toList());
+    List<Double> rounds = lines(samples).getOrDefault(new Line(row, unit), Map.of()).get(contender);
+    return rounds == null || failedRows.contains(row)
+        ? Double.NaN
+        : median(rounds.stream().sorted().toList());
   }
 
   private void print(
@@ -121,6 +151,11 @@ final class Results {
     if (reference != null && !column.equals(compared)) {
       text += ", **×%.2f**".formatted(ratio(line.getOrDefault(column, List.of()), reference));
     }
+    List<Double> synced = line.get(Contender.KAFKA_SYNCED);
+    if (synced != null && column.equals(Contender.BARNABAS)) {
+      text +=
+          ", ×%.2f with both synced".formatted(ratio(line.getOrDefault(column, List.of()), synced));
+    }
     return text;
   }
 
@@ -136,7 +171,7 @@ final class Results {
   }
 
   private static double median(List<Double> sorted) {
-    return sorted.get(sorted.size() / 2);
+    return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
   }
 
   /// Three digits or more.

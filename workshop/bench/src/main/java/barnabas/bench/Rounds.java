@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the single-broker benchmarks for all brokers under comparison (*contenders*). They take
@@ -21,18 +22,22 @@ import org.jspecify.annotations.Nullable;
 /// alternates between rounds.
 ///
 /// A benchmark that needs a fresh broker gets one each time. The others share one broker per
-/// contender for all rounds. The first round is a warm-up: on two cores, the JVM takes minutes to
-/// compile Apache Kafka. The TLS benchmarks share a separate set of brokers.
+/// contender, and begin with a warm-up round: on two cores, the JVM takes long to compile Apache
+/// Kafka. The TLS benchmarks share a separate set of brokers.
+///
+/// After each measurement its topic is deleted and the page cache is synced, so that no contender
+/// leaves work for the disk to the next.
 final class Rounds {
 
-  /// Longer than a broker waits before it deletes a topic's files.
-  private static final double DELETION_SECONDS = 2;
+  private static final double DELETION_POLL_SECONDS = 0.5;
 
   private final Options options;
   private final Path scratch;
   private final Results results;
+  private final Retention retention = Retention.ofThisMachine();
+  private final List<Running> running = new ArrayList<>();
 
-  Rounds(Options options, Path scratch, Results results) {
+  Rounds(Options options, Path scratch, Results results) throws IOException {
     this.options = options;
     this.scratch = scratch;
     this.results = results;
@@ -40,64 +45,81 @@ final class Rounds {
 
   void run() throws IOException, InterruptedException {
     List<Row> shared = options.rows().stream().filter(row -> !row.isFresh()).toList();
-    List<Row> plain = shared.stream().filter(row -> !(row instanceof TlsRow)).toList();
-    List<Row> secured = shared.stream().filter(TlsRow.class::isInstance).toList();
-    if (!plain.isEmpty()) {
-      runShared(plain, null);
-    }
-    if (!secured.isEmpty()) {
-      runShared(secured, Tls.create(options.jdk(), scratch));
-    }
+    runShared(shared.stream().filter(row -> !(row instanceof TlsRow)).toList());
+    runShared(shared.stream().filter(TlsRow.class::isInstance).toList());
     for (Row row : options.rows()) {
-      if (row.isFresh()) {
+      if (row.isFresh() && results.begin(row.name(), options.only())) {
         runFresh(row);
+        results.finish(row.name());
       }
     }
   }
 
   private void runFresh(Row row) throws IOException, InterruptedException {
     Map<String, Double> machine = measureMachine();
-    for (int round = 1; round <= options.rounds(); round++) {
+    for (int round = 1; round <= options.roundsOf(row.name()); round++) {
       for (String name : inOrder(options.only(), round)) {
-        Running running = start(name, null);
-        measure(row, round, running, machine);
-        end(running);
+        measure(row, round, start(name, null, List.of()), machine);
+        endAll();
       }
     }
   }
 
-  private void runShared(List<Row> rows, @Nullable Tls tls)
-      throws IOException, InterruptedException {
-    var all = new ArrayList<Running>();
+  private void runShared(List<Row> rows) throws IOException, InterruptedException {
+    for (Row row : rows) {
+      if (results.begin(row.name(), options.only())) {
+        if (running.isEmpty()) {
+          startAll(row);
+        }
+        runRounds(row);
+        results.finish(row.name());
+        if (!running.stream().allMatch(each -> each.broker.isAlive())) {
+          endAll();
+        }
+      }
+    }
+    endAll();
+  }
+
+  private void startAll(Row first) throws IOException, InterruptedException {
+    Tls tls =
+        first instanceof TlsRow
+            ? Tls.create(options.jdk(), Files.createTempDirectory(scratch, "tls"))
+            : null;
     for (String name : options.only()) {
-      Running running = start(name, tls);
-      all.add(running);
-      stage(running, Map.of()).create("up", 1, Map.of());
-    }
-    for (int round = 0; round <= options.rounds(); round++) {
-      results.say(round == 0 ? "warming up" : "round " + round + " of " + options.rounds());
-      Map<String, Double> machine = measureMachine();
-      for (Row row : rows) {
-        measureAll(row, round, all, machine);
-      }
-      deleteTopics(rows, round, all);
-    }
-    for (Running running : all) {
-      results.row(
-          tls == null ? "after all rounds" : "TLS: after all rounds",
-          running.contender.name(),
-          Map.of("resident MiB", running.broker.residentMiB()));
-      end(running);
+      Running started = start(name, tls, Retention.BROKER_SETTINGS);
+      stage(started, first, 0, Map.of()).create("up", 1, Map.of());
     }
   }
 
-  private void measureAll(Row row, int round, List<Running> all, Map<String, Double> machine)
-      throws IOException, InterruptedException {
-    var measurements = new ArrayList<Turns.Measurement>();
-    for (Running running : inOrder(all, round)) {
-      measurements.add(() -> measure(row, round, running, machine));
+  private void runRounds(Row row) throws IOException, InterruptedException {
+    int rounds = options.roundsOf(row.name());
+    for (int round = options.firstRound(); round <= rounds; round++) {
+      results.say(
+          row.name() + ": " + (round == 0 ? "warming up" : "round " + round + " of " + rounds));
+      measureAll(row, round, measureMachine());
     }
-    options.turns().take(measurements);
+  }
+
+  private void measureAll(Row row, int round, Map<String, Double> machine)
+      throws IOException, InterruptedException {
+    Turns turns = options.turns();
+    var measurements = new ArrayList<Turns.Measurement>();
+    for (Running each : inOrder(running, round)) {
+      measurements.add(
+          () -> {
+            measure(row, round, each, machine);
+            if (!turns.alternate()) {
+              deleteTopic(row, round, each);
+            }
+          });
+    }
+    turns.take(measurements);
+    if (turns.alternate()) {
+      for (Running each : running) {
+        deleteTopic(row, round, each);
+      }
+    }
   }
 
   private static <T> List<T> inOrder(List<T> contenders, int round) {
@@ -106,48 +128,55 @@ final class Rounds {
 
   private Map<String, Double> measureMachine() throws IOException, InterruptedException {
     MeasurementContext.settle();
-    Map<String, Double> machine = MachineBaseline.measure(scratch, options.seconds() / 10);
+    Map<String, Double> machine = MachineBaseline.measure(scratch);
     results.machine(machine);
+    MeasurementContext.settle();
     return machine;
   }
 
-  private Running start(String name, @Nullable Tls tls) throws IOException, InterruptedException {
+  private Running start(String name, @Nullable Tls tls, List<String> moreSettings)
+      throws IOException, InterruptedException {
     Path folder = Files.createDirectory(scratch.resolve(name));
-    Contender contender = Contender.named(name, options, folder, tls);
-    return new Running(name, contender, BrokerProcess.start(contender, folder), folder, tls);
+    Contender contender = Contender.named(name, options, folder, tls, moreSettings);
+    running.add(new Running(name, contender, BrokerProcess.start(contender, folder), folder, tls));
+    return running.getLast();
   }
 
-  private static void end(Running running) throws IOException, InterruptedException {
-    running.broker.close();
-    wipe(running.folder);
-    MeasurementContext.settle();
+  private void endAll() throws IOException, InterruptedException {
+    for (Running each : running) {
+      each.broker.close();
+      wipe(each.folder);
+      MeasurementContext.settle();
+    }
+    running.clear();
   }
 
-  private MeasurementContext stage(Running running, Map<String, Double> machine) {
-    var address = new InetSocketAddress("127.0.0.1", options.portOf(running.name));
+  private MeasurementContext stage(Running own, Row row, int round, Map<String, Double> machine) {
+    List<BrokerProcess> idle =
+        running.stream().filter(each -> !each.equals(own)).map(Running::broker).toList();
     return new MeasurementContext(
-        running.contender,
-        running.broker,
-        address,
-        running.tls,
+        own.contender,
+        own.broker,
+        new InetSocketAddress("127.0.0.1", options.portOf(own.name)),
+        own.tls,
         machine,
-        options.warmSeconds(),
-        options.seconds(),
+        new Meter(List.of(own.broker), idle, own.folder),
+        retention,
+        options.timing(row.isThroughput(), round),
         options.turns());
   }
 
-  private void measure(Row row, int round, Running running, Map<String, Double> machine)
+  private void measure(Row row, int round, Running own, Map<String, Double> machine)
       throws IOException, InterruptedException {
-    running.broker.profile(round == 0 ? null : options.profileOf(running.name));
+    own.broker.profile(round == 0 ? null : options.profileOf(own.name));
     try {
-      Map<String, Double> figures = row.measure(stage(running, machine), topic(row, round));
+      Map<String, Double> figures = row.measure(stage(own, row, round, machine), topic(row, round));
       if (round > 0) {
-        results.row(row.name(), running.contender.name(), figures);
+        results.row(row.name(), own.contender.name(), figures);
       }
-      MeasurementContext.settle();
-    } catch (IOException | UncheckedIOException | IllegalStateException failed) {
-      results.failure(row.name(), running.contender.name(), failed);
-      Files.copy(running.folder.resolve("broker.log"), System.err);
+    } catch (IOException | UncheckedIOException | IllegalStateException | KafkaException failed) {
+      results.failure(row.name(), own.contender.name(), failed);
+      Files.copy(own.folder.resolve("broker.log"), System.err);
     }
   }
 
@@ -155,34 +184,27 @@ final class Rounds {
     return "row" + options.rows().indexOf(row) + "-" + round;
   }
 
-  /// Waits until the brokers are through with it.
-  private void deleteTopics(List<Row> rows, int round, List<Running> all)
+  /// Waits until the broker and the disk have finished with the deletion.
+  private void deleteTopic(Row row, int round, Running own)
       throws IOException, InterruptedException {
-    List<String> topics = rows.stream().map(row -> topic(row, round)).toList();
-    for (Running running : all) {
-      if (running.broker.isAlive()) {
-        stage(running, Map.of()).once(Requests.deleteTopics(topics), Responses::deleted);
-      }
+    if (own.broker.isAlive()) {
+      stage(own, row, round, Map.of())
+          .once(Requests.deleteTopics(List.of(topic(row, round))), Responses::deleted);
+      do {
+        MeasurementContext.pause(DELETION_POLL_SECONDS);
+      } while (isDeleting(own.broker, own.folder));
     }
-    do {
-      MeasurementContext.pause(DELETION_SECONDS);
-    } while (isDeleting(all));
-  }
-
-  private static boolean isDeleting(List<Running> all) throws IOException {
-    for (Running running : all) {
-      if (running.broker.isAlive()
-          && (isDeleting(running.folder) || running.broker.holdsDeletedSegment())) {
-        return true;
-      }
-    }
-    return false;
+    MeasurementContext.settle();
   }
 
   /// Both brokers rename the folder of a partition before they delete it.
-  static boolean isDeleting(Path brokerFolder) throws IOException {
+  static boolean isDeleting(BrokerProcess broker, Path brokerFolder) throws IOException {
+    if (!broker.isAlive()) {
+      return false;
+    }
     try (Stream<Path> folders = Files.list(brokerFolder.resolve("data"))) {
-      return folders.anyMatch(folder -> folder.toString().matches(".*[-.]deleted?"));
+      return folders.anyMatch(folder -> folder.toString().matches(".*[-.]deleted?"))
+          || broker.holdsDeletedSegment();
     }
   }
 

@@ -8,6 +8,8 @@ import java.util.Map;
 /// table.
 interface Row {
 
+  String MB_PER_SECOND = "MB/s";
+  String RECORDS_PER_SECOND = "records/s";
   String CPU_PER_GB = "CPU s/GB";
 
   /// In the table and for `--rows`.
@@ -15,6 +17,11 @@ interface Row {
 
   /// Whether it needs a broker that has done nothing yet.
   default boolean isFresh() {
+    return false;
+  }
+
+  /// Whether it measures a rate, which takes longer to become steady than a latency.
+  default boolean isThroughput() {
     return false;
   }
 

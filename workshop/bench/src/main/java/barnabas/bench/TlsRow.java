@@ -12,6 +12,11 @@ record TlsRow(Row load) implements Row {
   }
 
   @Override
+  public boolean isThroughput() {
+    return load.isThroughput();
+  }
+
+  @Override
   public Map<String, Double> measure(MeasurementContext stage, String topic)
       throws IOException, InterruptedException {
     return load.measure(stage, topic);

@@ -24,18 +24,17 @@ public final class MachineBaseline {
   private static final int FILE_BYTES = 64 << 20;
   private static final int PIECE_BYTES = 1 << 20;
   private static final int MESSAGE_BYTES = 100;
+  private static final long NANOS_EACH = 200_000_000;
 
   private final Path file;
-  private final long nanosEach;
   private final Map<String, Double> figures = new LinkedHashMap<>();
 
-  private MachineBaseline(Path folder, double secondsEach) {
+  private MachineBaseline(Path folder) {
     this.file = folder.resolve("machine");
-    this.nanosEach = (long) (secondsEach * 1e9);
   }
 
-  public static Map<String, Double> measure(Path folder, double secondsEach) throws IOException {
-    var machine = new MachineBaseline(folder, secondsEach);
+  public static Map<String, Double> measure(Path folder) throws IOException {
+    var machine = new MachineBaseline(folder);
     machine.syncedWrites();
     machine.syncedAppends();
     machine.loopback();
@@ -86,7 +85,7 @@ public final class MachineBaseline {
   private Latencies writes(FileChannel channel, ByteBuffer piece) throws IOException {
     var each = new Latencies();
     long at = 0;
-    for (long now = System.nanoTime(), end = now + nanosEach; now < end; ) {
+    for (long now = System.nanoTime(), end = now + NANOS_EACH; now < end; ) {
       channel.write(piece.rewind(), at);
       at = (at + piece.limit()) % FILE_BYTES;
       long written = System.nanoTime();
@@ -100,7 +99,7 @@ public final class MachineBaseline {
     ByteBuffer message = ByteBuffer.allocateDirect(MESSAGE_BYTES);
     try (SocketChannel channel = peer(true)) {
       var each = new Latencies();
-      for (long now = System.nanoTime(), end = now + nanosEach; now < end; ) {
+      for (long now = System.nanoTime(), end = now + NANOS_EACH; now < end; ) {
         channel.write(message.clear());
         message.clear();
         while (message.hasRemaining()) {
@@ -131,7 +130,7 @@ public final class MachineBaseline {
     long began = System.nanoTime();
     long now = began;
     long bytes = 0;
-    while (now < began + nanosEach) {
+    while (now < began + NANOS_EACH) {
       bytes += transfer.from(bytes);
       now = System.nanoTime();
     }

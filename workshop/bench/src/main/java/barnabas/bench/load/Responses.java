@@ -39,8 +39,10 @@ public final class Responses {
   public static void deleted(ByteBuffer answer) {
     short version = Requests.DELETE_TOPICS_VERSION;
     new DeleteTopicsResponseData(body(answer, ApiKeys.DELETE_TOPICS, version), version)
-        .responses()
-        .forEach(one -> refuse(one.errorCode(), one.errorMessage()));
+        .responses().stream()
+            // A row that has failed may not have created its topic.
+            .filter(one -> one.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
+            .forEach(one -> refuse(one.errorCode(), one.errorMessage()));
   }
 
   public static void altered(ByteBuffer answer) {
