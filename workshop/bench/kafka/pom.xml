@@ -13,12 +13,6 @@
       <artifactId>kafka_2.13</artifactId>
       <version>4.4.0</version>
     </dependency>
-    <!-- ProducerPerformance. -->
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-tools</artifactId>
-      <version>4.4.0</version>
-    </dependency>
     <!-- Shows why a broker fails. -->
     <dependency>
       <groupId>org.slf4j</groupId>

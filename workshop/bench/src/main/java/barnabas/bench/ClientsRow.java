@@ -5,13 +5,18 @@ import barnabas.bench.load.Reader;
 import barnabas.bench.load.SteadyProducer;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /// Measures end-to-end latency with Kafka's Java clients at their defaults: one producer at a
 /// steady rate, and several groups that each consume all records.
-record ClientsRow(String name, int recordsPerSecond, int groups) implements Row {
+///
+/// @param producerSettings that differ from the defaults
+record ClientsRow(
+    String name, int recordsPerSecond, int groups, Map<String, String> producerSettings)
+    implements Row {
   private static final int PARTITIONS = 6;
 
   /// The 99.9th percentile needs many records.
@@ -22,7 +27,9 @@ record ClientsRow(String name, int recordsPerSecond, int groups) implements Row 
       throws IOException, InterruptedException {
     stage.createEmpty(topic, PARTITIONS, Map.of());
     var readers = new ArrayList<Reader>();
-    try (var producer = new SteadyProducer(stage.bootstrapServers(), topic, recordsPerSecond)) {
+    var settings = new HashMap<String, Object>(producerSettings);
+    settings.put("bootstrap.servers", stage.bootstrapServers());
+    try (var producer = new SteadyProducer(settings, topic, recordsPerSecond, 0)) {
       for (int i = 0; i < groups; i++) {
         readers.add(new Reader(stage.bootstrapServers(), topic, topic + "-group" + i));
       }
@@ -30,11 +37,11 @@ record ClientsRow(String name, int recordsPerSecond, int groups) implements Row 
         reader.await(1);
       }
       MeasurementContext.pause(stage.warmSeconds());
-      stage.broker().beginMeasuring();
+      Meter.Reading before = stage.meter().begin();
       readers.forEach(Reader::beginMeasuring);
       double seconds = stage.seconds() * TIMES_AS_LONG;
       MeasurementContext.pause(seconds);
-      double cpuSeconds = stage.broker().endMeasuring();
+      double cpuSeconds = stage.meter().end(before).cpuSeconds();
       return figures(finish(readers, producer.finish()), cpuSeconds / seconds);
     } finally {
       readers.forEach(Reader::close);

@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 /// periodically, so timing starts when the broker begins to read the log. It stops when most of the
 /// log is gone.
 final class CompactionRow implements Row {
+  static final String P99_BESIDE = "p99 ms of a concurrent producer";
+
   private static final int REQUESTS = 100;
   private static final int KEYS_EACH = 900;
   private static final int VALUE_BYTES = 1_000;
@@ -56,17 +58,17 @@ final class CompactionRow implements Row {
       stage.once(Requests.configure(topic, "cleanup.policy", "compact"), Responses::altered);
       awaitReading(stage);
       producer.takeAcknowledged();
-      stage.broker().beginMeasuring();
+      Meter.Reading reading = stage.meter().begin();
       long began = System.nanoTime();
       long left = awaitCleaned(stage, topic, (long) (before * SHARE_LEFT));
       double seconds = (System.nanoTime() - began) / 1e9;
-      double cpuSeconds = stage.broker().endMeasuring();
+      double cpuSeconds = stage.meter().end(reading).cpuSeconds();
       double besideMicros = producer.takeAcknowledged().micros(0.99);
       producer.finish();
       var figures = new LinkedHashMap<String, Double>();
-      figures.put("MB/s", (before - left) / 1e6 / seconds);
+      figures.put(MB_PER_SECOND, (before - left) / 1e6 / seconds);
       figures.put(CPU_PER_GB, cpuSeconds / ((before - left) / 1e9));
-      figures.put("p99 ms of a concurrent producer", besideMicros / 1e3);
+      figures.put(P99_BESIDE, besideMicros / 1e3);
       figures.put("p99 ms of that producer before", quietMicros / 1e3);
       return figures;
     }

@@ -39,6 +39,11 @@ public final class Main {
     new Rounds(options, scratch, results).run();
     new ClusterRounds(options, scratch, results).run();
     results.print(System.out);
+    Targets.print(Targets.all(), results, System.out);
+    Path chart = options.chart();
+    if (chart != null) {
+      Files.writeString(chart, HeadlineChart.of(results));
+    }
     Path picture = options.curves();
     if (picture != null && results.isComplete()) {
       Files.writeString(picture, Plot.of(Curve.all(), results));

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param only names of the contenders
 /// @param profile file for a recording of Barnabas
 /// @param curves file for the picture of the curves, which are measured in place of the table
+/// @param chart file for the picture of the headline figures
 /// @param stored the results of earlier runs, to which this run adds
 record Options(
     String launcher,
@@ -46,12 +47,19 @@ record Options(
     int port,
     @Nullable Path profile,
     @Nullable Path curves,
+    @Nullable Path chart,
     @Nullable ResultsFile stored) {
 
   /// For clients, for Apache Kafka's controller, and for clients with TLS.
   static final int PORTS_OF_LONE_BROKER = 3;
 
-  private static final int ROUNDS = 5;
+  private static final int ROUNDS = 3;
+  private static final int HEADLINE_ROUNDS = 5;
+
+  /// Values of `--rows`: the rows that have a target, and no row.
+  private static final String TARGETS = "targets";
+
+  private static final String NONE = "none";
 
   /// A shorter measurement is a trial, for which filling a topic would take too long.
   private static final double SUSTAINED_SECONDS_MIN = 10;
@@ -75,6 +83,7 @@ record Options(
           "profile",
           "curves",
           "results",
+          "chart",
           "soak",
           "nodes",
           "kills",
@@ -116,23 +125,11 @@ record Options(
     boolean soak = given.containsKey("soak");
     List<ClusterRow> clusterRows = clusterRows(given);
     List<Row> rows = clusterRows.isEmpty() ? rows(given) : List.of();
+    if (TARGETS.equals(given.get("rows")) && !given.containsKey("nodes")) {
+      clusterRows = chosen(ClusterRow.all(), ClusterRow::name, TARGETS);
+    }
     if (profile != null && rows.size() != 1) {
       throw new IllegalArgumentException("--profile needs exactly one row, not " + rows.size());
-    }
-    List<String> only =
-        List.of(
-            given
-                .getOrDefault("only", soak ? "barnabas" : "kafka,barnabas")
-                .toLowerCase(Locale.ROOT)
-                .split(","));
-    for (String contender : only) {
-      if (!Contender.NAMES.containsKey(contender)) {
-        throw new IllegalArgumentException(
-            "--only knows " + String.join(", ", new TreeSet<>(Contender.NAMES.keySet())));
-      }
-      if (only.indexOf(contender) != only.lastIndexOf(contender)) {
-        throw new IllegalArgumentException("--only names " + contender + " twice");
-      }
     }
     return new Options(
         launcher,
@@ -148,11 +145,26 @@ record Options(
         rows,
         clusterRows,
         count("kills", given.getOrDefault("kills", "10")),
-        only,
+        only(given.getOrDefault("only", soak ? "barnabas" : "kafka,barnabas")),
         count("port", given.getOrDefault("port", "29092")),
         profile == null ? null : output(profile),
         curves == null ? null : output(curves),
+        given.containsKey("chart") ? output(given.get("chart")) : null,
         given.containsKey("results") ? new ResultsFile(output(given.get("results"))) : null);
+  }
+
+  private static List<String> only(String text) {
+    List<String> only = List.of(text.toLowerCase(Locale.ROOT).split(",", -1));
+    for (String contender : only) {
+      if (!Contender.NAMES.containsKey(contender)) {
+        throw new IllegalArgumentException(
+            "--only knows " + String.join(", ", new TreeSet<>(Contender.NAMES.keySet())));
+      }
+      if (only.indexOf(contender) != only.lastIndexOf(contender)) {
+        throw new IllegalArgumentException("--only names " + contender + " twice");
+      }
+    }
+    return only;
   }
 
   private static OptionalInt rounds(Map<String, String> given) {
@@ -165,7 +177,7 @@ record Options(
   }
 
   int roundsOf(String row) {
-    return rounds.orElse(ROUNDS);
+    return rounds.orElse(Targets.HEADLINE_ROWS.contains(row) ? HEADLINE_ROUNDS : ROUNDS);
   }
 
   /// Round 0 is the warm-up round, whose figures are not counted.
@@ -175,10 +187,8 @@ record Options(
 
   Timing timing(boolean isThroughput, int round) {
     double wanted = isThroughput ? throughputSeconds : seconds;
-    if (round == 0) {
-      return new Timing(warmSeconds, Math.min(wanted, SUSTAINED_SECONDS_MIN), false);
-    }
-    boolean isSustained = isThroughput && wanted >= SUSTAINED_SECONDS_MIN && !turns.alternate();
+    boolean isSustained =
+        isThroughput && round > 0 && wanted >= SUSTAINED_SECONDS_MIN && !turns.alternate();
     return new Timing(warmSeconds, wanted, isSustained);
   }
 
@@ -284,6 +294,9 @@ record Options(
   }
 
   private static List<Row> named(String text) {
+    if (text.equals(NONE)) {
+      return List.of();
+    }
     boolean inTable = Row.all().stream().anyMatch(row -> matches(row.name(), text));
     return chosen(inTable ? Row.all() : Curve.rows(), Row::name, text);
   }
@@ -297,6 +310,8 @@ record Options(
   }
 
   private static boolean matches(String name, String text) {
-    return Stream.of(text.split("\\|")).anyMatch(name::contains);
+    return text.equals(TARGETS)
+        ? Targets.include(name)
+        : Stream.of(text.split("\\|")).anyMatch(name::contains);
   }
 }

@@ -3,7 +3,6 @@ package barnabas.bench;
 import java.math.BigDecimal;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Locale;
 
 /// Draws [Curve]s as one SVG picture: a panel each, both axes logarithmic, a line for each broker
 /// under comparison.
@@ -14,38 +13,33 @@ final class Plot {
   private static final int PANEL_HEIGHT = 290;
   private static final int MARGIN = 55;
   private static final int LEGEND_WIDTH = 150;
-  private static final List<String> COLOURS = List.of("#b35806", "#2166ac", "#1b7837", "#762a83");
 
   private final Results results;
-  private final StringBuilder svg = new StringBuilder();
+  private final Svg svg;
 
-  private Plot(Results results) {
+  private Plot(Results results, int panels) {
     this.results = results;
+    this.svg =
+        new Svg(COLUMNS * PANEL_WIDTH, Math.ceilDiv(panels, COLUMNS) * PANEL_HEIGHT, "middle");
   }
 
   static String of(List<Curve> curves, Results results) {
-    return new Plot(results).draw(curves);
+    return new Plot(results, curves.size()).draw(curves);
   }
 
   private String draw(List<Curve> curves) {
-    add(
-        "<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d'"
-            + " font-family='sans-serif' font-size='12' text-anchor='middle'>",
-        COLUMNS * PANEL_WIDTH, Math.ceilDiv(curves.size(), COLUMNS) * PANEL_HEIGHT);
-    add("<rect width='100%%' height='100%%' fill='white'/>");
     List<String> contenders = results.contenders();
     for (int i = 0; i < contenders.size(); i++) {
-      text(MARGIN + i * LEGEND_WIDTH, 15, COLOURS.get(i), "● " + contenders.get(i));
+      svg.text(MARGIN + i * LEGEND_WIDTH, 15, Svg.COLOURS.get(i), "● " + contenders.get(i));
     }
     for (int i = 0; i < curves.size(); i++) {
-      add(
+      svg.add(
           "<g transform='translate(%d %d)'>",
           i % COLUMNS * PANEL_WIDTH, i / COLUMNS * PANEL_HEIGHT);
       panel(curves.get(i), contenders);
-      add("</g>");
+      svg.add("</g>");
     }
-    add("</svg>");
-    return svg.toString();
+    return svg.finish();
   }
 
   private void panel(Curve curve, List<String> contenders) {
@@ -60,45 +54,39 @@ final class Plot {
     var y = new Axis(Math.pow(10, lowest), Math.pow(10, highest), bottom, MARGIN);
     var x =
         new Axis(curve.points().getFirst().size(), curve.points().getLast().size(), MARGIN, right);
-    text(
+    svg.text(
         PANEL_WIDTH / 2,
         MARGIN - 15,
         "black",
         curve.load() + ": " + curve.unit() + " (less is better)");
-    text(PANEL_WIDTH / 2, bottom + 35, "black", curve.axis());
+    svg.text(PANEL_WIDTH / 2, bottom + 35, "black", curve.axis());
     for (int power = lowest; power <= highest; power++) {
       int at = y.place(Math.pow(10, power));
-      add("<path d='M%d %d H%d' stroke='#ccc'/>", MARGIN, at, right);
-      text(MARGIN / 2, at + 4, "gray", BigDecimal.ONE.scaleByPowerOfTen(power).toPlainString());
+      svg.add("<path d='M%d %d H%d' stroke='#ccc'/>", MARGIN, at, right);
+      svg.text(MARGIN / 2, at + 4, "gray", BigDecimal.ONE.scaleByPowerOfTen(power).toPlainString());
     }
     for (Curve.Point point : curve.points()) {
-      text(x.place(point.size()), bottom + 18, "gray", String.valueOf(point.size()));
+      svg.text(x.place(point.size()), bottom + 18, "gray", String.valueOf(point.size()));
     }
     for (int i = 0; i < contenders.size(); i++) {
       var line = new StringBuilder();
       for (Curve.Point point : curve.points()) {
         double cost = cost(curve, point, contenders.get(i));
         line.append(x.place(point.size())).append(',').append(y.place(cost)).append(' ');
-        text(
+        svg.text(
             x.place(point.size()),
             y.place(cost) + (i == 0 ? -6 : 15),
-            COLOURS.get(i),
+            Svg.COLOURS.get(i),
             Results.number(cost));
       }
-      add("<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>", line, COLOURS.get(i));
+      svg.add(
+          "<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>",
+          line, Svg.COLOURS.get(i));
     }
   }
 
   private double cost(Curve curve, Curve.Point point, String contender) {
     return results.median(point.row().name(), curve.unit(), contender);
-  }
-
-  private void text(int x, int y, String colour, String message) {
-    add("<text x='%d' y='%d' fill='%s'>%s</text>", x, y, colour, message);
-  }
-
-  private void add(String element, Object... values) {
-    svg.append(String.format(Locale.ROOT, element, values)).append('\n');
   }
 
   /// Maps values to pixels by their logarithm.

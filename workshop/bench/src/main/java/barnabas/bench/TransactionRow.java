@@ -36,11 +36,11 @@ record TransactionRow(String name, int producers) implements Row {
         all.getLast().initTransactions();
       }
       load(threads, all, topic, stage.warmSeconds());
-      stage.broker().beginMeasuring();
+      Meter.Reading before = stage.meter().begin();
       long began = System.nanoTime();
       Latencies latencies = load(threads, all, topic, stage.seconds());
       double seconds = (System.nanoTime() - began) / 1e9;
-      double cpuSeconds = stage.broker().endMeasuring();
+      double cpuSeconds = stage.meter().end(before).cpuSeconds();
       var figures = new LinkedHashMap<String, Double>();
       figures.put("transactions/s", latencies.count() / seconds);
       figures.put("CPU µs/transaction", cpuSeconds * 1e6 / latencies.count());

@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -29,7 +32,7 @@ public final class Requests {
   static final short CREATE_TOPICS_VERSION = 7;
   static final short DELETE_TOPICS_VERSION = 5;
   static final short ALTER_CONFIGS_VERSION = 1;
-
+  static final short METADATA_VERSION = 12;
   static final short LOG_DIRS_VERSION = 4;
 
   private static final int TIMEOUT_MS = 60_000;
@@ -86,12 +89,21 @@ public final class Requests {
   /// Produces a batch to each of some partitions, with acks=all and no idempotence.
   public static ByteBuffer produce(
       String topic, int firstPartition, int partitions, MemoryRecords batch) {
+    return produce(
+        topic,
+        IntStream.range(firstPartition, firstPartition + partitions).boxed().toList(),
+        _ -> batch);
+  }
+
+  /// The same for any partitions, each with its own batch.
+  static ByteBuffer produce(
+      String topic, List<Integer> partitions, IntFunction<MemoryRecords> batch) {
     var data = new ArrayList<ProduceRequestData.PartitionProduceData>();
-    for (int i = 0; i < partitions; i++) {
+    for (int partition : partitions) {
       data.add(
           new ProduceRequestData.PartitionProduceData()
-              .setIndex(firstPartition + i)
-              .setRecords(batch));
+              .setIndex(partition)
+              .setRecords(batch.apply(partition)));
     }
     var topics = new ProduceRequestData.TopicProduceDataCollection();
     topics.add(new ProduceRequestData.TopicProduceData().setName(topic).setPartitionData(data));
@@ -105,25 +117,42 @@ public final class Requests {
   ///
   /// @param bytesMax of each partition
   public static ByteBuffer fetch(String topic, int partitions, long offset, int bytesMax) {
+    return direct(
+        fetch(topic, IntStream.range(0, partitions).boxed().toList(), _ -> offset, bytesMax));
+  }
+
+  /// The same for any partitions, each from its own offset. It is sent once, so it is on the heap.
+  static ByteBuffer fetch(
+      String topic, List<Integer> partitions, IntToLongFunction offset, int bytesMax) {
     var data = new ArrayList<FetchRequestData.FetchPartition>();
-    for (int i = 0; i < partitions; i++) {
+    for (int partition : partitions) {
       data.add(
           new FetchRequestData.FetchPartition()
-              .setPartition(i)
-              .setFetchOffset(offset)
+              .setPartition(partition)
+              .setFetchOffset(offset.applyAsLong(partition))
               .setPartitionMaxBytes(bytesMax));
     }
-    return frame(
+    return heapFrame(
         ApiKeys.FETCH,
         FETCH_VERSION,
         new FetchRequestData()
-            .setMaxBytes(bytesMax * partitions)
+            .setMaxBytes(bytesMax * partitions.size())
             .setMinBytes(1)
             .setMaxWaitMs(500)
             .setSessionId(0)
             .setSessionEpoch(-1)
             .setTopics(
                 List.of(new FetchRequestData.FetchTopic().setTopic(topic).setPartitions(data))));
+  }
+
+  /// Asks for the leaders of a topic.
+  static ByteBuffer metadata(String topic) {
+    return frame(
+        ApiKeys.METADATA,
+        METADATA_VERSION,
+        new MetadataRequestData()
+            .setAllowAutoTopicCreation(false)
+            .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic))));
   }
 
   /// Asks how large a topic's only partition is.
@@ -164,6 +193,15 @@ public final class Requests {
   }
 
   private static ByteBuffer frame(ApiKeys key, short version, ApiMessage body) {
+    return direct(heapFrame(key, version, body));
+  }
+
+  /// A socket writes a direct buffer without copying it first.
+  private static ByteBuffer direct(ByteBuffer frame) {
+    return ByteBuffer.allocateDirect(frame.remaining()).put(frame).flip();
+  }
+
+  private static ByteBuffer heapFrame(ApiKeys key, short version, ApiMessage body) {
     short headerVersion = key.requestHeaderVersion(version);
     var header =
         new RequestHeaderData()
@@ -173,7 +211,7 @@ public final class Requests {
             .setClientId("bench");
     ByteBuffer head = MessageUtil.toByteBufferAccessor(header, headerVersion).buffer();
     ByteBuffer rest = MessageUtil.toByteBufferAccessor(body, version).buffer();
-    ByteBuffer all = ByteBuffer.allocateDirect(4 + head.remaining() + rest.remaining());
+    ByteBuffer all = ByteBuffer.allocate(4 + head.remaining() + rest.remaining());
     all.putInt(head.remaining() + rest.remaining()).put(head).put(rest).flip();
     return all;
   }

@@ -1,11 +1,13 @@
 package barnabas.bench.load;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -115,7 +117,21 @@ public final class Responses {
     return new ExpectedResponse(bytes / 8, bytes * 5 / 4, error, firstPartition + Integer.BYTES);
   }
 
-  private static ByteBufferAccessor body(ByteBuffer answer, ApiKeys key, short version) {
+  /// The partitions that the broker on this port leads, in ascending order.
+  static List<Integer> ledBy(ByteBuffer answer, int port) {
+    short version = Requests.METADATA_VERSION;
+    var data = new MetadataResponseData(body(answer, ApiKeys.METADATA, version), version);
+    List<Integer> ids =
+        data.brokers().stream().filter(one -> one.port() == port).map(one -> one.nodeId()).toList();
+    return data.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .filter(partition -> ids.contains(partition.leaderId()))
+        .map(partition -> partition.partitionIndex())
+        .sorted()
+        .toList();
+  }
+
+  static ByteBufferAccessor body(ByteBuffer answer, ApiKeys key, short version) {
     answer.position(key.responseHeaderVersion(version) >= 1 ? HEADER_BYTES : Integer.BYTES);
     return new ByteBufferAccessor(answer);
   }

@@ -35,12 +35,15 @@ public final class SteadyProducer implements AutoCloseable {
 
   /// @param keys how many different keys the records have; 0 for records without keys
   public SteadyProducer(String bootstrapServers, String topic, int recordsPerSecond, int keys) {
+    this(Map.of("bootstrap.servers", bootstrapServers), topic, recordsPerSecond, keys);
+  }
+
+  /// The same with other settings than the defaults.
+  public SteadyProducer(
+      Map<String, Object> settings, String topic, int recordsPerSecond, int keys) {
     this.keys = keys;
     this.producer =
-        new KafkaProducer<>(
-            Map.of("bootstrap.servers", bootstrapServers),
-            new ByteArraySerializer(),
-            new ByteArraySerializer());
+        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     this.topic = topic;
     this.intervalNanos = 1_000_000_000 / recordsPerSecond;
     this.thread = Thread.ofPlatform().name("steady producer").start(this::send);
@@ -60,9 +63,10 @@ public final class SteadyProducer implements AutoCloseable {
       byte[] value = new byte[RECORD_BYTES];
       ByteBuffer.wrap(value).putLong(due);
       byte[] key = keys == 0 ? null : ByteBuffer.allocate(Long.BYTES).putLong(sent % keys).array();
-      producer.send(
-          new ProducerRecord<>(topic, key, value),
-          (place, failed) -> acknowledged(place, due, failed));
+      var _ =
+          producer.send(
+              new ProducerRecord<>(topic, key, value),
+              (place, failed) -> acknowledged(place, due, failed));
       sent++;
     }
   }

@@ -1,0 +1,55 @@
+package barnabas.bench;
+
+import barnabas.bench.load.SaturatingProducer;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/// Measures one of Kafka's Java producers with default settings, unthrottled.
+record KafkaProducerRow(int valueBytes, int partitions, String compression) implements Row {
+  static final String CPU_PER_RECORD = "CPU µs/record";
+  static final int KIB = 1 << 10;
+
+  /// Without compression.
+  KafkaProducerRow(int valueBytes, int partitions) {
+    this(valueBytes, partitions, "none");
+  }
+
+  @Override
+  public String name() {
+    return "Kafka's producer, %s, %s%s"
+        .formatted(
+            valueBytes % KIB == 0 ? valueBytes / KIB + " KiB" : valueBytes + " B",
+            compression.equals("none") ? "" : compression + ", ",
+            partitions == 1
+                ? "one partition"
+                : String.format(Locale.ROOT, "%,d partitions", partitions));
+  }
+
+  @Override
+  public boolean isThroughput() {
+    return true;
+  }
+
+  @Override
+  public Map<String, Double> measure(MeasurementContext stage, String topic)
+      throws IOException, InterruptedException {
+    stage.createFilled(topic, partitions);
+    try (var producer =
+        new SaturatingProducer(stage.bootstrapServers(), topic, valueBytes, compression)) {
+      producer.send(stage.warmSeconds());
+      Meter.Reading before = stage.meter().begin();
+      producer.takeLatencies();
+      long records = producer.send(stage.seconds());
+      Meter.Usage usage = stage.meter().end(before);
+      var figures = new LinkedHashMap<String, Double>();
+      figures.put(RECORDS_PER_SECOND, records / usage.seconds());
+      figures.put(CPU_PER_RECORD, usage.cpuSeconds() * 1e6 / records);
+      figures.put("p99 ms", producer.takeLatencies().micros(0.99) / 1e3);
+      usage.addProduceFigures(figures, (double) records * valueBytes);
+      producer.finish();
+      return figures;
+    }
+  }
+}

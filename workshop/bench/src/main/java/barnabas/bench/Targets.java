@@ -1,0 +1,109 @@
+package barnabas.bench;
+
+import static barnabas.bench.Meter.WRITTEN_PER_BYTE;
+import static barnabas.bench.Row.CPU_PER_GB;
+import static barnabas.bench.Row.MB_PER_SECOND;
+import static barnabas.bench.Row.RECORDS_PER_SECOND;
+import static barnabas.bench.Target.Bound.AT_LEAST;
+import static barnabas.bench.Target.Bound.AT_MOST;
+
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The performance that Barnabas must reach with its default (synced) against Apache Kafka with its
+/// default (not synced), and the table that shows whether it does.
+final class Targets {
+  static final String SIX_BATCHES = "four connections, 15 KiB to each of six partitions";
+  static final String PIPELINED = "one connection, 15 KiB, five in flight";
+  static final String LARGE_BATCHES = "four connections, 900 KiB";
+  static final String FIFTY_CONNECTIONS = "50 connections, 100 B";
+  static final String END_TO_END = "end to end, linger.ms=0, 10,000 records/s of 1 KiB";
+
+  /// The rows that are measured in more rounds than the others.
+  static final List<String> HEADLINE_ROWS = List.of(SIX_BATCHES, PIPELINED, LARGE_BATCHES);
+
+  static List<Target> all() {
+    var all = new ArrayList<Target>();
+    all.add(ratio(SIX_BATCHES, MB_PER_SECOND, AT_LEAST, 1.8));
+    all.add(ratio(SIX_BATCHES, CPU_PER_GB, AT_MOST, 0.45));
+    all.add(ratio(PIPELINED, MB_PER_SECOND, AT_LEAST, 1.5));
+    all.add(ratio(LARGE_BATCHES, MB_PER_SECOND, AT_LEAST, 2));
+    all.add(ratio(LARGE_BATCHES, CPU_PER_GB, AT_MOST, 0.4));
+    for (int valueBytes : List.of(100, KafkaProducerRow.KIB)) {
+      all.add(ratio(new KafkaProducerRow(valueBytes, 1).name(), RECORDS_PER_SECOND, AT_LEAST, 1.4));
+      for (int partitions : List.of(6, 100, 1_000)) {
+        String row = new KafkaProducerRow(valueBytes, partitions).name();
+        all.add(ratio(row, RECORDS_PER_SECOND, AT_LEAST, 1));
+        all.add(ratio(row, KafkaProducerRow.CPU_PER_RECORD, AT_MOST, 0.55));
+        all.add(ratio(row, "p99 ms", AT_MOST, 1));
+      }
+    }
+    for (String row : List.of(FIFTY_CONNECTIONS, "50 connections, 100 partitions, 100 B")) {
+      all.add(ratio(row, ProduceRow.REQUESTS_PER_SECOND, AT_LEAST, 1.4));
+    }
+    for (String unit : List.of("p50 ms", "p99 ms", "p99.9 ms")) {
+      all.add(ratio(END_TO_END, unit, AT_MOST, 0.9));
+    }
+    all.add(absolute("one connection, 100 B", ProduceRow.ABOVE_SYNC, AT_MOST, 60));
+    all.add(ratio("TLS: produce 6 x 15 KiB, four clients", CPU_PER_GB, AT_MOST, 0.7));
+    for (ConsumerRow.Position position : ConsumerRow.Position.values()) {
+      all.add(ratio(new ConsumerRow(position).name(), MB_PER_SECOND, AT_LEAST, 1));
+    }
+    all.add(absolute(LARGE_BATCHES, WRITTEN_PER_BYTE, AT_MOST, 1.15));
+    for (String row :
+        List.of(PIPELINED, SIX_BATCHES, "15 KiB to each of 100 partitions, four connections")) {
+      all.add(absolute(row, WRITTEN_PER_BYTE, AT_MOST, 2.2));
+    }
+    all.add(ratio(new CompactionRow().name(), MB_PER_SECOND, AT_LEAST, 1));
+    all.add(ratio(new CompactionRow().name(), CompactionRow.P99_BESIDE, AT_MOST, 1));
+    all.add(
+        absolute("RF 3, 100-B records in batches of 15 KiB", RECORDS_PER_SECOND, AT_LEAST, 1e6));
+    all.add(absolute(new NodeLossRow().name(), RECORDS_PER_SECOND, AT_LEAST, 500_000));
+    all.add(ratio(SIX_BATCHES, ProduceRow.RESIDENT, AT_MOST, 0.33));
+    return all;
+  }
+
+  /// Whether this row has a target.
+  static boolean include(String row) {
+    return all().stream().anyMatch(target -> target.row().equals(row));
+  }
+
+  /// Prints the targets that were measured, if there are any, and how many hold.
+  static void print(List<Target> targets, Results results, PrintStream out) {
+    List<Target> measured =
+        targets.stream().filter(target -> !Double.isNaN(target.value(results))).toList();
+    if (measured.isEmpty()) {
+      return;
+    }
+    out.println();
+    out.println("| target | Apache Kafka | Barnabas | ratio | must | holds |");
+    out.println("|---|---|---|---|---|---|");
+    for (Target target : measured) {
+      double kafka = results.median(target.row(), target.unit(), Contender.KAFKA);
+      out.printf(
+          "| %s, %s | %s | %s | %s | %s | %s |%n",
+          target.row(),
+          target.unit(),
+          Double.isNaN(kafka) ? "–" : Results.number(kafka),
+          Results.number(results.median(target.row(), target.unit(), Contender.BARNABAS)),
+          target.isRatio() ? "×%.2f".formatted(target.value(results)) : "–",
+          target.mustText(),
+          target.holds(results) ? "yes" : "**no**");
+    }
+    long holding = measured.stream().filter(target -> target.holds(results)).count();
+    out.printf(
+        "%nTargets: %d met, %d missed, %d not measured.%n",
+        holding, measured.size() - holding, targets.size() - measured.size());
+  }
+
+  private static Target ratio(String row, String unit, Target.Bound bound, double must) {
+    return new Target(row, unit, true, bound, must);
+  }
+
+  private static Target absolute(String row, String unit, Target.Bound bound, double must) {
+    return new Target(row, unit, false, bound, must);
+  }
+
+  private Targets() {}
+}
