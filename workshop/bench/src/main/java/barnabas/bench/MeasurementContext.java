@@ -52,10 +52,15 @@ record MeasurementContext(
   }
 
   /// Creates a topic with [Retention], and fills it if the measurement is sustained.
-  void createFilled(String topic, int partitions) throws IOException {
+  void createFilled(String topic, int partitions) throws IOException, InterruptedException {
     create(topic, partitions, retention.topicConfigs(partitions));
     if (timing.isSustained()) {
       Retention.fill(address, topic, 0, partitions, retention.bytes());
+      if (!retention.fillClosesSegments(partitions)) {
+        // Apache Kafka syncs a segment when it closes it. Here the whole fill is still dirty, and
+        // its write-back would be charged to the measurement.
+        settle();
+      }
     }
   }
 

@@ -58,6 +58,11 @@ record Retention(long bytes) {
         "file.delete.delay.ms", "1000");
   }
 
+  /// Whether a partition retains more than one segment holds.
+  boolean fillClosesSegments(int partitions) {
+    return bytes / partitions > SEGMENT_BYTES_MIN;
+  }
+
   /// Writes to consecutive partitions of one leader, evenly and as fast as possible.
   ///
   /// @param bytes over all these partitions
