@@ -41,4 +41,22 @@ public interface Connection {
 
   /// Closes immediately and discards queued data. The handler gets `closed` once, now or later.
   void close(String reason);
+
+  /// Takes the connection off its loop, so that it can continue on another one. The handler gets no
+  /// further events and must not use this object again. The peer notices nothing.
+  ///
+  /// @return null, and nothing has changed, if the connection is closed, has [#queuedBytes] or
+  ///   cannot move
+  default @Nullable Detached detach() {
+    return null;
+  }
+
+  /// An open connection that belongs to no loop. Its receiver must attach it, once.
+  interface Detached {
+    /// Continues the connection with the first byte that the former handler has not received.
+    /// Called on `loop`, a loop of the same process.
+    ///
+    /// @param handler gets `opened`, with reading not paused
+    void attach(Loop loop, ConnectionHandler handler);
+  }
 }

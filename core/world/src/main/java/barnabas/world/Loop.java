@@ -37,6 +37,12 @@ public interface Loop {
     }
   }
 
+  /// The nanoseconds that this loop has spent in turns so far; 0 if it does not measure them. Only
+  /// on this loop.
+  default long busyNanos() {
+    return 0;
+  }
+
   /// The name in logs and metrics, such as `loop-0`.
   String name();
 

@@ -3,7 +3,8 @@ package barnabas.world;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Listens for and opens connections. A connection belongs to one loop for as long as it exists.
+/// Listens for and opens connections. A connection belongs to one loop at a time: see
+/// [Connection#detach].
 public interface Network {
 
   /// Listens at an address and spreads the accepted connections over `loops` in turn.

@@ -5,6 +5,7 @@ import barnabas.world.Certificate;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Disconnect;
+import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -139,6 +140,25 @@ final class HostConnection implements Connection, WaitStrategy.Ready, Runnable {
     handler.closed(reason);
   }
 
+  /// The other loop gets a new object, so that the tasks still queued here find this one closed.
+  @Override
+  public @Nullable Detached detach() {
+    if (closed || key == null || queue.bytes() > 0) {
+      return null;
+    }
+    closed = true;
+    key.cancel();
+    transport.leavesLoop();
+    return this::attach;
+  }
+
+  /// Runs on `target`, and so reads only final fields.
+  private void attach(Loop target, ConnectionHandler next) {
+    var socket = new NewSocket((HostLoop) target, channel, remote, whenGone);
+    transport.movedTo(socket);
+    socket.open(transport, next);
+  }
+
   static void release(SocketChannel channel) {
     try {
       channel.close();
@@ -180,14 +200,14 @@ final class HostConnection implements Connection, WaitStrategy.Ready, Runnable {
       close(classify(e));
     }
     readUnreadSoon();
-    if (transport.unsentBytes() > 0) {
+    if (!closed && transport.unsentBytes() > 0) {
       // The transport may have an answer of its own to what it has read.
       flushSoon();
     }
   }
 
   private void readUnreadSoon() {
-    if (transport.hasUnread() && !readDue && !readingPaused && !closed) {
+    if (!closed && transport.hasUnread() && !readDue && !readingPaused) {
       readDue = true;
       loop.post(
           () -> {

@@ -197,6 +197,11 @@ public final class HostLoop implements Loop {
   }
 
   @Override
+  public long busyNanos() {
+    return watch.busyNanos();
+  }
+
+  @Override
   public String name() {
     return name;
   }

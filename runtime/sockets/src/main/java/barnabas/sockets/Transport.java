@@ -34,6 +34,12 @@ public interface Transport {
   /// See [barnabas.world.Connection#peerCertificate].
   @Nullable Certificate peerCertificate();
 
+  /// The connection leaves its loop, where this is called.
+  default void leavesLoop() {}
+
+  /// The connection continues on the loop of `socket`, where this is called.
+  default void movedTo(NewSocket socket) {}
+
   /// Releases its buffers. The socket is closed next.
   void end();
 }

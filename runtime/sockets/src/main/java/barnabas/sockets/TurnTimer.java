@@ -21,6 +21,7 @@ final class TurnTimer {
   private final Meter.Timing turns;
   private final Meter.Counter slowTurns;
   private long began;
+  private long busyNanos;
   private long lastLap;
   private long longestNanos;
   private Object longest = this;
@@ -44,6 +45,11 @@ final class TurnTimer {
     return began;
   }
 
+  /// The sum of all completed turns.
+  long busyNanos() {
+    return busyNanos;
+  }
+
   /// Records that `what` has just run.
   void lap(Object what) {
     long now = System.nanoTime();
@@ -57,6 +63,7 @@ final class TurnTimer {
   void end() {
     long nanos = lastLap - began;
     turns.record(nanos);
+    busyNanos += nanos;
     if (nanos > SLOW_TURN_NANOS && !blocking) {
       slowTurns.add(1);
       if (isNews(nanos, loggedTurnNanos, lastLap - lastLogged)) {

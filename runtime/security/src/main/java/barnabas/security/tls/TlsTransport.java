@@ -6,6 +6,7 @@ import barnabas.sockets.Transport;
 import barnabas.world.Certificate;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Disconnect;
+import barnabas.world.Loop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -19,12 +20,20 @@ final class TlsTransport implements Transport, TlsBufferLimit.Holder {
       "stalled in the middle of a TLS record while TLS buffer memory was exhausted; a"
           + " larger heap raises the limit";
 
-  private final NewSocket socket;
+  /// The longest delay with which progress and freed bytes are reported to the [TlsBufferLimit],
+  /// whose lock all loops share. Growth is reported at once.
+  private static final long REPORT_DELAY_MS = 20;
+
   private final TlsReader reader;
   private final TlsWriter writer;
   private final @Nullable Certificate peerCertificate;
+
+  /// Also read by [#evict], on any thread.
+  private volatile NewSocket socket;
+
   private int excessBytes;
-  private boolean holding;
+  private int reportedBytes;
+  private Loop.@Nullable Timer nextReport;
   private boolean dataHeard;
 
   /// @param excessBytes the memory that an oversized handshake may have left in the engine
@@ -96,12 +105,25 @@ final class TlsTransport implements Transport, TlsBufferLimit.Holder {
     reader.end();
     writer.end();
     excessBytes = 0;
-    noteLeftovers();
+    report();
   }
 
   @Override
   public void evict() {
-    socket.loop().post(this::closeEvicted);
+    NewSocket current = socket;
+    current.loop().post(() -> closeEvicted(current));
+  }
+
+  @Override
+  public void leavesLoop() {
+    cancelReport();
+  }
+
+  /// An eviction during the move has closed nothing, so the leftovers are counted again.
+  @Override
+  public void movedTo(NewSocket moved) {
+    socket = moved;
+    report();
   }
 
   /// Hands the connection to its handler.
@@ -110,16 +132,36 @@ final class TlsTransport implements Transport, TlsBufferLimit.Holder {
     socket.open(this, handler);
   }
 
-  private void closeEvicted() {
+  private static void closeEvicted(NewSocket socket) {
     EVICTIONS.report(socket.remote() + " is closed: " + EVICTED);
     socket.close(EVICTED);
   }
 
   private void noteLeftovers() {
-    int bytes = reader.heldBytes() + writer.heldBytes() + excessBytes;
-    if (holding || bytes > 0) {
-      holding = bytes > 0;
+    if (heldBytes() > reportedBytes) {
+      report();
+    } else if (reportedBytes > 0 && nextReport == null) {
+      nextReport = socket.loop().after(REPORT_DELAY_MS, this::report);
+    }
+  }
+
+  private void report() {
+    cancelReport();
+    int bytes = heldBytes();
+    if (reportedBytes > 0 || bytes > 0) {
+      reportedBytes = bytes;
       TlsBufferLimit.OF_PROCESS.note(this, bytes);
     }
+  }
+
+  private void cancelReport() {
+    if (nextReport != null) {
+      nextReport.cancel();
+      nextReport = null;
+    }
+  }
+
+  private int heldBytes() {
+    return reader.heldBytes() + writer.heldBytes() + excessBytes;
   }
 }

@@ -3,9 +3,11 @@ package barnabas.sim.ports;
 import barnabas.wire.Payload;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
@@ -16,12 +18,20 @@ import org.jspecify.annotations.Nullable;
 public final class SimConnection implements Connection {
   private final SimWorld world;
   private final SimNode.ProcessRun run;
-  private final SimLoop loop;
   private final Network.Address local;
   private final Network.Address remote;
-  private final ConnectionHandler handler;
   private final ArrayDeque<Payload> outgoing = new ArrayDeque<>();
   private final ArrayDeque<ByteBuffer> incoming = new ArrayDeque<>();
+
+  /// What the other end has sent and this end has yet to notice, oldest first.
+  private final ArrayDeque<Runnable> underWay = new ArrayDeque<>();
+
+  /// The events that have come while the connection belongs to no loop.
+  private final List<Runnable> deferred = new ArrayList<>();
+
+  private SimLoop loop;
+  private ConnectionHandler handler;
+  private boolean detached;
   private @Nullable ByteBuffer leaving;
   private @Nullable SimConnection peer;
   private @Nullable SimWire wire;
@@ -98,7 +108,7 @@ public final class SimConnection implements Connection {
   public void resumeReading() {
     if (paused) {
       paused = false;
-      loop.deliver(world.nanos(), this::takeIn);
+      deliver(world.nanos(), this::takeIn);
     }
   }
 
@@ -112,6 +122,44 @@ public final class SimConnection implements Connection {
       carry(other, () -> other.ends("end of stream"));
     }
     end(reason);
+  }
+
+  @Override
+  public @Nullable Detached detach() {
+    if (closed || queuedBytes > 0) {
+      return null;
+    }
+    detached = true;
+    return this::attach;
+  }
+
+  private void attach(Loop target, ConnectionHandler next) {
+    target.requireCurrent();
+    world.count("a connection moves to another loop");
+    loop = (SimLoop) target;
+    handler = next;
+    detached = false;
+    paused = false;
+    deferred.forEach(event -> deliver(world.nanos(), event));
+    deferred.clear();
+    handler.opened(this);
+    takeIn();
+  }
+
+  /// Runs an event at this end, on the loop that has the connection by then.
+  private void deliver(long atNanos, Runnable event) {
+    SimLoop addressed = loop;
+    addressed.deliver(
+        atNanos,
+        () -> {
+          if (detached) {
+            deferred.add(event);
+          } else if (loop != addressed) {
+            deliver(world.nanos(), event);
+          } else {
+            event.run();
+          }
+        });
   }
 
   void join(SimConnection other, int port) {
@@ -163,7 +211,7 @@ public final class SimConnection implements Connection {
   private void takeIn() {
     SimNode.Reading pace = run.node().reading();
     int left = pace.bytes();
-    while (opened && !closed && !paused && !resting) {
+    while (opened && !closed && !detached && !paused && !resting) {
       ByteBuffer piece = incoming.peek();
       if (piece == null) {
         break;
@@ -187,7 +235,7 @@ public final class SimConnection implements Connection {
       handler.received(count);
     }
     String reason = endReason;
-    if (reason != null && opened && !closed && incoming.isEmpty()) {
+    if (reason != null && opened && !closed && !detached && incoming.isEmpty()) {
       end(reason);
     }
   }
@@ -195,7 +243,7 @@ public final class SimConnection implements Connection {
   /// Stops reading for a while.
   private void rest(SimNode.Reading pace) {
     resting = true;
-    loop.deliver(
+    deliver(
         world.nanos() + pace.everyNanos(),
         () -> {
           resting = false;
@@ -215,7 +263,7 @@ public final class SimConnection implements Connection {
   }
 
   private void acknowledgedAt(long nanos, int count) {
-    loop.deliver(
+    deliver(
         nanos,
         () -> {
           underWayBytes -= count;
@@ -263,7 +311,10 @@ public final class SimConnection implements Connection {
         at -> {
           lastArrivalNanos = Math.max(lastArrivalNanos, at);
           if (receiver.run.alive()) {
-            receiver.loop.deliver(lastArrivalNanos, happening);
+            // Events that follow a moved connection may overtake each other, so each takes the
+            // oldest.
+            receiver.underWay.add(happening);
+            receiver.deliver(lastArrivalNanos, () -> receiver.underWay.remove().run());
           } else if (run.alive() && !closed) {
             loop.deliver(lastArrivalNanos, receiver::resetPeer);
           }
@@ -320,7 +371,7 @@ public final class SimConnection implements Connection {
     }
     incoming.clear();
     run.network().forget(this);
-    loop.deliver(world.nanos(), () -> handler.closed(reason));
+    deliver(world.nanos(), () -> handler.closed(reason));
   }
 
   private SimConnection peer() {

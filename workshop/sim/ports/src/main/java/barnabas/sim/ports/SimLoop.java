@@ -27,7 +27,9 @@ public final class SimLoop implements Loop {
   private @Nullable Runnable afterTurn;
   private boolean turnDue;
   private long blockedUntilNanos;
+  private long busyNanos;
   private long turns;
+  private long handOvers;
 
   SimLoop(SimWorld world, SimNode.ProcessRun processRun, String name, boolean mayBlock) {
     this.world = world;
@@ -49,7 +51,9 @@ public final class SimLoop implements Loop {
   @Override
   public void post(Runnable message) {
     SimLoop sender = world.running();
-
+    if (sender != null && sender != this && !sender.mayBlock) {
+      handOvers++;
+    }
     long delay = sender == this ? 0 : world.random().upTo(world.tuning().messageNanosMax());
     long arrival = world.nanos() + MESSAGE_NANOS + delay;
     arrival = Math.max(arrival, arrivals.getOrDefault(sender, 0L));
@@ -106,8 +110,18 @@ public final class SimLoop implements Loop {
 
   /// Delays the next turn by the time that this many tasks take on a starved machine.
   public void charge(int tasks) {
-    long startNanos = Math.max(blockedUntilNanos, world.nanos());
-    blockedUntilNanos = startNanos + node().cpuNanos(tasks);
+    occupy(node().cpuNanos(tasks));
+  }
+
+  /// Keeps the loop busy for this long, which delays its next turn.
+  public void occupy(long nanos) {
+    blockedUntilNanos = Math.max(blockedUntilNanos, world.nanos()) + nanos;
+    busyNanos += nanos;
+  }
+
+  @Override
+  public long busyNanos() {
+    return busyNanos;
   }
 
   /// The node that it runs on.
@@ -118,6 +132,11 @@ public final class SimLoop implements Loop {
   /// The turns that it has taken.
   public long turns() {
     return turns;
+  }
+
+  /// The messages that it has got from other loops, except from those that may block.
+  public long handOvers() {
+    return handOvers;
   }
 
   /// Adds a message to the mailbox at the given time, without extra delay. For the simulated ports.
