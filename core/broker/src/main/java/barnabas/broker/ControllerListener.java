@@ -123,7 +123,8 @@ final class ControllerListener {
         new RefusalLog(loop),
         new NoQuotas(),
         new RequestCounts(),
-        new OpenSessions());
+        new OpenSessions(),
+        null);
   }
 
   /// Defers the admin requests of a secured listener until [#securityApplied].

@@ -13,6 +13,8 @@ import barnabas.broker.session.AuthenticationContext;
 import barnabas.broker.session.BufferPool;
 import barnabas.broker.session.Interception;
 import barnabas.broker.session.ListenerContext;
+import barnabas.broker.session.ListenerLoops;
+import barnabas.broker.session.LoopLoad;
 import barnabas.broker.session.OpenSessions;
 import barnabas.broker.session.RequestDispatcher;
 import barnabas.broker.session.WriterPool;
@@ -42,6 +44,7 @@ import barnabas.quorum.QuorumStatus;
 import barnabas.replica.Partitions;
 import barnabas.replica.model.Placement;
 import barnabas.world.Loop;
+import barnabas.world.Meter;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.util.ArrayList;
@@ -239,6 +242,7 @@ public final class Node {
             this::securityUpdates,
             (int) random.nextLong());
     RequestDispatcher requests = interception.before(shard.loop(), new ApiTable(apis));
+    LoopLoad load = new LoopLoad(shard.loop());
     List<ListenerContext> made = new ArrayList<>();
     for (NodeSettings.Listener listener : settings.listeners()) {
       made.add(
@@ -255,9 +259,22 @@ public final class Node {
               shard.refusals(),
               quotas,
               shard.requests(),
-              new OpenSessions()));
+              new OpenSessions(),
+              listenerLoops(shard, made.size(), load)));
     }
     return made;
+  }
+
+  /// @param listener its place in the settings
+  private @Nullable ListenerLoops listenerLoops(Shard shard, int listener, LoopLoad load) {
+    Meter.Counter moves = ports.meter().counter("network_connections_moved");
+    ListenerLoops.Sender sender =
+        (loop, task) ->
+            shard.send(
+                shards.get(loop), () -> task.accept(listenerContexts.get(loop).get(listener)));
+    return shards.size() == 1
+        ? null
+        : new ListenerLoops(shard.number(), shards.size(), load, moves, sender);
   }
 
   /// Recovers the stored data, registers with the cluster, and serves.

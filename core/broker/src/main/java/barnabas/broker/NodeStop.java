@@ -72,7 +72,7 @@ final class NodeStop {
       shard.loop().after(DRAIN_CHECK_MS, () -> drain(shard, sinceNanos, all));
       return;
     }
-    listenerContexts.forEach(each -> each.sessions().closeAll("the broker is stopping"));
+    listenerContexts.forEach(each -> each.sessions().stop("the broker is stopping"));
     node.stopReplication(shard);
     shard.partitions().stop();
     shard.links().close();

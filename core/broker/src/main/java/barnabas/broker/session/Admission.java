@@ -12,12 +12,14 @@ final class Admission {
 
   private final ListenerContext listenerContext;
   private final Session session;
-  private boolean arriving = true;
+  private boolean arriving;
   private boolean closed;
   private Loop.@Nullable Timer muted;
   private long mutedUntilNanos;
 
-  Admission(ListenerContext listenerContext, Session session) {
+  /// @param arriving false if the connection was admitted on another loop
+  Admission(ListenerContext listenerContext, Session session, boolean arriving) {
+    this.arriving = arriving;
     this.listenerContext = listenerContext;
     this.session = session;
   }

@@ -6,4 +6,12 @@ public interface Attachment {
 
   /// The connection has closed, or another attachment has replaced this one.
   void detached();
+
+  /// The connection leaves this loop, where this is called. No request is in flight.
+  void leave();
+
+  /// The connection has arrived on the loop with this number, where this is called.
+  ///
+  /// @return whether the attachment continues; if not, it is dropped without [#detached]
+  boolean arrive(int loop);
 }

@@ -119,6 +119,31 @@ final class FrameReader {
     }
   }
 
+  /// Whether [#unread] is all of its state, and has at most this size.
+  boolean isMovable(int unreadBytesMax) {
+    return !waiting
+        && promisedBytes == 0
+        && (chunk == null || chunk.bytes.position() - parsed <= unreadBytesMax);
+  }
+
+  /// A copy of the bytes after the last frame that was returned.
+  ByteBuffer unread() {
+    if (chunk == null) {
+      return ByteBuffer.allocate(0);
+    }
+    int count = chunk.bytes.position() - parsed;
+    return ByteBuffer.allocate(count).put(0, chunk.bytes, parsed, count);
+  }
+
+  /// Begins with the [#unread] bytes of another reader.
+  void beginWith(ByteBuffer unread) {
+    assert chunk == null : "bytes were received before the earlier ones";
+    if (unread.hasRemaining()) {
+      chunk = pool.take(unread.remaining());
+      chunk.bytes.put(unread);
+    }
+  }
+
   /// Releases the received bytes. Frames that were already returned stay valid.
   void close() {
     closed = true;

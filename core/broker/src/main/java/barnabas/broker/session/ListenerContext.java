@@ -3,10 +3,12 @@ package barnabas.broker.session;
 import barnabas.auth.ListenerSecurity;
 import barnabas.broker.counters.RequestCounts;
 import barnabas.world.Loop;
+import org.jspecify.annotations.Nullable;
 
 /// The state shared by a listener's client connections on one loop. Owned by its loop.
 ///
 /// @param listener the listener's name, such as `PLAINTEXT`
+/// @param loops null if the listener has only this loop
 public record ListenerContext(
     Loop loop,
     String listener,
@@ -20,4 +22,5 @@ public record ListenerContext(
     RefusalLog refusals,
     Throttle throttle,
     RequestCounts counts,
-    OpenSessions sessions) {}
+    OpenSessions sessions,
+    @Nullable ListenerLoops loops) {}

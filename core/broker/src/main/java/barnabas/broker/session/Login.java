@@ -49,6 +49,24 @@ public final class Login {
     this.deadline = loop.after(security.limits().timeoutMs(), this::timeOut);
   }
 
+  /// Continues the authentication of a connection that has moved from another loop.
+  Login(Session session, Connection connection, State state) {
+    this(session, connection);
+    deadline.cancel();
+    grant = state.grant;
+    clientId = state.clientId;
+  }
+
+  /// Whether the client is authenticated and no SASL exchange is under way.
+  boolean isSettled() {
+    return grant != null && attempt == null && !isBusy();
+  }
+
+  /// The state of a login that [#isSettled].
+  State state() {
+    return new State(Objects.requireNonNull(grant), clientId);
+  }
+
   /// Answers SaslHandshake.
   public void handshake(RequestContext request, String mechanism) {
     EnabledMechanism offer = security.offer(mechanism);
@@ -247,10 +265,13 @@ public final class Login {
   /// @param chunk to which the request refers, and which therefore still counts against its pool
   private record BareHandshake(RequestContext request, Chunk chunk) {}
 
+  /// What moves to another loop with the connection.
+  record State(Grant grant, String clientId) {}
+
   /// A successful authentication.
   ///
   /// @param lifetimeMs 0 for no limit
-  private record Grant(String mechanism, long beganNanos, long lifetimeMs) {
+  record Grant(String mechanism, long beganNanos, long lifetimeMs) {
     boolean hasExpired(long nowNanos) {
       return lifetimeMs > 0 && (nowNanos - beganNanos) / 1_000_000 >= lifetimeMs;
     }

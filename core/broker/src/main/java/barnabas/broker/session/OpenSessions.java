@@ -3,6 +3,7 @@ package barnabas.broker.session;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// A listener's client connections on one loop. Checks their timeouts, and closes the slowest when
 /// memory is short. Owned by that loop.
@@ -12,6 +13,7 @@ public final class OpenSessions {
   private final Set<Session> sessions = new LinkedHashSet<>();
   private boolean sweeping;
   private boolean open;
+  private @Nullable String stopReason;
 
   /// Starts serving, including the connections that have been waiting.
   public void open() {
@@ -37,6 +39,12 @@ public final class OpenSessions {
     }
   }
 
+  /// Closes every connection, and those that are still moving to this loop when they arrive.
+  public void stop(String reason) {
+    stopReason = reason;
+    closeAll(reason);
+  }
+
   /// Whether no request is in flight on any connection.
   public boolean isQuiet() {
     for (Session session : sessions) {
@@ -45,6 +53,11 @@ public final class OpenSessions {
       }
     }
     return true;
+  }
+
+  /// Null until [#stop].
+  @Nullable String stopReason() {
+    return stopReason;
   }
 
   void admit(Session session) {
@@ -65,19 +78,23 @@ public final class OpenSessions {
     while (context.writers().isOverfull()) {
       Session slowest = null;
       for (Session session : sessions) {
-        if (slowest == null || session.unsentMemoryBytes() > slowest.unsentMemoryBytes()) {
+        if (slowest == null || unsentBytes(session) > unsentBytes(slowest)) {
           slowest = session;
         }
       }
-      if (slowest == null || slowest.unsentMemoryBytes() == 0) {
+      if (slowest == null || unsentBytes(slowest) == 0) {
         return;
       }
       refusals.closed(
           slowest.whoAndWhere(),
-          slowest.unsentMemoryBytes() + " bytes wait to be sent to it, and memory is short");
+          unsentBytes(slowest) + " bytes wait to be sent to it, and memory is short");
       slowest.close("too many unsent response bytes");
       dismiss(slowest);
     }
+  }
+
+  private static long unsentBytes(Session session) {
+    return session.inFlight().unsentMemoryBytes();
   }
 
   private void sweepLater(ListenerContext context) {

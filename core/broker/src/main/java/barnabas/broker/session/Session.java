@@ -10,7 +10,7 @@ import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /// one, so that all clients make some progress.
 ///
 /// Its principal comes from a [Login] if the listener has SASL, else from the client's certificate.
+/// A [SessionMove] may end it, and continue its connection with a new session on another loop.
 public final class Session implements ConnectionHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
@@ -37,8 +38,10 @@ public final class Session implements ConnectionHandler {
   private final Admission admission;
   private final SessionTimeouts pace;
   private final InFlight inFlight;
+  private final Attachments attachments = new Attachments();
+  private final @Nullable SessionMove move;
+  private @Nullable SessionState inherited;
   private @Nullable Connection connection;
-  private List<Attachment> attachments = List.of();
   private @Nullable Login login;
   private Principal principal = Principal.ANONYMOUS;
   private boolean pumping;
@@ -52,24 +55,36 @@ public final class Session implements ConnectionHandler {
 
   /// @param listenerContext the state that all sessions of a listener on this loop share
   public Session(ListenerContext listenerContext) {
+    this(listenerContext, null);
+  }
+
+  /// @param inherited null unless the connection comes from another loop
+  Session(ListenerContext listenerContext, @Nullable SessionState inherited) {
+    this.inherited = inherited;
     this.listenerContext = listenerContext;
     this.frames =
         new FrameReader(
             listenerContext.pool(),
             listenerContext.limits().frameBytesMax(),
             () -> listenerContext.loop().atTurnEnd(this::pump));
-    this.admission = new Admission(listenerContext, this);
+    this.admission = new Admission(listenerContext, this, inherited == null);
     this.pace = new SessionTimeouts(listenerContext);
     this.inFlight = new InFlight(listenerContext);
+    this.move = SessionMove.of(this, inherited);
   }
 
   @Override
   public void opened(Connection opened) {
     connection = opened;
+    listenerContext.sessions().admit(this);
+    if (inherited != null) {
+      resume(opened, inherited);
+      inherited = null;
+      return;
+    }
     if (LOG.isDebugEnabled()) {
       LOG.debug("{}: connected", whoAndWhere());
     }
-    listenerContext.sessions().admit(this);
     Certificate certificate = opened.peerCertificate();
     if (listenerContext.security().protocol().hasSasl()) {
       login = new Login(this, opened);
@@ -80,6 +95,16 @@ public final class Session implements ConnectionHandler {
     }
     admission.arrive();
     readOrPause();
+  }
+
+  private void resume(Connection opened, SessionState state) {
+    principal = state.principal();
+    login = state.login() == null ? null : new Login(this, opened, state.login());
+    turnedAway = state.turnedAway();
+    fetchRefused = state.fetchRefused();
+    frames.beginWith(state.unread());
+    pace.resume(state.heardNanos());
+    Objects.requireNonNull(move).arrived(state);
   }
 
   private void identifyByCertificate(Certificate certificate) {
@@ -175,7 +200,7 @@ public final class Session implements ConnectionHandler {
     }
     frames.close();
     inFlight.abandon();
-    attachments.forEach(each -> detach(each.getClass()));
+    attachments.close();
   }
 
   /// Notes whether the client was redirected to another leader that this broker does not know.
@@ -198,29 +223,40 @@ public final class Session implements ConnectionHandler {
     return fetchRefused;
   }
 
-  /// The connection's attachment of this class, or null.
-  public <T extends Attachment> @Nullable T attachment(Class<T> kind) {
-    for (int i = 0; i < attachments.size(); i++) {
-      if (attachments.get(i).getClass() == kind) {
-        return kind.cast(attachments.get(i));
-      }
-    }
-    return null;
+  /// The state that APIs keep with this connection.
+  public Attachments attachments() {
+    return attachments;
   }
 
-  /// Keeps an attachment with the connection, in place of an earlier one of its class.
-  public void attach(Attachment next) {
-    detach(next.getClass());
-    attachments = Stream.concat(attachments.stream(), Stream.of(next)).toList();
+  /// Notes that a produce or fetch request uses a partition of the loop with this number.
+  public void usesPartitionOn(int loop) {
+    if (move != null) {
+      move.usesPartitionOn(loop);
+    }
   }
 
-  /// Removes and notifies the attachment of this class, if there is one.
-  public void detach(Class<? extends Attachment> kind) {
-    Attachment before = attachment(kind);
-    if (before != null) {
-      attachments = attachments.stream().filter(each -> each.getClass() != kind).toList();
-      before.detached();
-    }
+  /// Whether a [SessionState] can hold all of its state, given that no request is in flight.
+  boolean isMovable(int unreadBytesMax) {
+    return admission.isOpen()
+        && (login == null || login.isSettled())
+        && frames.isMovable(unreadBytesMax);
+  }
+
+  /// Ends this session, whose connection is detached.
+  SessionState leave(int firstLoop, long windowMs) {
+    var state =
+        new SessionState(
+            principal,
+            login == null ? null : login.state(),
+            frames.unread(),
+            attachments.leave(),
+            pace.heardNanos(),
+            turnedAway,
+            fetchRefused,
+            firstLoop,
+            windowMs);
+    closed("it continues on another loop");
+    return state;
   }
 
   /// The other end, for logs.
@@ -268,11 +304,6 @@ public final class Session implements ConnectionHandler {
 
   InFlight inFlight() {
     return inFlight;
-  }
-
-  /// The memory of this client's unsent responses.
-  long unsentMemoryBytes() {
-    return inFlight.unsentMemoryBytes();
   }
 
   /// Holds the memory of the frame that is being begun.
@@ -339,6 +370,9 @@ public final class Session implements ConnectionHandler {
     if (paused) {
       pumpLater();
     }
+    if (move != null) {
+      move.checkOnceSent();
+    }
   }
 
   /// Closes the connection once the ready responses are sent; no further ones are.
@@ -357,7 +391,10 @@ public final class Session implements ConnectionHandler {
   }
 
   /// Handles the frames that are there, as far as the bounds let it.
-  private void pump() {
+  void pump() {
+    if (move != null && connection != null && !pumping && !isClosing()) {
+      move.moveIfReady(connection);
+    }
     if (pumping || closing || ending) {
       return;
     }
@@ -401,6 +438,7 @@ public final class Session implements ConnectionHandler {
     return !closing
         && !ending
         && admission.isOpen()
+        && (move == null || !move.isHolding())
         && (login == null || !login.isBusy())
         && open != null
         && listenerContext.sessions().isOpen()
@@ -451,6 +489,9 @@ public final class Session implements ConnectionHandler {
     }
     long handledNanos = listenerContext.loop().nanos();
     request.handled(handledNanos);
+    if (move != null) {
+      move.requestBegan(handledNanos);
+    }
     return handledNanos;
   }
 }

@@ -28,6 +28,12 @@ final class SessionTimeouts {
     heardNanos = nowNanos;
   }
 
+  /// The connection has come from another loop. Its reading may have been paused there.
+  void resume(long lastHeardNanos) {
+    heardNanos = lastHeardNanos;
+    frameBegins(listenerContext.loop().nanos());
+  }
+
   /// The time at which the last bytes arrived.
   long heardNanos() {
     return heardNanos;

@@ -6,8 +6,9 @@
 /// connection's loop.
 ///
 /// A session consists of [FrameReader] (framing), [Admission] (throttling), [SessionTimeouts]
-/// (timeouts), [InFlight] (response order) and [Login] (SASL). The sessions of a listener share a
-/// [ListenerContext] and its [Authorizer]. A handler sees a request as a [RequestContext], whose
-/// [RequestTimeline] feeds the metrics.
+/// (timeouts), [InFlight] (response order) and [Login] (SASL). [SessionMove] moves a connection to
+/// the loop of its partitions. The sessions of a listener share a [ListenerContext] and its
+/// [Authorizer]. A handler sees a request as a [RequestContext], whose [RequestTimeline] feeds the
+/// metrics.
 @org.jspecify.annotations.NullMarked
 package barnabas.broker.session;

@@ -43,6 +43,7 @@ public final class Shard {
   private final BufferPool buffers;
   private final WriterPool writers;
   private final HeapShares heap;
+  private final FetchLimits fetchLimits;
   private final RefusalLog refusals;
   private final BugReporter bugs;
   private final RequestCounts requests = new RequestCounts();
@@ -80,6 +81,7 @@ public final class Shard {
     this.buffers = buffers;
     this.writers = writers;
     this.heap = heap;
+    this.fetchLimits = new FetchLimits(settings.fetchSessionsMax(), heap);
     this.refusals = new RefusalLog(loop);
     this.bugs = bugs;
     logs.cordon(this::isCordoned);
@@ -193,6 +195,10 @@ public final class Shard {
   /// This loop's heap budget for client state.
   public HeapShares heap() {
     return heap;
+  }
+
+  public FetchLimits fetchLimits() {
+    return fetchLimits;
   }
 
   /// The log of connections that were closed for what they sent.

@@ -110,6 +110,7 @@ enum Metric {
   RESPONSE_MEMORY_BYTES(GAUGE, "Memory held by unsent responses."),
   CONNECTIONS(GAUGE, "listener", "Open connections."),
   NETWORK_CONNECTIONS_ACCEPTED(METER_COUNTER, "Connections that were accepted."),
+  NETWORK_CONNECTIONS_MOVED(METER_COUNTER, "Moves of client connections between network threads."),
   NETWORK_CONNECTIONS_REFUSED(METER_COUNTER, "Connections closed on arrival because of a limit."),
   NETWORK_ACCEPT_FAILURES(METER_COUNTER, "Connections that the operating system failed to accept."),
   GROUPS(GAUGE, "state", "Consumer groups, by their state."),

@@ -103,8 +103,10 @@ public final class Safeguards {
           soon(
               "respond in request order",
               callsInstead("broker.session.InFlight", "takeAnswered", "peekFirst", "peekLast"),
-              callsInstead(
-                  "broker.session.InFlight", "takeAnswered", "removeFirst", "removeLast")));
+              callsInstead("broker.session.InFlight", "takeAnswered", "removeFirst", "removeLast")),
+          late(
+              "move a connection only when no request is in flight",
+              leavesOut("broker.session.SessionMove", "moveIfReady", "isEmpty", 1)));
 
   private static final List<Safeguard> GROUPS =
       List.of(

@@ -53,6 +53,7 @@ public enum CoveragePoint {
   HELD_BACK("a cut link holds back data"),
   HALF_OPEN("data arrives on a half-open connection"),
   WINDOW_FULL("a sender waits for its window"),
+  CONNECTION_MOVED("a connection moves to another loop"),
 
   // From here on, only in scenarios with transactions.
   COMMITTED_IN_OLDER_PROTOCOL("a transaction of the older protocol commits"),

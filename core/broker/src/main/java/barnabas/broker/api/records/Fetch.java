@@ -34,7 +34,6 @@ final class Fetch {
   private final Shard shard;
   private final CatchUp catchUp;
   private final FetchRequest request;
-  private final FetchSessions sessions;
   private final @Nullable FetchSession session;
   private final boolean whole;
   private final List<FetchSession.Entry> entries;
@@ -57,7 +56,6 @@ final class Fetch {
       ApiContext apis,
       CatchUp catchUp,
       FetchRequest request,
-      FetchSessions sessions,
       @Nullable FetchSession session,
       List<FetchSession.Entry> entries,
       boolean whole) {
@@ -65,7 +63,6 @@ final class Fetch {
     this.shard = apis.shard();
     this.catchUp = catchUp;
     this.request = request;
-    this.sessions = sessions;
     this.session = session;
     this.whole = whole;
     this.entries = entries;
@@ -112,6 +109,7 @@ final class Fetch {
         answered(slot, ReadAnswer.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
       } else {
         Shard owner = shard.owner(topic.id(), key.partition());
+        context.session().usesPartitionOn(owner.number());
         readFor(reads, owner).add(slot, topic, key.partition(), bounded(entries.get(slot)));
       }
     }
@@ -251,7 +249,7 @@ final class Fetch {
   }
 
   private boolean mayWait() {
-    waits = waits || sessions.mayWait(entries.size());
+    waits = waits || shard.fetchLimits().mayWait(entries.size());
     return waits;
   }
 
@@ -342,7 +340,7 @@ final class Fetch {
     done = true;
     if (waits) {
       waits = false;
-      sessions.waited(entries.size());
+      shard.fetchLimits().waited(entries.size());
     }
     watch.end();
     if (timer != null) {

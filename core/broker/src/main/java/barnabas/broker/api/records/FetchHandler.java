@@ -42,15 +42,13 @@ final class FetchHandler implements Handler {
 
   private final ApiContext parts;
   private final CatchUp catchUp;
-  private final FetchSessions sessions;
   private final WideFetches wide;
+  private int lastSessionId;
 
   FetchHandler(ApiContext parts, CatchUp catchUp) {
     this.parts = parts;
     this.catchUp = catchUp;
-    this.sessions =
-        new FetchSessions(
-            parts.settings().fetchSessionsMax(), parts.shard().heap(), parts.firstFetchSessionId());
+    this.lastSessionId = parts.firstFetchSessionId() & Integer.MAX_VALUE;
     this.wide = new WideFetches(parts.shard().loop(), parts.shard().heap().fetchRequestBytes());
   }
 
@@ -93,14 +91,14 @@ final class FetchHandler implements Handler {
       return null;
     }
     boolean byTopicId = context.version() >= TOPIC_IDS_SINCE;
-    FetchSession attached = context.session().attachment(FetchSession.class);
+    FetchSession attached = context.session().attachments().find(FetchSession.class);
     FetchSession current =
         attached != null && attached.id() == request.sessionId() ? attached : null;
     if (request.sessionEpoch() != EPOCH_FINAL && request.sessionEpoch() != EPOCH_INITIAL) {
       return proceed(context, request, current, byTopicId);
     }
     if (current != null) {
-      context.session().detach(FetchSession.class);
+      context.session().attachments().detach(FetchSession.class);
     }
     FetchSession begun =
         request.sessionEpoch() == EPOCH_INITIAL && !request.topics().isEmpty()
@@ -108,7 +106,7 @@ final class FetchHandler implements Handler {
             : null;
     List<FetchSession.Entry> entries =
         begun == null ? FetchSession.loose(request) : begun.entries();
-    return new Fetch(context, parts, catchUp, request, sessions, begun, entries, true);
+    return new Fetch(context, parts, catchUp, request, begun, entries, true);
   }
 
   private static int count(FetchRequest request) {
@@ -121,14 +119,15 @@ final class FetchHandler implements Handler {
 
   private @Nullable FetchSession begin(
       RequestContext context, FetchRequest request, boolean byTopicId) {
-    context.session().detach(FetchSession.class);
-    FetchSession begun = sessions.begin(byTopicId);
-    if (begun == null) {
+    context.session().attachments().detach(FetchSession.class);
+    if (!parts.shard().fetchLimits().admits(0)) {
       return null;
     }
-    context.session().attach(begun);
+    lastSessionId = lastSessionId == Integer.MAX_VALUE ? 1 : lastSessionId + 1;
+    FetchSession begun = new FetchSession(lastSessionId, parts.shard(), byTopicId);
+    context.session().attachments().attach(begun);
     if (!begun.take(request)) {
-      context.session().detach(FetchSession.class);
+      context.session().attachments().detach(FetchSession.class);
       return null;
     }
     return begun;
@@ -147,11 +146,11 @@ final class FetchHandler implements Handler {
     if (error != ErrorCode.NONE) {
       refuse(context, error);
     } else if (!current.proceed(request)) {
-      context.session().detach(FetchSession.class);
+      context.session().attachments().detach(FetchSession.class);
       refuse(context, ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
     } else {
       List<FetchSession.Entry> entries = current.entries();
-      return new Fetch(context, parts, catchUp, request, sessions, current, entries, false);
+      return new Fetch(context, parts, catchUp, request, current, entries, false);
     }
     return null;
   }

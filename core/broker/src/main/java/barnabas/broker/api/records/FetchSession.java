@@ -2,6 +2,7 @@ package barnabas.broker.api.records;
 
 import barnabas.broker.api.common.FetchKey;
 import barnabas.broker.session.Attachment;
+import barnabas.broker.shard.Shard;
 import barnabas.replica.model.ReadAnswer;
 import barnabas.replica.model.ReadRequest;
 import barnabas.wire.ErrorCode;
@@ -19,17 +20,17 @@ import java.util.Map;
 /// only to that connection.
 final class FetchSession implements Attachment {
   private final int id;
-  private final FetchSessions sessions;
   private final boolean byTopicId;
   private final LinkedHashMap<FetchKey, Entry> entries = new LinkedHashMap<>();
+  private Shard shard;
   private int epoch = 1;
   private int countedPartitions;
   private Runnable onEnd = () -> {};
   private boolean ended;
 
-  FetchSession(int id, FetchSessions sessions, boolean byTopicId) {
+  FetchSession(int id, Shard shard, boolean byTopicId) {
     this.id = id;
-    this.sessions = sessions;
+    this.shard = shard;
     this.byTopicId = byTopicId;
   }
 
@@ -40,8 +41,21 @@ final class FetchSession implements Attachment {
   @Override
   public void detached() {
     ended = true;
-    sessions.ended(countedPartitions);
+    shard.fetchLimits().ended(countedPartitions);
     onEnd.run();
+  }
+
+  @Override
+  public void leave() {
+    shard.fetchLimits().ended(countedPartitions);
+    onEnd = () -> {};
+  }
+
+  /// A session that does not fit is evicted, and its client begins a new one (KIP-227).
+  @Override
+  public boolean arrive(int loop) {
+    shard = shard.shards().get(loop);
+    return shard.fetchLimits().admits(countedPartitions);
   }
 
   /// Whether the session has been closed.
@@ -85,7 +99,7 @@ final class FetchSession implements Attachment {
         entries.computeIfAbsent(key, Entry::new).wanted = wanted(partition);
       }
     }
-    boolean fits = sessions.grows(entries.size() - countedPartitions);
+    boolean fits = shard.fetchLimits().grows(entries.size() - countedPartitions);
     countedPartitions = entries.size();
     return fits;
   }

@@ -62,6 +62,7 @@ final class PendingProduce implements AppendListener {
   /// Appends a batch if its partition is on this loop; otherwise keeps it for [#go].
   void append(int slot, Topic topic, int index, ByteBuffer records) {
     Shard owner = shard.owner(topic.id(), index);
+    context.session().usesPartitionOn(owner.number());
     if (owner == shard) {
       append(shard, topic, index, wanted(slot, records, this));
     } else {

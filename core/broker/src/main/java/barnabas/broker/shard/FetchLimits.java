@@ -1,51 +1,45 @@
-package barnabas.broker.api.records;
-
-import barnabas.broker.shard.HeapShares;
-import org.jspecify.annotations.Nullable;
+package barnabas.broker.shard;
 
 /// Limits the number and size of one loop's fetch sessions and waiting fetches. Owned by that loop.
 ///
 /// A session ends with its connection. Beyond the limit, a client is served without a session,
 /// which only makes its requests longer.
-final class FetchSessions {
+public final class FetchLimits {
   private final int sessionsMax;
   private final int partitionsMax;
   private final int waitingMax;
   private int sessions;
   private int partitions;
   private int waiting;
-  private int lastId;
 
   /// @param sessionsMax from `max.incremental.fetch.session.cache.slots`
   /// @param heap limits the waiting fetches; beyond that, a fetch returns at once with the
   ///   available data
-  /// @param firstId the first session id, so that those of different loops and runs differ
-  FetchSessions(int sessionsMax, HeapShares heap, int firstId) {
+  FetchLimits(int sessionsMax, HeapShares heap) {
     this.sessionsMax = sessionsMax;
     this.partitionsMax = heap.sessionPartitions();
     this.waitingMax = heap.waitingPartitions();
-    this.lastId = firstId & Integer.MAX_VALUE;
   }
 
-  /// A new session, or null if the limit is reached.
-  @Nullable FetchSession begin(boolean byTopicId) {
-    if (sessions >= sessionsMax || partitions >= partitionsMax) {
-      return null;
+  /// Counts a session that begins on this loop or moves to it, if it fits. Returns whether it does.
+  public boolean admits(int itsPartitions) {
+    if (sessions >= sessionsMax || partitions + Math.max(1, itsPartitions) > partitionsMax) {
+      return false;
     }
     sessions++;
-    lastId = lastId == Integer.MAX_VALUE ? 1 : lastId + 1;
-    return new FetchSession(lastId, this, byTopicId);
+    partitions += itsPartitions;
+    return true;
   }
 
   /// Counts partitions that are added to a session, or removed if negative. Returns whether they
   /// fit.
-  boolean grows(int added) {
+  public boolean grows(int added) {
     partitions += added;
     return partitions <= partitionsMax;
   }
 
   /// Counts the partitions of a fetch that is about to wait. Returns whether it may wait.
-  boolean mayWait(int itsPartitions) {
+  public boolean mayWait(int itsPartitions) {
     if (waiting + itsPartitions > waitingMax) {
       return false;
     }
@@ -54,11 +48,12 @@ final class FetchSessions {
   }
 
   /// A fetch waits no more.
-  void waited(int itsPartitions) {
+  public void waited(int itsPartitions) {
     waiting -= itsPartitions;
   }
 
-  void ended(int itsPartitions) {
+  /// A session has ended, or has left this loop.
+  public void ended(int itsPartitions) {
     sessions--;
     partitions -= itsPartitions;
   }
