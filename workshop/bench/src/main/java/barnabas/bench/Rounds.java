@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// After each measurement its topic is deleted and the page cache is synced, so that no contender
 /// leaves work for the disk to the next.
-final class Rounds {
+public final class Rounds {
 
   private static final double DELETION_POLL_SECONDS = 0.5;
 
@@ -208,7 +208,7 @@ final class Rounds {
     }
   }
 
-  static void wipe(Path folder) throws IOException {
+  public static void wipe(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);

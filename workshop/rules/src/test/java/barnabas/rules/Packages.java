@@ -153,7 +153,8 @@ final class Packages {
           "barnabas.chaos.scenario",
           "barnabas.chaos",
           "barnabas.bench.load",
-          "barnabas.bench");
+          "barnabas.bench",
+          "barnabas.bench.embedded");
 
   /// The modules whose code runs unchanged in the simulator.
   static final List<String> CORE =

@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.embedded;
 
 import java.util.Arrays;
 

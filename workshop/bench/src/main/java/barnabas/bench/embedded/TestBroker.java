@@ -1,5 +1,6 @@
-package barnabas.bench;
+package barnabas.bench.embedded;
 
+import barnabas.bench.Rounds;
 import barnabas.testkit.Barnabas;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

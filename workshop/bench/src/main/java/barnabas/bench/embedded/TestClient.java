@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.embedded;
 
 import barnabas.application.Cluster;
 import java.time.Duration;
