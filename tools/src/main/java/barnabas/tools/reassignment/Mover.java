@@ -25,11 +25,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Executes reassignments, and waits until none is left in the cluster. Owned by one command; the
 /// Ctrl-C handler only sets a stop flag.
 final class Mover {
   private static final Backoff BACKOFF = new Backoff(20, 500);
+  private static final long METADATA_LAG_MS = 300;
   private static final long MEASURE_NANOS = 1_000_000_000L;
   private static final long STOP_SECONDS_MAX = 10;
 
@@ -85,12 +87,8 @@ final class Mover {
     long measuredNanos = System.nanoTime();
     long pauseMs = BACKOFF.firstMs();
     while (!interrupted) {
-      Assignments now = fetchAssignments();
-      if (before != null) {
-        forgetRecreated(before, now.topology());
-      }
+      Assignments now = observe(before);
       before = now.topology();
-      requireUndisturbed(now);
       begun.keySet().retainAll(now.moves().keySet());
       if (now.moves().isEmpty() && queue.waiting().isEmpty()) {
         return;
@@ -129,15 +127,35 @@ final class Mover {
             });
   }
 
-  /// Fails if another client cancelled or changed a move, so that no further moves start.
-  private void requireUndisturbed(Assignments now) {
+  /// Fetches the assignments, and fails if another client cancelled or changed a move, so that no
+  /// further moves start. A deleted topic looks the same while the broker's metadata lags, so they
+  /// are fetched once more first.
+  private Assignments observe(@Nullable Topology before) {
+    for (int attempt = 1; ; attempt++) {
+      Assignments now = fetchAssignments();
+      if (before != null) {
+        forgetRecreated(before, now.topology());
+      }
+      Move disturbed = firstDisturbed(now);
+      if (disturbed == null) {
+        return now;
+      }
+      if (attempt > 1) {
+        throw new ToolFailure(
+            "another client has cancelled or changed the move of " + disturbed.partition());
+      }
+      admin.pause(METADATA_LAG_MS);
+    }
+  }
+
+  private @Nullable Move firstDisturbed(Assignments now) {
     for (Move move : begun.values()) {
       List<Integer> target = now.target(move.partition());
       if (!target.isEmpty() && !move.leadsTo(target)) {
-        throw new ToolFailure(
-            "another client has cancelled or changed the move of " + move.partition());
+        return move;
       }
     }
+    return null;
   }
 
   private static boolean isAsPlanned(Move move, Assignments now) {
