@@ -200,6 +200,7 @@ public final class Cluster {
     aiming.disarm();
     peers.heal();
     losses.heal();
+    disks.heal();
     processes.heal();
     swaps.heal();
     links.heal();

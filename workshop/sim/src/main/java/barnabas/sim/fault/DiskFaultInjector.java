@@ -21,11 +21,13 @@ final class DiskFaultInjector {
   private final SimWorld world;
   private final TaskScheduler director;
   private final EventLog chronicle;
+  private final PendingRepairs repairs;
 
   DiskFaultInjector(SimWorld world, EventLog chronicle) {
     this.world = world;
     this.director = new TaskScheduler(world);
     this.chronicle = chronicle;
+    this.repairs = new PendingRepairs(director);
   }
 
   void inject(Event.OfDisk fault, BrokerMachine broker) {
@@ -62,7 +64,7 @@ final class DiskFaultInjector {
       case Event.HangDisk(int _, long ms) -> {
         faults.hang();
         int processRun = broker.machine().processRuns();
-        director.later(
+        repairs.in(
             ms,
             () -> {
               if (broker.machine().processRuns() == processRun) {
@@ -71,6 +73,11 @@ final class DiskFaultInjector {
             });
       }
     }
+  }
+
+  /// Ends the processes whose disks hang.
+  void heal() {
+    repairs.all();
   }
 
   private void badSector(BrokerMachine broker, int bytes, long ms) {
