@@ -108,6 +108,7 @@ class BugTest {
   @Test
   void anAppendThatMeetsABugCostsItsPartition() {
     caller.call(produce("flights", 0, batch("warm")), 12, ProduceResponse.class);
+    closeSegments();
     disk.buggy = true;
 
     var answer = only(caller.call(produce("flights", 0, batch("x")), 12, ProduceResponse.class));
@@ -126,6 +127,7 @@ class BugTest {
     caller.call(find, FindCoordinatorResponse.class);
     node.world.runFor(1_000);
     assertThat(commit()).isEqualTo(ErrorCode.NONE);
+    closeSegments();
     disk.buggy = true;
 
     ErrorCode refused = commit();
@@ -133,6 +135,11 @@ class BugTest {
     assertThat(refused).isEqualTo(ErrorCode.NOT_COORDINATOR);
     disk.buggy = false;
     assertThat(commit()).isNotEqualTo(ErrorCode.NONE);
+  }
+
+  /// An append uses the disk only if it has to open its segment.
+  private void closeSegments() {
+    node.world.runFor(130_000);
   }
 
   private ErrorCode commit() {
@@ -172,6 +179,7 @@ class BugTest {
 
     @Override
     public <T> void run(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+      pass();
       disk.run(owner, lane, task, outcome);
     }
 
@@ -181,21 +189,9 @@ class BugTest {
     }
 
     @Override
-    public void write(
-        Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
-      pass();
-      disk.write(owner, file, position, bytes, outcome);
-    }
-
-    @Override
     public void read(
         Loop owner, DiskFile file, long position, ByteBuffer target, Outcome<Integer> outcome) {
       disk.read(owner, file, position, target, outcome);
-    }
-
-    @Override
-    public void sync(Loop owner, DiskFile file, Outcome<Long> outcome) {
-      disk.sync(owner, file, outcome);
     }
 
     @Override

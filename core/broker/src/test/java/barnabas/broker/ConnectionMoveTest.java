@@ -99,7 +99,7 @@ class ConnectionMoveTest {
   }
 
   @Test
-  void aFetchThatWaitsForRecordsNeedsSevenHandOversUntilItHasMoved() {
+  void aFetchThatWaitsForRecordsNeedsEightHandOversUntilItHasMoved() {
     start(new SimWorld(1), 2, Map.of());
     Caller producer = node.caller();
     int[] offset = {0};
@@ -111,7 +111,7 @@ class ConnectionMoveTest {
           caller.await(ApiKey.FETCH, 12, poll);
         };
 
-    assertThat(handOversPerRequest(request)).isEqualTo(7);
+    assertThat(handOversPerRequest(request)).isEqualTo(8);
     completeWindow(request);
 
     assertThat(handOversPerRequest(request)).isZero();

@@ -208,6 +208,9 @@ final class DirectoryMovesTest {
     fill(3, 10_000);
     disks.throttle(30_000);
     SimMedium full = disks.disk(disks.home());
+    // The checkpoint flushes the records into the reserve.
+    full.capacity(full.usedBytes());
+    world.runFor(61_000);
     full.capacity(full.usedBytes());
 
     String target = disks.beginMove();

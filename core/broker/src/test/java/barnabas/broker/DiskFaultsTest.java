@@ -169,7 +169,10 @@ class DiskFaultsTest {
   }
 
   private void fill() {
-    medium.capacity(medium.usedBytes() + 2_000);
+    medium.capacity(medium.usedBytes());
+    // The checkpoint flushes the records into the reserve.
+    node.world.runFor(61_000);
+    medium.capacity(medium.usedBytes());
   }
 
   private ErrorCode write(String value) {

@@ -95,7 +95,8 @@ class ReassignmentTest {
     int follower = nodes.controller() == 2 ? 3 : 2;
     three.commit("a");
     three.freezeDisk(follower, 500);
-    three.send(1, -1, "b");
+    // It waits for the disk, because the reserve has to grow.
+    three.send(1, -1, "b".repeat(200_000));
 
     move(List.of(follower));
     assertThat(three.leader()).isEqualTo(1);

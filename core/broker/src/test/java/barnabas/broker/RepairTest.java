@@ -36,6 +36,7 @@ final class RepairTest {
     nodes.start(follower);
     awaitRepair(leader);
     awaitInSync();
+    awaitCheckpoint();
 
     assertThat(bytes(leader)).isEqualTo(sound);
     assertThat(bytes(follower)).isEqualTo(sound);
@@ -89,9 +90,8 @@ final class RepairTest {
     assertThat(fetch(5)).isEqualTo(ErrorCode.NONE);
   }
 
-  /// Damages one record on each node, where the journal has no copy any more.
+  /// Damages one record on each node.
   private void killAndFlip(int... offsets) throws IOException {
-    world.runFor(61_000);
     for (int id = 1; id <= 3; id++) {
       nodes.kill(id);
       flip(id, offsets[id - 1]);
@@ -111,6 +111,12 @@ final class RepairTest {
     for (int i = 0; i < RECORDS; i++) {
       assertThat(nodes.produce("t", 0, "value " + i)).isEqualTo(ErrorCode.NONE);
     }
+    awaitCheckpoint();
+  }
+
+  /// Afterwards the records are in their segments, and the journal's copy is not used.
+  private void awaitCheckpoint() {
+    world.runFor(61_000);
   }
 
   private void awaitInSync() {

@@ -79,6 +79,7 @@ final class ReplicaDirectoriesTest {
     three.commit("y".repeat(100_000));
     PartitionLog log = three.poll(3, Partition::log);
     String segment = LogFiles.segment(log.id(), 0);
+    three.world.runFor(61_000);
     disks.disk("data").flipBit(segment, 500, 0);
     disks.throttle(1_000);
     disks.beginMove();

@@ -1,74 +1,43 @@
 package barnabas.log;
 
-import static java.util.Objects.requireNonNull;
-
 import barnabas.log.file.LogId;
 import barnabas.log.journal.JournalEntry;
-import barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A pending append: batches that have been assigned offsets and a position in a segment. Owned by
-/// the log's loop; the journal reads only the immutable fields.
-final class Append extends PendingSync implements JournalEntry {
-
+/// Batches that have been assigned offsets and a position in a segment. Owned by the log's loop.
+final class Append implements JournalEntry {
   final Segment segment;
   final int position;
   final long baseOffset;
-  final int recordCount;
+  final long endOffset;
+
+  /// The caller's bytes, which are valid until the append has entered the write cache.
   final ByteBuffer bytes;
-  private final AppendQueue queue;
-  private @Nullable DiskFile file;
-  boolean written;
 
-  /// The log's synced offset when this append was handed to the journal.
-  long durableEnd;
-
-  /// Whether the journal makes it durable.
-  boolean journaled;
-
-  /// Whether it is synced later, together with other appends.
-  boolean relaxed;
-
-  /// Whether it contains transactional records or a marker.
-  boolean transactional;
-
-  /// Whether it is handed to the journal only after the file write completes.
-  boolean writtenFirst;
-
-  /// The number of operations that still use the bytes, and the callback for when none does.
-  int holders;
-
+  /// Runs when the bytes are no longer used; null unless they came from a leader.
   final @Nullable Runnable released;
+
+  private final AppendQueue queue;
+
+  /// Whether the journal has made it durable.
+  boolean inJournal;
 
   Append(
       AppendQueue queue,
       Segment segment,
-      int position,
       long baseOffset,
       long endOffset,
-      int recordCount,
       ByteBuffer bytes,
       @Nullable Runnable released) {
-    super(endOffset);
     this.queue = queue;
     this.segment = segment;
-    this.position = position;
+    this.position = segment.size();
     this.baseOffset = baseOffset;
-    this.recordCount = recordCount;
+    this.endOffset = endOffset;
     this.bytes = bytes;
     this.released = released;
-  }
-
-  /// Whether the batches came from a leader. Only those use borrowed buffers.
-  boolean isCopy() {
-    return released != null;
-  }
-
-  /// Captures the target file, because the segment may close it later.
-  void begin() {
-    file = segment.file();
   }
 
   @Override
@@ -93,12 +62,12 @@ final class Append extends PendingSync implements JournalEntry {
 
   @Override
   public long durableEnd() {
-    return durableEnd;
+    return queue.syncedOffset();
   }
 
   @Override
-  public DiskFile file() {
-    return requireNonNull(file);
+  public Target target() {
+    return segment;
   }
 
   @Override
@@ -108,11 +77,12 @@ final class Append extends PendingSync implements JournalEntry {
 
   @Override
   public void durable() {
-    queue.durable(this);
+    inJournal = true;
+    queue.advance();
   }
 
   @Override
   public void failed(IOException cause) {
-    queue.failedToSync(this, cause);
+    queue.fail(cause);
   }
 }

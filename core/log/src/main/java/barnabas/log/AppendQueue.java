@@ -1,63 +1,69 @@
 package barnabas.log;
 
+import barnabas.log.cache.SegmentTail;
+import barnabas.log.cache.SegmentTail.Priority;
+import barnabas.log.cache.WriteCache;
 import barnabas.log.file.LogId;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatches;
-import barnabas.world.DiskFile;
+import barnabas.world.Countdown;
 import barnabas.world.Invariant;
 import barnabas.world.Loop;
-import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a log's appends to disk, in order, and reports the *safe offset*, up to which they may be
-/// acknowledged. By default an append is safe once it is both in its segment file and durable. With
-/// `flush.messages` above 1 it is safe once written, and is synced later. Owned by the log's loop.
+/// Moves a log's appends into the write cache, in order, and reports the *safe offset*, up to which
+/// they may be acknowledged. Owned by the log's loop.
 ///
-/// Transactional records and markers are always synced first: otherwise a crash could lose this
-/// partition's part of a transaction while the other partitions keep theirs.
-final class AppendQueue {
-
+/// An append is durable once it is in the journal or, if it is too large for that, synced in its
+/// segment. With `flush.messages` above 1 it is safe earlier, once it is flushed. Transactional
+/// records and markers must always be durable: otherwise a crash could lose this partition's part
+/// of a transaction while the other partitions keep theirs.
+final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
   private final LogState state;
   private final LogOffsets offsets;
-  private final Segments segments;
   private final LogEnvironment environment;
   private final Loop loop;
   private final Listener listener;
 
-  /// Appends that have a position, but whose segment file is not open yet.
+  /// Appends that wait for their segment's file, or for admission to the cache. Only these can be
+  /// rolled back.
   private final ArrayDeque<Append> waiting = new ArrayDeque<>(0);
 
-  private final ArrayDeque<Append> writing = new ArrayDeque<>(0);
-  private final ArrayDeque<PendingSync> syncing = new ArrayDeque<>(0);
+  /// Appends that were handed to the journal, and that the synced offset has not passed by it.
+  private final ArrayDeque<Append> journaled = new ArrayDeque<>(0);
 
-  /// Appends of transactions that are not synced yet.
+  /// Appends of transactions that are not durable yet.
   private final ArrayDeque<Append> transactional = new ArrayDeque<>(0);
 
-  /// Segments with bytes for which no sync has been started.
-  private final LinkedHashSet<Segment> unsynced = new LinkedHashSet<>();
+  /// The tails whose files are not synced, oldest first.
+  private final List<SegmentTail> unsynced = new ArrayList<>(0);
 
-  private long unsyncedRecords;
-  private Loop.@Nullable Timer flush;
+  private final List<Runnable> idleTasks = new ArrayList<>(0);
+
+  /// Records before this offset are to be synced in their files, as soon as they are in the cache.
+  private long syncWanted;
+
+  /// The end of the last append that did not have to be durable, and the records since the last
+  /// sync.
+  private long relaxedEnd;
+
+  private long relaxedRecords;
+  private Loop.Timer flushTimer = Loop.Timer.NONE;
 
   /// The durable end offset last recorded in the journal.
   private long notedOffset;
 
-  /// The number of operations that still use an append's bytes.
-  private int inFlight;
+  private boolean admissionPending;
+  private boolean following;
 
-  private final List<Runnable> quiet = new ArrayList<>();
-
-  AppendQueue(LogState state, Segments segments, LogEnvironment environment, Listener listener) {
+  AppendQueue(LogState state, LogEnvironment environment, Listener listener) {
     this.state = state;
     this.offsets = state.offsets();
-    this.segments = segments;
     this.environment = environment;
     this.loop = environment.loop();
     this.listener = listener;
@@ -65,25 +71,37 @@ final class AppendQueue {
 
   /// Receives the append queue's progress.
   interface Listener {
-
-    /// The written offset has advanced.
+    /// Appends have entered the cache.
     void written();
+
+    /// Bytes were written or synced in a segment's file.
+    void flushed();
+
+    /// Bytes cannot be written to their file until the disk has space again.
+    void stalled();
 
     /// The disk had no space for `append`. It and all later appends are dropped from the queue.
     void diskFull(Append append, IOException cause);
   }
 
-  /// The id of the log.
   LogId log() {
     return state.id();
   }
 
-  /// Applies changed settings. Switching from relaxed to synced syncs first.
+  long syncedOffset() {
+    return offsets.synced();
+  }
+
+  /// Applies changed settings to the appends that are not safe yet.
   void settingsChanged(LogSettings before) {
-    if (!state.settings().synced()) {
-      safe(safeEnd());
-    } else if (!before.synced()) {
-      syncUnsynced();
+    if (state.isClosed() || before.synced() == state.settings().synced()) {
+      return;
+    }
+    if (state.settings().synced()) {
+      syncNow();
+    } else {
+      unsynced.forEach(tail -> tail.flush(Priority.URGENT));
+      advance();
     }
   }
 
@@ -95,144 +113,106 @@ final class AppendQueue {
     pump();
   }
 
-  /// Starts the appends that were waiting for a segment to open.
+  /// Starts the waiting appends, as far as their segments are open and the cache admits them.
   void pump() {
-    while (!state.isClosed() && !waiting.isEmpty() && waiting.getFirst().segment.isOpen()) {
-      Append append = waiting.removeFirst();
-      for (var batch : RecordBatches.in(append.bytes)) {
-        append.segment.blocks().add(batch);
-        append.transactional |= isOfTransaction(batch);
-      }
-      start(append);
+    long before = offsets.written();
+    while (!state.isClosed() && !waiting.isEmpty() && isAdmitted(waiting.getFirst())) {
+      start(waiting.removeFirst());
+    }
+    if (offsets.written() > before && !state.isClosed()) {
+      listener.written();
     }
   }
 
-  private static boolean isOfTransaction(BatchHeader batch) {
-    return batch.isTransactional();
+  @Override
+  public void resume() {
+    admissionPending = false;
+    pump();
   }
 
-  /// Whether there are appends for which no sync has been started. A later append cannot be made
-  /// durable without them.
-  private boolean followsRelaxed() {
-    return !unsynced.isEmpty() || (!writing.isEmpty() && writing.getLast().relaxed);
+  @Override
+  public void refuse(IOException cause) {
+    admissionPending = false;
+    failWaiting(cause);
+    environment.segmentFiles().failed(cause);
+    environment.segmentFiles().advance();
   }
 
-  private void start(Append append) {
-    append.begin();
-    append.relaxed = !(state.settings().synced() || append.transactional) || followsRelaxed();
-    if (append.transactional) {
-      transactional.addLast(append);
-    }
-    writing.addLast(append);
-    append.holders = append.relaxed ? 1 : 2;
-    inFlight += append.holders;
-    if (!append.relaxed) {
-      syncing.addLast(append);
-      append.writtenFirst =
-          environment.journal().accepts(append.bytes.remaining())
-              && state.listener().hasFollowers();
-    }
-    write(append);
-    if (!append.relaxed && !append.writtenFirst) {
-      makeDurable(append);
-    }
-  }
-
-  /// A follower's unread copy bypasses the page cache, where it would only evict leaders' records.
-  private void write(Append append) {
-    Outcome<Long> outcome = Outcome.of(_ -> written(append), cause -> failedToWrite(append, cause));
-    if (append.isCopy() && !append.relaxed && !state.wasReadRecently(loop.nanos())) {
-      environment
-          .disk()
-          .writeUncached(loop, append.file(), append.position, append.bytes.duplicate(), outcome);
-    } else {
-      environment
-          .disk()
-          .write(loop, append.file(), append.position, append.bytes.duplicate(), outcome);
-    }
-  }
-
-  /// Small appends become durable in the journal, large ones in their own file. Does nothing if the
-  /// write failed synchronously and took the directory offline.
-  private void makeDurable(Append append) {
-    if (state.isClosed()) {
-      ended(append);
-      return;
-    }
-    append.journaled = environment.journal().accepts(append.bytes.remaining());
-    if (append.journaled) {
-      notedOffset = offsets.synced();
-      append.durableEnd = offsets.synced();
-      environment.journal().append(append);
-    } else {
-      environment
-          .disk()
-          .sync(
-              loop,
-              append.file(),
-              Outcome.of(_ -> durable(append), cause -> failedToSync(append, cause)));
-    }
-  }
-
-  /// Whether all appends have been written to their files.
+  /// Whether all appends have entered the cache.
   boolean settled() {
-    return waiting.isEmpty() && writing.isEmpty();
+    return waiting.isEmpty();
   }
 
-  /// Whether bytes of this segment are still to be written.
-  boolean awaits(Segment segment) {
-    return waiting.stream().anyMatch(append -> append.segment == segment)
-        || writing.stream().anyMatch(append -> append.segment == segment);
-  }
-
-  /// The number of a segment's bytes that are in its file, or are about to be rolled back.
-  int writtenBytes(Segment segment) {
-    return Stream.concat(writing.stream(), waiting.stream())
-        .filter(append -> append.segment == segment)
-        .mapToInt(append -> append.position)
-        .findFirst()
-        .orElse(segment.size());
-  }
-
-  /// Whether the segment has bytes that only a sync of its file would make durable.
+  /// Whether a segment has or will get bytes that are not synced in its file.
   boolean isUnsynced(Segment segment) {
-    return unsynced.contains(segment);
+    SegmentTail tail = segment.tail();
+    return (tail != null && !tail.isSynced()) || firstWaiting(segment) != null;
   }
 
-  /// Stops tracking a deleted segment.
+  /// The number of a segment's bytes that are in its file.
+  int flushedBytes(Segment segment) {
+    SegmentTail tail = segment.tail();
+    Append first = firstWaiting(segment);
+    return tail != null ? tail.flushedBytes() : first != null ? first.position : segment.size();
+  }
+
+  /// Records before this offset are synced in their files.
+  long fileSyncedOffset() {
+    return unsynced.isEmpty() ? offsets.written() : unsynced.getFirst().syncedOffset();
+  }
+
+  /// Syncs all appends so far in their files, in the background.
+  void syncFiles() {
+    syncWanted = offsets.end();
+    unsynced.forEach(tail -> tail.sync(Priority.BACKGROUND));
+  }
+
+  /// Runs `task` once the readable records are in their files; possibly before this call returns.
+  void flush(Runnable task) {
+    Countdown left = new Countdown(unsynced.size(), task);
+    List.copyOf(unsynced).forEach(tail -> tail.flush(left::arrived));
+  }
+
+  /// Stops tracking a segment that is about to be deleted.
   void forget(Segment segment) {
-    unsynced.remove(segment);
+    if (unsynced.remove(segment.tail())) {
+      loop.post(this::flushed);
+    }
   }
 
   /// Records the log's durable end in the journal, if it has advanced.
   void note() {
-    Segment active = segments.active();
-    if (active.isOpen() && state.acceptsAppends() && offsets.synced() > notedOffset) {
+    if (state.acceptsAppends() && offsets.synced() > notedOffset) {
       notedOffset = offsets.synced();
-      environment.journal().note(state.id(), offsets.synced(), active.file());
+      environment.journal().note(state.id(), notedOffset);
     }
   }
 
   /// Stops all activity, because the log is closed.
   void stop() {
     dropWaiting();
-    if (flush != null) {
-      flush.cancel();
-    }
+    flushTimer.cancel();
   }
 
-  /// Fails the appends that are waiting for a segment that could not be opened.
+  /// Fails the waiting appends.
   void failWaiting(IOException cause) {
-    if (!waiting.isEmpty() && !state.isClosed()) {
-      Append first = waiting.getFirst();
-      dropWaiting();
-      dropped(first, cause);
+    if (waiting.isEmpty() || state.isClosed()) {
+      return;
+    }
+    Append first = waiting.getFirst();
+    dropWaiting();
+    if (ResourceExhaustion.causedBy(cause)) {
+      listener.diskFull(first, cause);
+      notifyIfIdle();
+    } else {
+      environment.failed(cause);
     }
   }
 
-  /// Runs `task` once no append is waiting or in progress; never before this call returns.
+  /// Runs `task` once all appends are in their files, and none is on its way to the journal; never
+  /// before this call returns. The log must refuse further appends.
   void whenIdle(Runnable task) {
-    quiet.add(task);
+    idleTasks.add(task);
     notifyIfIdle();
   }
 
@@ -240,141 +220,193 @@ final class AppendQueue {
   void restart() {
     Invariant.equal(offsets.synced(), offsets.end(), "a truncated log must be synced", log());
     dropWaiting();
-    notedOffset = Math.min(notedOffset, offsets.synced());
-    writing.clear();
     unsynced.clear();
-    unsyncedRecords = 0;
-    syncing.clear();
+    journaled.clear();
     transactional.clear();
-    safe(offsets.synced());
+    notedOffset = Math.min(notedOffset, offsets.synced());
+    syncWanted = 0;
+    relaxedEnd = 0;
+    relaxedRecords = 0;
+    advance();
   }
 
-  /// Syncs all unsynced segments, and then advances the synced offset.
-  void syncUnsynced() {
-    if (flush != null) {
-      flush.cancel();
-      flush = null;
-    }
-    if (unsynced.isEmpty() || state.isClosed()) {
+  /// Advances the synced and the safe offset. A journal entry counts only once all earlier records
+  /// are durable.
+  void advance() {
+    if (state.isClosed()) {
       return;
     }
-    PendingSync point = new PendingSync(offsets.written());
-    syncing.addLast(point);
-    // A segment that is closed by now was deleted, or replaced by a synced copy.
-    List<DiskFile> files = unsynced.stream().filter(Segment::isOpen).map(Segment::file).toList();
-    unsynced.clear();
-    unsyncedRecords = 0;
-    if (files.isEmpty()) {
-      point.done = true;
-      advanceSynced();
-      return;
-    }
-    int[] left = {files.size()};
-    for (DiskFile file : files) {
-      if (state.isClosed()) {
-        return;
-      }
-      environment
-          .disk()
-          .sync(
-              loop,
-              file,
-              Outcome.of(
-                  _ -> {
-                    if (--left[0] == 0) {
-                      point.done = true;
-                      advanceSynced();
-                    }
-                  },
-                  this::fail));
-    }
-  }
-
-  private void written(Append append) {
-    append.written = true;
-    if (append.writtenFirst) {
-      makeDurable(append);
-    }
-    ended(append);
-    if (state.isClosed() || writing.isEmpty() || writing.getFirst() != append) {
-      return;
-    }
-    while (!writing.isEmpty() && writing.getFirst().written) {
-      Append next = writing.removeFirst();
-      Invariant.ordered(
-          next.baseOffset, offsets.written(), "appends must be written without gaps", log());
-      offsets.written(next.endOffset);
-      if (next.relaxed) {
-        countUnsynced(next);
-      }
-    }
-    listener.written();
-    advanceSynced();
-  }
-
-  private void countUnsynced(Append append) {
-    LogSettings settings = state.settings();
-    unsynced.add(append.segment);
-    unsyncedRecords += append.recordCount;
-    if (append.transactional || unsyncedRecords >= settings.flushMessages()) {
-      syncUnsynced();
-    } else if (flush == null && settings.flushMs() < Long.MAX_VALUE) {
-      flush = loop.after(settings.flushMs(), this::syncUnsynced);
-    }
-  }
-
-  void durable(Append append) {
-    append.done = true;
-    ended(append);
-    advanceSynced();
-  }
-
-  private void advanceSynced() {
-    boolean journaled = true;
-    while (!syncing.isEmpty()
-        && syncing.getFirst().done
-        && syncing.getFirst().endOffset <= offsets.written()) {
-      PendingSync next = syncing.removeFirst();
-      offsets.synced(next.endOffset);
-      journaled = next instanceof Append append && append.journaled;
+    while (!journaled.isEmpty()
+        && journaled.getFirst().inJournal
+        && followsSynced(journaled.getFirst())) {
+      offsets.synced(Math.max(offsets.synced(), journaled.removeFirst().endOffset));
     }
     while (!transactional.isEmpty() && transactional.getFirst().endOffset <= offsets.synced()) {
       transactional.removeFirst();
     }
-    if (!state.isClosed()) {
-      if (!journaled) {
-        environment.noteSoon(this);
-      }
-      safe(safeEnd());
-    }
-  }
-
-  private long safeEnd() {
-    if (state.settings().synced()) {
-      return offsets.synced();
-    }
-    return transactional.isEmpty()
-        ? offsets.written()
-        : Math.min(offsets.written(), transactional.getFirst().baseOffset);
-  }
-
-  private void safe(long end) {
-    if (offsets.safe(end)) {
-      state.listener().safe(end);
-    }
-  }
-
-  private void ended(Append append) {
-    inFlight--;
-    Invariant.ordered(0, inFlight, "each operation must complete only once", log());
-    Invariant.ordered(1, append.holders, "an append must be released only once", log());
-    if (--append.holders == 0) {
-      release(append);
-    }
     notifyIfIdle();
+    long safe = state.settings().synced() ? offsets.synced() : relaxedSafeOffset();
+    if (offsets.safe(safe)) {
+      state.listener().safe(safe);
+    }
+  }
+
+  /// Takes the directory offline.
+  void fail(IOException cause) {
+    environment.failed(state, cause);
+  }
+
+  @Override
+  public boolean hasReaders() {
+    return state.reads().areRecent(loop.nanos());
+  }
+
+  @Override
+  public boolean hasLaggingReaders() {
+    return state.reads().areLagging(loop.nanos());
+  }
+
+  @Override
+  public boolean isFollowing() {
+    return following;
+  }
+
+  @Override
+  public void flushed() {
+    if (state.isClosed()) {
+      return;
+    }
+    unsynced.removeIf(SegmentTail::isSynced);
+    if (fileSyncedOffset() > offsets.synced()) {
+      offsets.synced(fileSyncedOffset());
+      environment.noteSoon(this);
+    }
+    advance();
+    listener.flushed();
+  }
+
+  @Override
+  public void stalled() {
+    listener.stalled();
+  }
+
+  private boolean followsSynced(Append append) {
+    return append.baseOffset <= offsets.synced();
+  }
+
+  private boolean isAdmitted(Append append) {
+    if (admissionPending || !append.segment.isOpen()) {
+      return false;
+    }
+    admissionPending = !environment.cache().admit(append.bytes.remaining(), this);
+    return !admissionPending;
+  }
+
+  private void start(Append append) {
+    boolean ofTransaction = false;
+    for (var batch : RecordBatches.in(append.bytes)) {
+      append.segment.blocks().add(batch);
+      ofTransaction |= isOfTransaction(batch);
+    }
+    following = append.released != null;
+    SegmentTail tail = cache(append);
+    if (append.baseOffset < syncWanted) {
+      tail.sync(Priority.BACKGROUND);
+    }
+    if (!idleTasks.isEmpty()) {
+      tail.flush(Priority.URGENT);
+    }
+    if (ofTransaction) {
+      transactional.addLast(append);
+    }
+    if (ofTransaction || state.settings().synced()) {
+      makeDurable(append);
+    } else {
+      flushRelaxed(append);
+    }
+    release(append);
+  }
+
+  private static boolean isOfTransaction(BatchHeader batch) {
+    return batch.isTransactional();
+  }
+
+  /// Copies an append to its segment's tail, from where it can be read.
+  private SegmentTail cache(Append append) {
+    Invariant.ordered(
+        append.baseOffset, offsets.written(), "appends must be written without gaps", log());
+    Segment segment = append.segment;
+    SegmentTail tail = segment.tail();
+    if (tail == null) {
+      tail =
+          new SegmentTail(
+              environment.cache(), segment.file(), append.position, append.baseOffset, this);
+      segment.tail(tail);
+    }
+    if (tail.isSynced()) {
+      unsynced.add(tail);
+    }
+    tail.append(append.position, append.bytes, append.endOffset);
+    offsets.written(append.endOffset);
+    return tail;
+  }
+
+  private void makeDurable(Append append) {
+    boolean followsRelaxed = relaxedEnd > offsets.synced();
+    if (!followsRelaxed && environment.journal().accepts(append.bytes.remaining())) {
+      notedOffset = offsets.synced();
+      journaled.addLast(append);
+      environment.journal().append(append);
+    } else {
+      syncNow();
+    }
+  }
+
+  private void flushRelaxed(Append append) {
+    LogSettings settings = state.settings();
+    relaxedEnd = append.endOffset;
+    relaxedRecords += append.endOffset - append.baseOffset;
+    unsynced.forEach(each -> each.flush(Priority.URGENT));
+    if (relaxedRecords >= settings.flushMessages()) {
+      syncNow();
+    } else if (flushTimer == Loop.Timer.NONE && settings.flushMs() < Long.MAX_VALUE) {
+      flushTimer = loop.after(settings.flushMs(), this::syncNow);
+    }
+  }
+
+  private void syncNow() {
+    flushTimer.cancel();
+    flushTimer = Loop.Timer.NONE;
+    relaxedRecords = 0;
+    unsynced.forEach(tail -> tail.sync(Priority.URGENT));
+  }
+
+  private long relaxedSafeOffset() {
+    long flushed = offsets.written();
+    for (SegmentTail tail : unsynced) {
+      if (!tail.isFlushed()) {
+        flushed = tail.flushedOffset();
+        break;
+      }
+    }
+    long limit = transactional.isEmpty() ? flushed : transactional.getFirst().baseOffset;
+    return Math.max(offsets.synced(), Math.min(flushed, limit));
+  }
+
+  private @Nullable Append firstWaiting(Segment segment) {
+    for (Append append : waiting) {
+      if (append.segment == segment) {
+        return append;
+      }
+    }
+    return null;
   }
 
   private void dropWaiting() {
+    if (admissionPending) {
+      admissionPending = false;
+      environment.cache().cancel(this);
+    }
     waiting.forEach(this::release);
     waiting.clear();
   }
@@ -387,44 +419,15 @@ final class AppendQueue {
   }
 
   private void notifyIfIdle() {
-    if (inFlight == 0 && waiting.isEmpty() && !state.isClosed()) {
-      quiet.forEach(loop::post);
-      quiet.clear();
+    if (idleTasks.isEmpty() || state.isClosed()) {
+      return;
     }
-  }
-
-  private void failedToWrite(Append append, IOException cause) {
-    if (append.writtenFirst) {
-      ended(append);
+    unsynced.forEach(tail -> tail.flush(Priority.URGENT));
+    if (waiting.isEmpty()
+        && journaled.stream().allMatch(append -> append.inJournal)
+        && unsynced.stream().allMatch(SegmentTail::isFlushed)) {
+      idleTasks.forEach(loop::post);
+      idleTasks.clear();
     }
-    ended(append);
-    if (!state.isClosed() && writing.contains(append)) {
-      dropWaiting();
-      while (writing.getLast() != append) {
-        writing.removeLast();
-      }
-      writing.removeLast();
-      while (!syncing.isEmpty() && syncing.getLast().endOffset > append.baseOffset) {
-        syncing.removeLast();
-      }
-      dropped(append, cause);
-    }
-  }
-
-  private void dropped(Append append, IOException cause) {
-    if (ResourceExhaustion.causedBy(cause)) {
-      listener.diskFull(append, cause);
-    } else {
-      environment.failed(cause);
-    }
-  }
-
-  void failedToSync(Append append, IOException cause) {
-    ended(append);
-    fail(cause);
-  }
-
-  private void fail(IOException cause) {
-    environment.failed(state, cause);
   }
 }

@@ -10,14 +10,13 @@ import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.producer.AbortedIndex;
 import barnabas.log.producer.ProducerSnapshot;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// An immutable snapshot of a log's state for a checkpoint. Its disk task syncs the active segment
-/// and stores the block index, the leader epochs and the producer state.
+/// An immutable snapshot of a log's state for a checkpoint. Once the log's files are synced, its
+/// disk task stores the block index, the leader epochs and the producer state.
 ///
 /// @param entry the log's checkpoint entry, valid once the task has succeeded
 /// @param epochs empty if the stored epochs are still current
@@ -26,7 +25,6 @@ import java.util.List;
 ///   replicated
 record CheckpointSnapshot(
     LogId log,
-    DiskFile file,
     Checkpoint.Entry entry,
     int storedBlocks,
     ByteBuffer blockEntries,
@@ -48,7 +46,6 @@ record CheckpointSnapshot(
     BlockTable table = active.blocks().table();
     return new CheckpointSnapshot(
         log.id(),
-        active.file(),
         new Checkpoint.Entry(log.metadata().generation(), log.offsets().start(), point, !blank),
         table.storedCount(),
         BlockFile.unstored(log.id(), active.baseOffset(), table),
@@ -61,7 +58,7 @@ record CheckpointSnapshot(
 
   /// @return false if the disk was full
   boolean run(Folder folder) throws IOException {
-    file.sync();
+
     long base = entry.point().segmentBase();
     boolean stored =
         LogTasks.storeBlocks(folder, log, base, storedBlocks, blockEntries)

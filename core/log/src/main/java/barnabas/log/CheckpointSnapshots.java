@@ -81,8 +81,7 @@ public final class CheckpointSnapshots {
     return inProgress != null;
   }
 
-  /// Syncs the log's files and stores its current recovery state, as soon as all appends so far are
-  /// written.
+  /// Syncs all appends so far in the log's files, and stores its current recovery state.
   ///
   /// @param captured receives the entry for the checkpoint file; the previous entry if the segment
   ///   cannot be opened or the disk is full
@@ -101,7 +100,7 @@ public final class CheckpointSnapshots {
           } else if (inProgress != null || !state.acceptsAppends()) {
             captured.done(checkpointed);
           } else {
-            queue.syncUnsynced();
+            queue.syncFiles();
             begin(captured);
           }
         });
@@ -118,8 +117,8 @@ public final class CheckpointSnapshots {
     advance();
   }
 
-  /// Continues the work that waits for writes: first syncs the closed segments, then the pending
-  /// snapshot.
+  /// Continues the work that waits for syncs: first stores the closed segments' indexes, then the
+  /// pending snapshot.
   void advance() {
     if (!roller.seal()) {
       return;
@@ -128,21 +127,23 @@ public final class CheckpointSnapshots {
     if (pending == null
         || pending.started
         || !state.acceptsAppends()
-        || state.offsets().written() < pending.snapshot.entry().point().offset()) {
+        || queue.fileSyncedOffset() < pending.snapshot.entry().point().offset()) {
       return;
     }
     pending.started = true;
-    environment.runWith(
-        pending.snapshot.file(),
-        state.id().lane(),
-        pending.snapshot::run,
-        Outcome.of(
-            stored -> completed(pending, stored),
-            cause -> {
-              if (pending == inProgress) {
-                pending.outcome.failed(cause);
-              }
-            }));
+    environment
+        .disk()
+        .run(
+            environment.loop(),
+            state.id().lane(),
+            pending.snapshot::run,
+            Outcome.of(
+                stored -> completed(pending, stored),
+                cause -> {
+                  if (pending == inProgress) {
+                    pending.outcome.failed(cause);
+                  }
+                }));
   }
 
   private void completed(PendingSnapshot pending, boolean stored) {
@@ -162,7 +163,7 @@ public final class CheckpointSnapshots {
     }
   }
 
-  /// Abandons the snapshot in progress, because the log has changed under it.
+  /// Abandons the snapshot in progress, because the log has changed under it or cannot be synced.
   void abandon() {
     PendingSnapshot pending = inProgress;
     inProgress = null;

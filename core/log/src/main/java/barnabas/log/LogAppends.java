@@ -85,14 +85,14 @@ final class LogAppends {
     long base = state.offsets().end();
     long next = base;
     long maxTimestamp = -1;
-    int records = 0;
+
     for (RecordBatch batch : RecordBatches.in(batches)) {
       if (batch.baseOffset() != next) {
         throw new IllegalArgumentException(batch + " does not start at the log end offset " + next);
       }
       next = batch.nextOffset();
       maxTimestamp = Math.max(maxTimestamp, batch.maxTimestamp());
-      records += batch.lastOffsetDelta() + 1;
+
       size -= batch.sizeInBytes();
     }
     if (size != 0 || next == base) {
@@ -103,8 +103,7 @@ final class LogAppends {
     note(batches, nowNanos);
     Segment active = segments.active();
     active.used(nowNanos);
-    Append append =
-        new Append(queue, active, active.size(), base, next, records, batches, released);
+    Append append = new Append(queue, active, base, next, batches, released);
     long wallMs = maxTimestamp < 0 ? environment.loop().wallMs() : 0;
     active.grow(batches.remaining(), next, maxTimestamp, wallMs);
     state.offsets().appended(next);

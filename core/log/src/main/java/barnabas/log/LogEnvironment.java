@@ -1,5 +1,6 @@
 package barnabas.log;
 
+import barnabas.log.cache.WriteCache;
 import barnabas.log.journal.JournalWriter;
 import barnabas.world.Disk;
 import barnabas.world.DiskFile;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Set;
 
 /// The resources shared by one loop's logs in one directory: the disk, the journal writer, the
+/// write cache, the
+///
 /// open-file limit, the clock and the directory listener. Owned by that loop.
 ///
 /// Each log has its own view, which is redirected when the log moves to another directory.
@@ -39,6 +42,7 @@ public final class LogEnvironment {
       Loop loop,
       Disk disk,
       JournalWriter journal,
+      WriteCache cache,
       Randomness randomness,
       int filesMax,
       long retentionDelayMs,
@@ -50,6 +54,7 @@ public final class LogEnvironment {
         new DirectoryResources(
             disk,
             journal,
+            cache,
             directory,
             new BlockCache(),
             new OpenSegmentFiles(filesMax),
@@ -88,6 +93,10 @@ public final class LogEnvironment {
 
   public JournalWriter journal() {
     return place.journal;
+  }
+
+  WriteCache cache() {
+    return place.cache;
   }
 
   /// The listener for directory-level events.
@@ -178,6 +187,7 @@ public final class LogEnvironment {
   private record DirectoryResources(
       Disk disk,
       JournalWriter journal,
+      WriteCache cache,
       DirectoryListener directory,
       BlockCache readBlocks,
       OpenSegmentFiles segmentFiles,

@@ -16,12 +16,6 @@ public interface LogListener {
     return false;
   }
 
-  /// Whether followers are waiting for appends. If so, [#written] is called before the journal
-  /// write starts, so that they sync in parallel.
-  default boolean hasFollowers() {
-    return false;
-  }
-
   /// [PartitionLog#writtenOffset] has advanced to `end`. Written records are never rolled back.
   default void written(long end) {}
 

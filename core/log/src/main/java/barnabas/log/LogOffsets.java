@@ -33,12 +33,12 @@ final class LogOffsets {
     return safe;
   }
 
-  /// Records before this offset are on disk.
+  /// Records before this offset are durable: in the journal or in their synced files.
   long synced() {
     return synced;
   }
 
-  /// Records before this offset are written to their files.
+  /// Records before this offset are readable: in the write cache or in their files.
   long written() {
     return written;
   }

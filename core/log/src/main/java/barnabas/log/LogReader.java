@@ -1,5 +1,7 @@
 package barnabas.log;
 
+import barnabas.log.cache.PinnedRange;
+import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.Damage;
 import barnabas.log.producer.AbortedPageDamaged;
@@ -7,6 +9,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
+import barnabas.world.ReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -14,8 +17,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads from a log's segments: directly if the position is known and was recently written or read,
-/// otherwise on the directory's I/O threads. Owned by the log's loop.
+/// Reads from a log's segments and their cached tails. A block that is unverified, or in which the
+/// position is unknown, is first read on the directory's I/O threads. Owned by the log's loop.
 final class LogReader {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
@@ -70,17 +73,47 @@ final class LogReader {
           });
       return;
     }
-    long nowNanos = environment.loop().nanos();
-    segment.used(nowNanos);
-    state.read(nowNanos);
+    segment.used(environment.loop().nanos());
     switch (ReadPlan.of(segment, wanted)) {
-      case ReadPlan.Range(int position, int size, long nextOffset) ->
-          result.accept(
-              size == 0
-                  ? nothingAt(wanted.offset())
-                  : new ReadResult.Batches(segment.file().slice(position, size), nextOffset));
+      case ReadPlan.Range range -> serve(segment, range, wanted, result, rounds - 1);
       case ReadPlan.Damaged(Damage damage) -> refuse(damage, result);
       case ReadPlan.Check(int from, int to) -> check(segment, from, to, wanted, result, rounds - 1);
+    }
+  }
+
+  /// Serves a range from the segment's tail, as far as it is there. While slow clients hold too
+  /// much of the cache, the range is flushed and served from the file.
+  private void serve(
+      Segment segment,
+      ReadPlan.Range range,
+      ReadPlan.Request wanted,
+      Consumer<ReadResult> result,
+      int rounds) {
+    if (range.size() == 0) {
+      result.accept(nothingAt(wanted.offset()));
+      return;
+    }
+    SegmentTail tail = segment.tail();
+    int from = range.position();
+    int to = from + range.size();
+    boolean cached = tail != null && to > tail.start() && environment.cache().mayPin();
+    state
+        .reads()
+        .record(environment.loop().nanos(), tail == null || !cached || from < tail.start());
+    if (tail != null && cached) {
+      List<Payload> parts = tail.pin(Math.max(from, tail.start()), to).payloads();
+      if (from < tail.start()) {
+        parts.addFirst(segment.file().slice(from, tail.start() - from));
+      }
+      result.accept(new ReadResult.Batches(Payload.of(parts), range.nextOffset()));
+    } else if (tail != null && to > tail.flushedBytes()) {
+      var flushed =
+          new ReadPlan.Request(
+              wanted.offset(), wanted.maxBytes(), range.nextOffset(), wanted.firstWhole());
+      tail.flush(() -> environment.loop().post(() -> read(flushed, result, rounds)));
+    } else {
+      result.accept(
+          new ReadResult.Batches(segment.file().slice(from, range.size()), range.nextOffset()));
     }
   }
 
@@ -92,21 +125,32 @@ final class LogReader {
       Consumer<ReadResult> result,
       int rounds) {
     List<BlockCheck.Block> blocks = BlockCheck.Block.from(segment.blocks().table(), from, to + 1);
-    BlockCheck check =
-        new BlockCheck(segment.file(), state.id(), segment.baseOffset(), segments.epochs());
+    SegmentTail tail = segment.tail();
+    int end = blocks.getLast().end();
+    PinnedRange cached =
+        tail == null || end <= tail.start()
+            ? null
+            : tail.pin(Math.max(tail.start(), blocks.getFirst().position()), end);
+    ReadableFile bytes = cached == null ? segment.file() : cached.after(segment.file());
+    Runnable unpin = cached == null ? () -> {} : cached::release;
+    BlockCheck check = new BlockCheck(bytes, state.id(), segment.baseOffset(), segments.epochs());
     environment.runWith(
         segment.file(),
         ~state.id().lane(),
         _ -> check.all(blocks),
         Outcome.of(
             found -> {
+              unpin.run();
               if (segment.isOpen()) {
                 found.forEach(block -> block.damages().forEach(this::report));
                 found.reversed().forEach(segment::found);
               }
               read(wanted, result, rounds);
             },
-            cause -> failed(cause, segment, wanted, result, rounds)));
+            cause -> {
+              unpin.run();
+              failed(cause, segment, wanted, result, rounds);
+            }));
   }
 
   /// No segment contains the offset: the start has advanced or the log was cut since the read

@@ -1,5 +1,6 @@
 package barnabas.log;
 
+import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
@@ -107,14 +108,16 @@ public final class LogScrub {
             }));
   }
 
-  /// The closed blocks of the next chunk: at least one, if any is completely written.
+  /// The closed blocks of the next chunk: at least one, if any is wholly in the file.
   private List<BlockCheck.Block> blocks(Segment segment) {
     BlockTable table = segment.blocks().table();
     int first =
         table.holding((int) (Math.max(offset, segment.baseOffset()) - segment.baseOffset()));
+    SegmentTail tail = segment.tail();
+    int flushedBytes = tail == null ? segment.size() : tail.flushedBytes();
     int end = first;
     while (end < table.count()
-        && segment.baseOffset() + table.nextDelta(end) <= state.offsets().written()
+        && table.end(end) <= flushedBytes
         && (end == first || table.end(end) - table.position(first) <= PIECE_BYTES)) {
       end++;
     }

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// The mutable state of a log, apart from its segments. Shared by the log's components; it holds no
 /// reference back to them. Owned by the log's loop.
 final class LogState {
-  private static final long READ_RECENTLY_NANOS = 60_000_000_000L;
 
   private static final Refusal SWITCHING =
       new Refusal(
@@ -29,6 +28,7 @@ final class LogState {
   private EpochHistory epochs;
   private ProducerStates producers;
   private final DamagedRanges damages;
+  private final RecentReads reads = new RecentReads();
   private long purgedOffset;
 
   /// Why appends are rejected; normally null.
@@ -38,8 +38,6 @@ final class LogState {
   private @Nullable Refusal closed;
 
   private boolean switching;
-  private boolean wasRead;
-  private long readNanos;
 
   LogState(RecoveredLog recovered, LogSettings settings, LogListener listener) {
     this.id = recovered.log();
@@ -202,13 +200,7 @@ final class LogState {
     recovered.damages().forEach(damage -> damages.found(damage, listener));
   }
 
-  /// Notes that records are read.
-  void read(long nowNanos) {
-    wasRead = true;
-    readNanos = nowNanos;
-  }
-
-  boolean wasReadRecently(long nowNanos) {
-    return wasRead && nowNanos - readNanos < READ_RECENTLY_NANOS;
+  RecentReads reads() {
+    return reads;
   }
 }

@@ -126,7 +126,7 @@ public final class MoveAccess {
     if (exclusive) {
       environment.disk().run(environment.loop(), lane, nextPieces(bytesMax, planner), outcome);
     } else {
-      segments.runByName(lane, () -> nextPieces(bytesMax, planner), outcome);
+      queue.flush(() -> segments.runByName(lane, () -> nextPieces(bytesMax, planner), outcome));
     }
   }
 
@@ -164,7 +164,7 @@ public final class MoveAccess {
       return 0;
     }
     int from = progress.of(segment).bytes();
-    int to = from + Math.clamp((long) queue.writtenBytes(segment) - from, 0, bytesMax);
+    int to = from + Math.clamp((long) queue.flushedBytes(segment) - from, 0, bytesMax);
     boolean whole = to == segment.size() && (exclusive || isSealed(segment));
     if (to > from || whole) {
       String path = LogFiles.segment(state.id(), segment.baseOffset());

@@ -65,7 +65,15 @@ final class OpenSegmentFiles {
   /// @param cause the failure; null if the file is no longer needed
   void notOpened(@Nullable IOException cause) {
     opening--;
-    if (cause != null && ResourceExhaustion.ofFiles(cause)) {
+    if (cause != null) {
+      failed(cause);
+    }
+  }
+
+  /// Lowers the limit if an operation failed for lack of file descriptors. The caller must then
+  /// call [#advance].
+  void failed(IOException cause) {
+    if (ResourceExhaustion.ofFiles(cause)) {
       filesNow = Math.max(1, open.size() / 2);
     }
   }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Three offsets advance in sequence: [#endOffset], the next offset to assign; [#writtenOffset], up
 /// to which records are readable; and [#syncedOffset], up to which they are on disk. Records below
-/// [#safeOffset] may be acknowledged; the flush settings determine which of the last two it is.
+/// [#safeOffset] may be acknowledged: those that are synced or, depending on the flush settings,
+/// written to their files.
 ///
 /// The state is in [LogState] and [Segments], and each activity is a separate class that operates
 /// on them. This class creates those components and delegates to them.
@@ -50,7 +51,7 @@ public final class PartitionLog {
     this.offsets = state.offsets();
     this.segments = new Segments(state, environment, recovered.segments(), this::release);
     this.reader = new LogReader(state, segments, environment);
-    this.queue = new AppendQueue(state, segments, environment, new QueueListener());
+    this.queue = new AppendQueue(state, environment, new QueueListener());
     var roller = new SegmentRoller(state, segments, queue, environment, this::advance);
     this.captures =
         new CheckpointSnapshots(
@@ -89,7 +90,7 @@ public final class PartitionLog {
     return offsets.end();
   }
 
-  /// Records before this offset are written to their files.
+  /// Records before this offset are readable, and are never rolled back.
   public long writtenOffset() {
     return offsets.written();
   }
@@ -174,8 +175,8 @@ public final class PartitionLog {
   }
 
   /// Appends complete batches that already have their leader epochs and contiguous offsets from
-  /// [#endOffset] on. The caller must not change the bytes until the synced offset, or in a relaxed
-  /// log the written offset, has passed them.
+  /// [#endOffset] on. The caller must not change the bytes until the written offset has passed
+  /// them.
   public AppendResult append(ByteBuffer batches) {
     environment.loop().requireCurrent();
     return appends.append(batches);
@@ -250,14 +251,20 @@ public final class PartitionLog {
     if (isRefused(outcome)) {
       return;
     }
-    segments.runByName(
+    long readable = Math.min(limitOffset, offsets.written());
+    queue.flush(
         () -> {
-          long limit = Math.min(limitOffset, offsets.written());
-          return TimestampSearch.of(
-                  id(), segments.list(), kind, timestampMs, offsets.start(), limit)
-              ::run;
-        },
-        Outcome.of(found -> outcome.done(located(found)), outcome::failed));
+          if (!isRefused(outcome)) {
+            segments.runByName(
+                () -> {
+                  long limit = Math.min(readable, offsets.written());
+                  return TimestampSearch.of(
+                          id(), segments.list(), kind, timestampMs, offsets.start(), limit)
+                      ::run;
+                },
+                Outcome.of(found -> outcome.done(located(found)), outcome::failed));
+          }
+        });
   }
 
   private Found located(TimestampSearch.Hit hit) {
@@ -420,10 +427,17 @@ public final class PartitionLog {
 
     @Override
     public void written() {
+      state.listener().written(offsets.written());
+    }
+
+    @Override
+    public void flushed() {
       captures.advance();
-      if (!state.isClosed()) {
-        state.listener().written(offsets.written());
-      }
+    }
+
+    @Override
+    public void stalled() {
+      captures.abandon();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package barnabas.log;
 
+import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.BatchMap;
 import barnabas.log.file.BlockBuilder;
 import barnabas.log.file.BlockCheck;
@@ -7,6 +8,7 @@ import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentTimes;
+import barnabas.log.journal.JournalEntry;
 import barnabas.world.DiskFile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// the log's loop.
 ///
 /// An idle segment's file is closed; only its size and offset range stay in memory.
-public final class Segment {
+public final class Segment implements JournalEntry.Target {
 
   private final long baseOffset;
   private final BlockCache readBlocks;
@@ -24,6 +26,7 @@ public final class Segment {
   private @Nullable DiskFile file;
   private @Nullable BlockBuilder blocks;
 
+  private @Nullable SegmentTail tail;
   private long opening;
   private long usedNanos;
 
@@ -50,7 +53,7 @@ public final class Segment {
     return baseOffset;
   }
 
-  /// Its size in bytes, including appends that are not written yet.
+  /// Its size in bytes, including appends that are not in its file yet.
   public int size() {
     return size;
   }
@@ -106,13 +109,36 @@ public final class Segment {
     usedNanos = nowNanos;
   }
 
-  /// Closes the file. Outstanding slices of it remain valid.
+  /// Its newest bytes; null if nothing was appended since its file was opened.
+  @Nullable SegmentTail tail() {
+    return tail;
+  }
+
+  void tail(SegmentTail created) {
+    tail = created;
+  }
+
+  @Override
+  public void sync(Runnable done) {
+    if (tail == null) {
+      done.run();
+    } else {
+      tail.sync(done);
+    }
+  }
+
+  /// Closes the file and drops the tail. Outstanding slices of both remain valid.
   void close() {
+    SegmentTail dropped = tail;
     if (file != null) {
       file.close();
     }
     file = null;
     blocks = null;
+    tail = null;
+    if (dropped != null) {
+      dropped.close();
+    }
   }
 
   void used(long nowNanos) {
@@ -163,7 +189,7 @@ public final class Segment {
   /// Marks the blocks from an offset on as unverified, so that they are checked before they are
   /// served.
   ///
-  /// @param writtenOffset the batches before this offset are in the file
+  /// @param writtenOffset the batches before this offset are readable
   void markUnverified(long offset, long writtenOffset) {
     if (!isOpen()) {
       return;

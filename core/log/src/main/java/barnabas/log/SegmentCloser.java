@@ -86,7 +86,6 @@ final class SegmentCloser implements OpenSegmentFiles.Owner {
     boolean inUse =
         roller.isSealing(segment)
             || queue.isUnsynced(segment)
-            || queue.awaits(segment)
             || segment == segments.active() && (snapshots.isDirty() || snapshots.underWay());
     if (!inUse) {
       segments.close(segment);
@@ -102,28 +101,20 @@ final class SegmentCloser implements OpenSegmentFiles.Owner {
       ended.run();
       return;
     }
-    if (queue.isUnsynced(segment)) {
-      queue.syncUnsynced();
-    }
     int size = segment.size();
     Runnable close = () -> closeIfStill(segment, size, ended);
-    environment
-        .disk()
-        .sync(
-            environment.loop(),
-            segment.file(),
-            Outcome.of(
-                _ -> {
-                  if (segment.isOpen() && segment.size() == size && canStore(segment)) {
-                    roller.storeBlocks(segment, close);
-                  } else {
-                    close.run();
-                  }
-                },
-                cause -> {
-                  environment.failed(state, cause);
-                  ended.run();
-                }));
+    segment.sync(
+        () ->
+            environment
+                .loop()
+                .post(
+                    () -> {
+                      if (segment.isOpen() && !queue.isUnsynced(segment) && canStore(segment)) {
+                        roller.storeBlocks(segment, close);
+                      } else {
+                        close.run();
+                      }
+                    }));
   }
 
   /// False during a cut, when the in-memory block index may be wrong.
@@ -143,7 +134,6 @@ final class SegmentCloser implements OpenSegmentFiles.Owner {
             && segment.size() == size
             && state.acceptsAppends()
             && !isBeingStored(segment)
-            && !queue.awaits(segment)
             && !queue.isUnsynced(segment);
     if (unused) {
       queue.note();

@@ -3,7 +3,7 @@ package barnabas.log;
 import barnabas.log.file.BlockFile;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.LogTasks;
-import barnabas.world.DiskFile;
+import barnabas.world.Invariant;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ final class SegmentRoller {
   /// Closed segments whose file and blocks aren't synced yet.
   private final List<Segment> sealing = new ArrayList<>();
 
-  /// Segments whose file and block index are being synced.
+  /// Segments whose block index is being stored.
   private final List<Segment> storing = new ArrayList<>();
 
   private long activeSinceNanos;
@@ -95,6 +95,7 @@ final class SegmentRoller {
   void roll() {
     Segment old = segments.active();
     sealing.add(old);
+    queue.syncFiles();
     if (!old.isOpen()) {
       segments.open(old, this::opened);
     }
@@ -126,14 +127,14 @@ final class SegmentRoller {
     }
   }
 
-  /// Syncs the closed segments that are completely written. Does nothing during a cut, which
-  /// replaces the segments.
+  /// Stores the block indexes of the closed segments that are synced. Does nothing during a cut,
+  /// which replaces the segments.
   ///
-  /// @return whether no segment is still waiting for its sync to start
+  /// @return whether no segment is still waiting for its sync
   boolean seal() {
     while (!sealing.isEmpty() && state.acceptsAppends()) {
       Segment old = sealing.getFirst();
-      if (!old.isOpen() || queue.awaits(old)) {
+      if (!old.isOpen() || queue.isUnsynced(old)) {
         return false;
       }
       sealing.removeFirst();
@@ -143,32 +144,34 @@ final class SegmentRoller {
     return sealing.isEmpty();
   }
 
-  /// Syncs an open segment's file and stores its block index.
+  /// Stores the block index of an open segment whose file is synced.
   void storeBlocks(Segment segment, Runnable then) {
-    DiskFile file = segment.file();
+
+    Invariant.check(
+        !queue.isUnsynced(segment), "blocks must be synced before their index", state.id());
     BlockTable table = segment.blocks().table();
     int stored = table.storedCount();
     int count = table.count();
     ByteBuffer entries = BlockFile.unstored(state.id(), segment.baseOffset(), table);
     storing.add(segment);
-    environment.runWith(
-        file,
-        state.id().lane(),
-        folder -> {
-          file.sync();
-          return LogTasks.storeBlocks(folder, state.id(), segment.baseOffset(), stored, entries);
-        },
-        Outcome.of(
-            done -> {
-              storing.remove(segment);
-              table.stored(done ? count : stored);
-              then.run();
-            },
-            cause -> {
-              storing.remove(segment);
-              environment.failed(state, cause);
-              then.run();
-            }));
+    environment
+        .disk()
+        .run(
+            environment.loop(),
+            state.id().lane(),
+            folder ->
+                LogTasks.storeBlocks(folder, state.id(), segment.baseOffset(), stored, entries),
+            Outcome.of(
+                done -> {
+                  storing.remove(segment);
+                  table.stored(done ? count : stored);
+                  then.run();
+                },
+                cause -> {
+                  storing.remove(segment);
+                  environment.failed(state, cause);
+                  then.run();
+                }));
   }
 
   /// Whether a segment is being synced or has to be.

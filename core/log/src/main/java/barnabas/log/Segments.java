@@ -301,7 +301,7 @@ public final class Segments {
   /// Closes a segment's file, if it is open. Its data must be synced or no longer needed.
   void close(Segment segment) {
     if (segment.isOpen()) {
-      environment.journal().forget(segment.file());
+
       segment.close();
       environment.segmentFiles().closed(segment);
     }

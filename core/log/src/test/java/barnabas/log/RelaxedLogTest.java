@@ -78,7 +78,7 @@ class RelaxedLogTest {
   }
 
   @Test
-  void whatIsWrittenIsSafeAsSoonAsTheLogIsRelaxed() {
+  void whatWaitsForTheJournalIsFlushedWhenTheLogIsRelaxed() {
     LogWorld w = LogWorld.calm();
     w.medium().faults(hanging(Kind.DURABLE_WRITE));
     w.append("a");
@@ -86,7 +86,9 @@ class RelaxedLogTest {
     assertThat(w.log.safeOffset()).isZero();
 
     w.onLoop(() -> w.log.settings(LogSettings.DEFAULT.withFlush(1_000, Long.MAX_VALUE)));
+    w.until(() -> w.log.safeOffset() == 1);
 
+    assertThat(w.log.syncedOffset()).isZero();
     assertThat(w.heard).containsExactly("safe 1");
   }
 

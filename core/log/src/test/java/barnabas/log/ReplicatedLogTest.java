@@ -47,7 +47,7 @@ final class ReplicatedLogTest {
     w.onLoop(() -> w.log.settings(changing(w.settings).segmentBytes(200).build()));
 
     copy(batch(0, "a"), batch(1, "b"), batch(2, "c".repeat(500)), batch(3, "d"));
-    w.until(() -> releases == 1);
+    w.until(() -> releases == 1 && w.log.syncedOffset() == 4);
     w.restart();
 
     assertThat(w.log.internals().segments().list())
@@ -127,6 +127,7 @@ final class ReplicatedLogTest {
   void aTruncationKeepsDamagedOffsetsBeforeIt() throws IOException {
     w.appendSynced("a");
     w.appendSynced("b");
+    w.checkpoint();
     w.medium().flipBit(firstSegment, 65, 1);
 
     assertThat(truncate(1)).containsExactly(1L);
@@ -167,6 +168,7 @@ final class ReplicatedLogTest {
   void aSuspectedBatchIsCheckedThoughThisProcessWroteIt() throws IOException {
     w.appendSynced("a");
     w.appendSynced("b");
+    w.checkpoint();
     w.medium().flipBit(firstSegment, 65, 1);
 
     w.onLoop(() -> w.log.suspect(0));
@@ -192,6 +194,7 @@ final class ReplicatedLogTest {
     w.appendSynced("a");
     w.onLoop(() -> w.log.deleteRecordsBefore(2, Outcome.of(_ -> {}, LogWorld::fail)));
     w.until(() -> w.log.startOffset() == 2);
+    w.flush();
     w.medium().flipBit(firstSegment, w.log.sizeBytes() - 2, 1);
     w.onLoop(() -> w.log.suspect(2));
     w.read(2, 1, 3, true);

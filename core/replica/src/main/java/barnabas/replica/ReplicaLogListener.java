@@ -40,11 +40,6 @@ final class ReplicaLogListener implements LogListener {
   }
 
   @Override
-  public boolean hasFollowers() {
-    return replica.followers() != null;
-  }
-
-  @Override
   public void written(long end) {
     Followers followers = replica.followers();
     if (followers != null) {

@@ -14,7 +14,7 @@ import barnabas.replica.model.ReadAnswer;
 import barnabas.replica.model.ReadRequest;
 import barnabas.replica.model.Verified;
 import barnabas.replica.model.Verifier;
-import barnabas.sim.ports.DiskFaults;
+import barnabas.sim.ports.SimMedium;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import java.nio.ByteBuffer;
@@ -160,19 +160,15 @@ class TransactionsTest {
   @Test
   void aMarkerThatFindsNoRoomLeavesItsTransactionAsItWas() {
     begin(0, 0, 10);
-    boolean[] full = {true};
-    led.node
-        .medium("d")
-        .faults(
-            operation ->
-                full[0]
-                        && operation.kind() == DiskFaults.Kind.WRITE
-                        && operation.path().endsWith(".log")
-                    ? DiskFaults.Fault.full()
-                    : DiskFaults.Fault.NONE);
+    SimMedium medium = led.node.medium("d");
+    medium.capacity(medium.usedBytes());
+    // A search by time flushes the log into the reserve.
+    run(() -> partition.listOffset(0, -1, false, _ -> {}));
+    led.node.world().runFor(100);
+    medium.capacity(medium.usedBytes());
 
     assertThat(mark(abort(0, 11))).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
-    full[0] = false;
+    medium.capacity(SimMedium.UNLIMITED_BYTES);
 
     assertThat(read().lastStableOffset()).isZero();
     assertThat(mark(abort(0, 9))).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);

@@ -181,11 +181,13 @@ public final class Writer {
       value.release();
       return;
     }
-    if (payloads.size() == cuts.length) {
-      cuts = Arrays.copyOf(cuts, Math.max(4, 2 * cuts.length));
+    for (Payload part : value.parts()) {
+      if (payloads.size() == cuts.length) {
+        cuts = Arrays.copyOf(cuts, Math.max(4, 2 * cuts.length));
+      }
+      cuts[payloads.size()] = memory.position();
+      payloads.add(part);
     }
-    cuts[payloads.size()] = memory.position();
-    payloads.add(value);
     payloadBytes = Math.addExact(payloadBytes, value.size());
   }
 

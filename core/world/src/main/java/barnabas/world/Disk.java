@@ -9,8 +9,7 @@ import java.nio.ByteBuffer;
 ///   threads. The task is plain synchronous code, and the simulator can cut the power between any
 ///   two of its steps.
 /// - [#call] runs such a task on the calling thread, for an owner that needs synchronous storage.
-/// - [#write], [#read] and [#sync] are the asynchronous operations that a partition uses for each
-///   batch.
+/// - [#read] reads a range of an open file, on the loop if that does not block.
 ///
 /// A [DiskFile] or [Folder] method that may block is called only inside a task.
 public interface Disk {
@@ -32,7 +31,7 @@ public interface Disk {
   }
 
   /// Like [#run], for tasks that may come by the thousand, such as creating a topic's folders.
-  /// Other lanes, writes and syncs do not queue behind them.
+  /// Other lanes do not queue behind them.
   default <T> void runInBulk(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
     run(owner, lane, task, outcome);
   }
@@ -41,26 +40,9 @@ public interface Disk {
   /// that no task of [#run] uses meanwhile: it does not wait for those tasks.
   <T> T call(Loop owner, Task<T> task) throws IOException;
 
-  /// Writes the remaining bytes of `bytes` at `position`, to the page cache, outside the turns of a
-  /// loop that must not block. Writes of one file happen in the order of their calls. The buffer
-  /// belongs to the disk until the outcome.
-  void write(Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome);
-
-  /// Like [#write], for bytes that are synced next and not read soon. They may bypass the page
-  /// cache.
-  default void writeUncached(
-      Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
-    write(owner, file, position, bytes, outcome);
-  }
-
   /// Fills `target` from `position`, or up to the end of the file; the number of bytes read is the
   /// outcome.
   void read(Loop owner, DiskFile file, long position, ByteBuffer target, Outcome<Integer> outcome);
-
-  /// Syncs what was written to `file` before this call, data and length. Runs after the writes that
-  /// are still in progress, though its outcome may overtake theirs. Syncs of one file that wait
-  /// together become one.
-  void sync(Loop owner, DiskFile file, Outcome<Long> outcome);
 
   /// Bytes free and in all on the file system that holds the directory. A number from the last
   /// seconds, never a blocking call.

@@ -2,20 +2,39 @@ package barnabas.world;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// An open file. Its blocking methods may be called only inside a [Disk.Task]; code on a loop goes
 /// through [Disk]. After deletion it stays readable until it is closed and its last slice is
 /// released.
-public interface DiskFile {
-
-  /// The path relative to the log directory, as it was when the file was opened.
-  String path();
-
-  /// Reads into `target` until it is full or the file ends; the number of bytes read, 0 at the end.
-  int read(long position, ByteBuffer target) throws IOException;
+public interface DiskFile extends ReadableFile {
 
   /// Writes all remaining bytes of `source`.
   void write(long position, ByteBuffer source) throws IOException;
+
+  /// Writes several buffers one after the other, as one request to the device. Only one thread at a
+  /// time may do so.
+  default void write(long position, List<ByteBuffer> sources) throws IOException {
+    long at = position;
+    for (ByteBuffer source : sources) {
+      int size = source.remaining();
+      write(at, source);
+      at += size;
+    }
+  }
+
+  /// Appends like [#write(long, List)], but bypasses the page cache for the blocks that are aligned
+  /// in memory as in the file. This is not a sync.
+  ///
+  /// @param position the file's size, so that no reader can hold a page that is written directly
+  default void writeUncached(long position, List<ByteBuffer> sources) throws IOException {
+    write(position, sources);
+  }
+
+  /// Grows the file to `size` bytes of undefined content, which take their space on the disk.
+  default void allocate(long size) throws IOException {
+    resize(size);
+  }
 
   /// Cuts the file to `size` bytes, or grows it with zeros.
   void resize(long size) throws IOException;

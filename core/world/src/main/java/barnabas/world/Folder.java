@@ -33,6 +33,10 @@ public interface Folder {
     return alignedBuffer(bytes);
   }
 
+  /// Returns the physical memory of a [#contiguousBuffer] to the system, if it supports that. The
+  /// buffer stays usable, with undefined content.
+  default void discard(ByteBuffer buffer) {}
+
   /// Whether there is such a file or folder.
   boolean exists(String path) throws IOException;
 

@@ -22,6 +22,8 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.function.Executable;
@@ -46,7 +48,18 @@ class AllocationTest {
 
   @BeforeEach
   void start() throws StartRefused, IOException {
-    server = SocketCaller.server(folder);
+    // A journal that grows would allocate beside the requests.
+    server =
+        Server.start(
+            new TreeMap<>(
+                Map.of(
+                    "listeners",
+                    "PLAINTEXT://127.0.0.1:0",
+                    "log.dirs",
+                    folder.toString(),
+                    "log.journal.bytes",
+                    "8388608")),
+            _ -> {});
     caller = new SocketCaller(server, "test");
     var topic =
         CreatableTopic.DEFAULT.withName("t").withNumPartitions(1).withReplicationFactor((short) 1);

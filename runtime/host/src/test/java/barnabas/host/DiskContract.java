@@ -135,20 +135,41 @@ abstract class DiskContract {
   }
 
   @Test
-  void writesOfOneFileHappenInTheOrderOfTheirCalls() {
-    DiskFile file = done(folder -> folder.open("file"));
-    loop.post(
-        () -> {
-          for (int i = 0; i < 200; i++) {
-            disk.write(loop, file, 0, bytes(String.format("%03d", i)), noting("write"));
-          }
+  void severalBuffersAreWrittenOneAfterTheOther() {
+    String content =
+        done(
+            folder -> {
+              DiskFile file = folder.open("file");
+              file.write(0, List.of(bytes("abc"), bytes(""), bytes("de")));
+              file.writeUncached(5, List.of(bytes("f"), bytes("gh")));
+              return readAll(file);
+            });
+
+    assertThat(content).isEqualTo("abcdefgh");
+  }
+
+  @Test
+  void allocatingGrowsAFileAndKeepsItsContent() {
+    DiskFile file = fileWith("abc");
+
+    String content =
+        done(
+            _ -> {
+              file.allocate(300_000);
+              return readAll(file);
+            });
+
+    assertThat(content).startsWith("abc");
+    assertThat((long) done(_ -> file.size())).isEqualTo(300_000);
+  }
+
+  private DiskFile fileWith(String content) {
+    return done(
+        folder -> {
+          DiskFile file = folder.open("file");
+          file.write(0, bytes(content));
+          return file;
         });
-    rig.until(loop, () -> happened.size() == 200);
-
-    String last = done(_ -> readAll(file));
-
-    assertThat(last).isEqualTo("199");
-    assertThat(happened).containsOnly("true write 3");
   }
 
   private static String readAll(DiskFile file) throws IOException {
@@ -158,75 +179,34 @@ abstract class DiskContract {
   }
 
   @Test
-  void aReadSeesTheWritesCalledBeforeIt() {
-    DiskFile file = done(folder -> folder.open("file"));
+  void aReadFillsItsBufferFromAPosition() {
+    DiskFile file = fileWith("abcdef");
     var target = ByteBuffer.allocate(100);
 
-    loop.post(
-        () -> {
-          disk.write(loop, file, 0, bytes("abc"), noting("write"));
-          disk.write(loop, file, 3, bytes("def"), noting("write"));
-          disk.read(loop, file, 1, target, noting("read"));
-        });
+    loop.post(() -> disk.read(loop, file, 1, target, noting("read")));
 
-    rig.until(loop, () -> happened.size() == 3);
+    rig.until(loop, () -> happened.size() == 1);
     assertThat(happened).contains("true read 5");
     assertThat(text(target)).isEqualTo("bcdef");
   }
 
   @Test
   void aReadPastTheEndGivesWhatIsThere() {
-    DiskFile file = done(folder -> folder.open("file"));
+    DiskFile file = fileWith("abc");
     loop.post(
         () -> {
-          disk.write(loop, file, 0, bytes("abc"), noting("write"));
           disk.read(loop, file, 2, ByteBuffer.allocate(10), noting("overlapping"));
           disk.read(loop, file, 5, ByteBuffer.allocate(10), noting("past"));
         });
 
-    rig.until(loop, () -> happened.size() == 3);
+    rig.until(loop, () -> happened.size() == 2);
 
     assertThat(happened).contains("true overlapping 1", "true past 0");
   }
 
   @Test
-  void aSyncCoversTheWritesCalledBeforeIt() {
-    DiskFile file = done(folder -> folder.open("file"));
-
-    loop.post(
-        () -> {
-          disk.write(loop, file, 0, bytes("abc"), noting("write"));
-          disk.sync(
-              loop,
-              file,
-              Outcome.of(size -> happened.add("sync " + size), _ -> happened.add("no")));
-        });
-
-    rig.until(loop, () -> happened.size() == 2);
-    assertThat(happened).containsExactlyInAnyOrder("true write 3", "sync 3");
-  }
-
-  @Test
-  void manySyncsThatWaitTogetherAllComeBack() {
-    DiskFile file = done(folder -> folder.open("file"));
-
-    loop.post(
-        () -> {
-          for (int i = 0; i < 50; i++) {
-            disk.write(loop, file, i, bytes("x"), noting("write"));
-            disk.sync(loop, file, Outcome.of(_ -> happened.add("sync"), _ -> {}));
-          }
-        });
-
-    rig.until(loop, () -> happened.size() == 100);
-    assertThat(happened).filteredOn("sync"::equals).hasSize(50);
-  }
-
-  @Test
   void aSliceOutlivesTheClosingAndTheDeletionOfItsFile() {
-    DiskFile file = done(folder -> folder.open("file"));
-    loop.post(() -> disk.write(loop, file, 0, bytes("abcdef"), noting("write")));
-    rig.until(loop, () -> !happened.isEmpty());
+    DiskFile file = fileWith("abcdef");
     var slice = new FileSlice[1];
     rig.on(loop, () -> slice[0] = file.slice(2, 3));
 
@@ -239,7 +219,7 @@ abstract class DiskContract {
 
     var target = ByteBuffer.allocate(3);
     loop.post(() -> disk.read(loop, slice[0].file(), 2, target, noting("read")));
-    rig.until(loop, () -> happened.size() == 2);
+    rig.until(loop, () -> happened.size() == 1);
     rig.on(loop, () -> slice[0].release());
     assertThat(text(target)).isEqualTo("cde");
   }

@@ -11,6 +11,7 @@ import barnabas.host.config.StartRefused;
 import barnabas.host.disk.HostDisk;
 import barnabas.host.disk.MemoryDisk;
 import barnabas.host.os.HostMeter;
+import barnabas.log.cache.CacheSettings;
 import barnabas.log.journal.JournalSettings;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigReview;
@@ -56,6 +57,8 @@ final class EmbeddedNode {
   private static final JournalSettings NO_JOURNAL =
       new JournalSettings(256 << 10, 256 << 10, 64 << 10, 1);
 
+  private static final CacheSettings SMALL_CACHE = CacheSettings.DEFAULT.withBytesMax(4 << 20);
+
   private final String name = "barnabas-" + COUNT.incrementAndGet();
   private final HostMeter meter = new HostMeter();
   private final HostWork work = new HostWork(1);
@@ -93,7 +96,7 @@ final class EmbeddedNode {
             : kept(HostLoop.selecting(name + "-quorum", meter, quorumClock, this::escaped));
     Ports.Directory directory;
     if (folder == null) {
-      wanted = wanted.withLogs(wanted.logs().withJournal(NO_JOURNAL));
+      wanted = wanted.withLogs(wanted.logs().withSizes(NO_JOURNAL, SMALL_CACHE));
       disk = null;
       directory = new Ports.Directory(memory, loop);
     } else {

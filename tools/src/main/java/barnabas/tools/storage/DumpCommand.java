@@ -83,6 +83,7 @@ public final class DumpCommand implements Callable<Integer> {
       throw ToolFailure.usage("--index shows blocks, which hold no records: leave out --records");
     }
     try (var logs = StoredLogs.open(directory)) {
+      logs.warnIfUnclean(terminal);
       LogInspection inspection = logs.inspection();
       LogId id = logs.chosen(List.of(log)).getFirst();
       for (LogInspection.SegmentFile segment : inspection.segments(id)) {

@@ -41,6 +41,7 @@ public record LogCommand(Terminal terminal) {
       @Option(names = "--json", description = "As a JSON list.") boolean json)
       throws IOException {
     try (var logs = StoredLogs.open(directory)) {
+      logs.warnIfUnclean(terminal);
       LogInspection inspection = logs.inspection();
       var table = new Table("LOG", "TOPIC", "PARTITION", "FIRST OFFSET", "SEGMENTS", "BYTES");
       for (LogId log : inspection.logs()) {

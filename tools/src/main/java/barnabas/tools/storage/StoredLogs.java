@@ -8,6 +8,7 @@ import barnabas.metadata.image.StoredImage;
 import barnabas.metadata.image.Topic;
 import barnabas.quorum.Identity;
 import barnabas.quorum.StoredEntries;
+import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Uuid;
@@ -37,6 +38,14 @@ final class StoredLogs implements AutoCloseable {
     this.lock = lock;
     this.inspection = new LogInspection(folder);
     this.names = names(folder);
+  }
+
+  /// Warns that the segments may be incomplete, if the last broker was killed.
+  void warnIfUnclean(Terminal terminal) throws IOException {
+    if (!inspection().logs().isEmpty() && !inspection().stoppedCleanly()) {
+      terminal.message(
+          "the broker did not stop cleanly: its newest records may be only in the journal, and are not shown. Start and stop it first");
+    }
   }
 
   /// @throws ToolFailure if it is not a log directory, or is in use

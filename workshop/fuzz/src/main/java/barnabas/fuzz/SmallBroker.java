@@ -6,6 +6,7 @@ import barnabas.broker.Node;
 import barnabas.broker.NodeSettings;
 import barnabas.broker.Ports;
 import barnabas.broker.session.SessionLimits;
+import barnabas.log.cache.CacheSettings;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.journal.JournalSettings;
 import barnabas.metadata.config.ConfigCatalogue;
@@ -64,7 +65,8 @@ final class SmallBroker {
           new SessionLimits(1 << 20, 64, 1 << 20, 5_000, 600_000),
           8 << 20,
           128 << 20,
-          LogDirectorySettings.DEFAULT.withJournal(JOURNAL),
+          LogDirectorySettings.DEFAULT.withSizes(
+              JOURNAL, new CacheSettings(256 << 10, 4 << 10, 16 << 10)),
           new QuorumSettings(1 << 20, 10, 1 << 20, 1 << 20),
           ClusterSettings.ALONE,
           List.of());

@@ -18,6 +18,7 @@ final class Packages {
           "barnabas.sim.ports",
           "barnabas.log.file",
           "barnabas.log.producer",
+          "barnabas.log.cache",
           "barnabas.log.journal",
           "barnabas.log.recovery",
           "barnabas.log",

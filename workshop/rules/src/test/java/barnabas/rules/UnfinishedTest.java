@@ -30,7 +30,6 @@ class UnfinishedTest {
       Map.of(
           "ActivityReader", "plays a slow consumer",
           "ScriptedSql", "plays a query that has no rows within the caller's timeout",
-          "WritePlaceBench", "is a benchmark",
           "StoredWorkload", "lets a segment of an earlier release age by the machine's clock",
           "FolderMaker", "is a release tool, which polls with a deadline",
           "Release", "skips in a clone without history, and fails instead in CI");

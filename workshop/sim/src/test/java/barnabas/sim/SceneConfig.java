@@ -1,5 +1,6 @@
 package barnabas.sim;
 
+import barnabas.log.cache.CacheSettings;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.directory.ScrubSettings;
@@ -27,6 +28,7 @@ public final class SceneConfig {
           0,
           1_000,
           JOURNAL,
+          new CacheSettings(256 << 10, 4 << 10, 16 << 10),
           CompactorSettings.DEFAULT,
           ScrubSettings.NEVER,
           LogDirectorySettings.DEFAULT.producersMax(),

@@ -8,8 +8,6 @@ import barnabas.record.RecordBatches;
 import barnabas.replica.Partition;
 import barnabas.replica.model.ReadRequest;
 import barnabas.wire.Payload;
-import barnabas.world.DiskFile;
-import barnabas.world.FileSlice;
 import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -46,12 +44,13 @@ public record OldestUnread(long offset, long timestampMs, boolean settled) {
             found.accept(at(offset));
             return;
           }
-          Payload head = records instanceof FileSlice slice ? new Head(slice) : records;
+
           shard
               .logs()
               .load(
                   partition.id(),
-                  head,
+                  records,
+                  RecordBatch.HEADER_BYTES,
                   Outcome.of(
                       bytes ->
                           found.accept(
@@ -77,28 +76,5 @@ public record OldestUnread(long offset, long timestampMs, boolean settled) {
                     each.producerId() == batch.producerId()
                         && each.firstOffset() <= batch.baseOffset()
                         && batch.baseOffset() < each.lastOffset());
-  }
-
-  /// The header of the first batch in a slice.
-  private record Head(FileSlice whole) implements FileSlice {
-    @Override
-    public int size() {
-      return RecordBatch.HEADER_BYTES;
-    }
-
-    @Override
-    public void release() {
-      whole.release();
-    }
-
-    @Override
-    public DiskFile file() {
-      return whole.file();
-    }
-
-    @Override
-    public long position() {
-      return whole.position();
-    }
   }
 }

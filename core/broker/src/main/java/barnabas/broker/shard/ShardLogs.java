@@ -9,9 +9,9 @@ import barnabas.log.file.LogId;
 import barnabas.replica.model.Logs;
 import barnabas.wire.Payload;
 import barnabas.wire.Uuid;
-import barnabas.world.FileSlice;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
+import barnabas.world.Payloads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -204,42 +204,14 @@ public final class ShardLogs implements Logs {
   }
 
   @Override
-  public void load(LogId id, Payload payload, Outcome<ByteBuffer> outcome) {
-    switch (payload) {
-      case Payload.Memory memory -> {
-        ByteBuffer copy = ByteBuffer.allocate(memory.size()).put(memory.bytes().duplicate()).flip();
-        payload.release();
-        outcome.done(copy);
-      }
-      case FileSlice slice -> read(id, slice, outcome);
-      default ->
-          throw new IllegalArgumentException("the records are neither in a buffer nor in a file");
-    }
-  }
-
-  private void read(LogId id, FileSlice slice, Outcome<ByteBuffer> outcome) {
+  public void load(LogId id, Payload payload, int bytesMax, Outcome<ByteBuffer> outcome) {
     LogRegistry home = homeOf.get(id);
     if (home == null) {
-      slice.release();
-      outcome.failed(new IOException("log " + id + " is nowhere"));
-      return;
+      payload.release();
+      outcome.failed(new IOException("log " + id + " is in no log directory"));
+    } else {
+      Payloads.load(home.disk(), loop, payload, bytesMax, outcome);
     }
-    ByteBuffer target = ByteBuffer.allocateDirect(slice.size());
-    home.disk()
-        .read(
-            loop,
-            slice.file(),
-            slice.position(),
-            target,
-            Outcome.of(
-                _ -> {
-                  slice.release();
-                  outcome.done(target.flip());
-                },
-                cause -> {
-                  slice.release();
-                  outcome.failed(cause);
-                }));
   }
 
   @Override

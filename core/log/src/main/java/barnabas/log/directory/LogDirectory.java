@@ -1,7 +1,9 @@
 package barnabas.log.directory;
 
+import barnabas.log.cache.PagePool;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.file.Checkpoint;
+import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
 import barnabas.log.journal.Journal;
@@ -186,12 +188,14 @@ public final class LogDirectory {
   ///
   /// @param made called on that loop
   public void createRegistry(Loop owner, Consumer<LogRegistry> made) {
-    JournalWriter writer = journal.writer(owner);
+    PagePool pool = new PagePool(owner, disk, settings.cache());
+    JournalWriter writer = journal.writer(owner, pool);
     long seed = randomness.nextLong();
     owner.post(
         () -> {
           LogRegistry registry =
-              new LogRegistry(new Inbox(), owner, disk, writer, new Jitter(seed), meter, settings);
+              new LogRegistry(
+                  new Inbox(), owner, disk, writer, pool, new Jitter(seed), meter, settings);
           loop.post(() -> keep(registry));
           made.accept(registry);
         });
@@ -238,6 +242,7 @@ public final class LogDirectory {
                     loop,
                     LANE,
                     folder -> {
+                      LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
                       Checkpoint.markClean(folder);
                       return this;
                     },

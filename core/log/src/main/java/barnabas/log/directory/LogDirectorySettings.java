@@ -1,5 +1,6 @@
 package barnabas.log.directory;
 
+import barnabas.log.cache.CacheSettings;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.journal.JournalSettings;
 
@@ -12,6 +13,7 @@ import barnabas.log.journal.JournalSettings;
 /// @param retentionDelayMs the delay from startup to the first retention check
 /// @param retentionIntervalMs the interval between retention checks
 /// @param journal the journal's sizes
+/// @param cache the sizes of each loop's write cache
 /// @param compactor the log cleaner settings
 /// @param scrub the scrubber settings
 /// @param producersMax the limit on producers tracked by all logs of one loop
@@ -22,6 +24,7 @@ public record LogDirectorySettings(
     long retentionDelayMs,
     long retentionIntervalMs,
     JournalSettings journal,
+    CacheSettings cache,
     CompactorSettings compactor,
     ScrubSettings scrub,
     int producersMax,
@@ -29,27 +32,29 @@ public record LogDirectorySettings(
 
   private static final int PRODUCERS_MAX = 60_000;
 
-  /// Once a minute, or after 64 MiB: some 50 ms of scanning. Retention as Kafka has it.
+  /// Once a minute, or after 256 MiB: some 200 ms of scanning. Retention as Kafka has it.
   public static final LogDirectorySettings DEFAULT =
       new LogDirectorySettings(
           60_000,
-          64 << 20,
+          256 << 20,
           30_000,
           300_000,
           JournalSettings.DEFAULT,
+          CacheSettings.DEFAULT,
           CompactorSettings.DEFAULT,
           ScrubSettings.NEVER,
           PRODUCERS_MAX,
           Integer.MAX_VALUE);
 
-  /// The same with a journal of other sizes.
-  public LogDirectorySettings withJournal(JournalSettings changed) {
+  /// The same with a journal and caches of other sizes.
+  public LogDirectorySettings withSizes(JournalSettings otherJournal, CacheSettings otherCache) {
     return new LogDirectorySettings(
         checkpointMs,
         checkpointBytes,
         retentionDelayMs,
         retentionIntervalMs,
-        changed,
+        otherJournal,
+        otherCache,
         compactor,
         scrub,
         producersMax,

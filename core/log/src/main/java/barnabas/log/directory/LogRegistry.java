@@ -7,6 +7,8 @@ import barnabas.log.LogEnvironment;
 import barnabas.log.LogListener;
 import barnabas.log.LogSettings;
 import barnabas.log.PartitionLog;
+import barnabas.log.cache.PagePool;
+import barnabas.log.cache.WriteCache;
 import barnabas.log.compaction.CompactionPass;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.compaction.LogCompaction;
@@ -40,7 +42,7 @@ public final class LogRegistry {
   /// by one for every this many changed logs, up to a bound that keeps crash recovery short.
   private static final int LOGS_PER_CHECKPOINT_BYTES = 100;
 
-  private static final int CHECKPOINT_BYTES_TIMES_MAX = 8;
+  private static final int CHECKPOINT_BYTES_TIMES_MAX = 4;
 
   private final RegistryListener directory;
   private final LogEnvironment environment;
@@ -62,6 +64,7 @@ public final class LogRegistry {
       Loop loop,
       Disk disk,
       JournalWriter journal,
+      PagePool pool,
       Randomness randomness,
       Meter meter,
       LogDirectorySettings settings) {
@@ -75,6 +78,7 @@ public final class LogRegistry {
             loop,
             disk,
             journal,
+            new WriteCache(loop, disk, settings.cache(), pool, meter, this::failed),
             randomness,
             settings.filesMax(),
             settings.retentionDelayMs(),

@@ -1,7 +1,7 @@
 package barnabas.log.file;
 
 import barnabas.record.BatchHeader;
-import barnabas.world.DiskFile;
+import barnabas.world.ReadableFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// wrong. Runs in a disk task.
 public final class BlockCheck {
 
-  private final DiskFile file;
+  private final ReadableFile file;
   private final long segmentBase;
   private final HeaderChecksum checksum;
   private final EpochHistory epochs;
 
   /// @param epochs which leader epochs wrote the log
-  public BlockCheck(DiskFile file, LogId log, long segmentBase, EpochHistory epochs) {
+  public BlockCheck(ReadableFile file, LogId log, long segmentBase, EpochHistory epochs) {
     this.file = file;
     this.segmentBase = segmentBase;
     this.epochs = epochs;

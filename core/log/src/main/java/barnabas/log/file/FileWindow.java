@@ -3,7 +3,7 @@ package barnabas.log.file;
 import barnabas.record.BatchHeader;
 import barnabas.record.ByteInput;
 import barnabas.record.RecordBatches;
-import barnabas.world.DiskFile;
+import barnabas.world.ReadableFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,7 +22,7 @@ public final class FileWindow {
   /// larger ones only if `max.message.bytes` is raised.
   private static final int WHOLE_BYTES_MAX = (1 << 20) + BatchHeader.PREFIX_BYTES;
 
-  private final DiskFile file;
+  private final ReadableFile file;
   private final int size;
   private ByteBuffer window;
   private final CRC32C crc = new CRC32C();
@@ -42,7 +42,7 @@ public final class FileWindow {
   private int soundPiece = -1;
 
   /// @param size bytes of the file that count
-  public FileWindow(DiskFile file, int size) {
+  public FileWindow(ReadableFile file, int size) {
     this.file = file;
     this.size = size;
     int capacity = Math.clamp(size, BatchHeader.HEADER_BYTES, WINDOW_BYTES);

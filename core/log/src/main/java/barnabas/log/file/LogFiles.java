@@ -19,6 +19,9 @@ public final class LogFiles {
   /// The suffix of a deleted log's folder.
   public static final String DELETED_SUFFIX = ".deleted";
 
+  /// The file in a log directory that holds disk space for the write cache.
+  public static final String RESERVE = "reserve";
+
   private LogFiles() {}
 
   public static String segment(LogId log, long baseOffset) {

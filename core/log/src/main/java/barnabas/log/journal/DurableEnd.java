@@ -1,15 +1,14 @@
 package barnabas.log.journal;
 
 import barnabas.log.file.LogId;
-import barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /// A journal entry without batches that records a log's durable end offset. Nothing waits for its
 /// completion.
-record DurableEnd(LogId log, long durableEnd, DiskFile file) implements JournalEntry {
-
+record DurableEnd(LogId log, long durableEnd) implements JournalEntry {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+  private static final Target NO_TARGET = Runnable::run;
 
   @Override
   public long baseOffset() {
@@ -24,6 +23,11 @@ record DurableEnd(LogId log, long durableEnd, DiskFile file) implements JournalE
   @Override
   public int position() {
     return 0;
+  }
+
+  @Override
+  public Target target() {
+    return NO_TARGET;
   }
 
   @Override

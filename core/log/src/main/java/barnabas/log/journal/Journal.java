@@ -1,5 +1,6 @@
 package barnabas.log.journal;
 
+import barnabas.log.cache.PagePool;
 import barnabas.world.Disk;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
@@ -18,22 +19,16 @@ import org.slf4j.LoggerFactory;
 /// [JournalWriter].
 ///
 /// The journal is a ring file. The next *group* of batches accumulates during a write, so no timer
-/// is needed. Each batch is also written, unsynced, to its partition's file. A checkpoint has the
-/// writers sync those files and then advances the ring's tail; if the ring is full, appends wait
-/// for that. A failed write or sync is never retried: the journal fails permanently and takes its
-/// directory offline.
+/// is needed. Each batch reaches its segment file later, from the write cache. A checkpoint has the
+/// writers flush and sync those files and then advances the ring's tail; if the ring is full,
+/// appends wait for that. A failed write or sync is never retried: the journal fails permanently
+/// and takes its directory offline.
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
   /// The lane of the journal's tasks: no partition's.
   private static final int LANE = Integer.MIN_VALUE;
 
-  private static final int BUFFER_LANE = LANE + 1;
-
-  /// A journal is busy after this many groups above [#LONG_BYTES].
-  private static final int BUSY_GROUPS = 256;
-
-  private static final int LONG_BYTES = 32 << 10;
   private static final long GROWTH_PAUSE_MS = 5;
 
   /// The largest group that the loop may write itself. Other threads write larger ones while the
@@ -57,7 +52,6 @@ public final class Journal {
   private boolean writing;
   private boolean inCall;
   private boolean growing;
-  private int longGroups;
 
   /// The ring capacity that the file has been zero-filled to but that is not in use yet; 0 if none.
   private long grownBytes;
@@ -76,8 +70,8 @@ public final class Journal {
   }
 
   /// Creates a writer for a partition loop, which then owns it. Callable on any loop.
-  public JournalWriter writer(Loop partitionLoop) {
-    JournalWriter writer = new JournalWriter(new Inbox(), settings, disk, partitionLoop);
+  public JournalWriter writer(Loop partitionLoop, PagePool pool) {
+    JournalWriter writer = new JournalWriter(new Inbox(), settings, partitionLoop, pool);
     loop.post(() -> queue.open(writer));
     return writer;
   }
@@ -141,24 +135,9 @@ public final class Journal {
     }
   }
 
-  /// A busy journal gets a contiguous buffer, which is fastest for writing large groups.
-  private void countLongGroup() {
-    if (longGroups < BUSY_GROUPS && ++longGroups == BUSY_GROUPS) {
-      int size = ring.head().groupBytesMax();
-      disk.run(
-          loop,
-          BUFFER_LANE,
-          folder -> folder.contiguousBuffer(size),
-          Outcome.of(
-              ring::gatherIn, cause -> fail("cannot allocate the journal's write buffer", cause)));
-    }
-  }
-
   private void groupWritten(long startNanos) {
     writing = false;
-    if (ring.groupBytes() > LONG_BYTES) {
-      countLongGroup();
-    }
+
     long before = ring.endPosition();
     ring.groupWritten();
     groups.add(1);
@@ -186,12 +165,12 @@ public final class Journal {
 
   private void beginCheckpoint() {
     if (checkpoint == null && failure == null) {
-      List<JournalWriter> inlets = queue.writers();
-      checkpoint = new TailMove(ring.nextGroup(), ring.endPosition(), inlets.size());
-      for (JournalWriter writer : inlets) {
-        writer.loop().post(writer::syncFiles);
+      List<JournalWriter> writers = queue.writers();
+      checkpoint = new TailMove(ring.nextGroup(), ring.endPosition(), writers.size());
+      for (JournalWriter writer : writers) {
+        writer.loop().post(writer::syncTargets);
       }
-      if (inlets.isEmpty()) {
+      if (writers.isEmpty()) {
         moveTail(checkpoint);
       }
     }
@@ -343,19 +322,19 @@ public final class Journal {
   /// Delivers messages from journal writers to the journal's loop.
   private final class Inbox implements JournalWriter.Receiver {
     @Override
-    public void handOver(JournalWriter writer, List<JournalEntry> entries) {
+    public void handOver(JournalWriter writer, List<FrameBuffer.Frame> frames) {
       onLoop(
           () -> {
-            queue.add(writer, entries);
+            queue.add(writer, frames);
             dueWrite();
           });
     }
 
     @Override
-    public void mark(Loop owner, Outcome<Long> outcome) {
+    public void mark(JournalWriter writer, Outcome<Long> outcome) {
       onLoop(
           () -> {
-            queue.mark(owner, outcome);
+            queue.mark(writer, outcome);
             dueWrite();
           });
     }
@@ -370,18 +349,13 @@ public final class Journal {
     }
 
     @Override
-    public void filesSynced() {
+    public void targetsSynced() {
       loop.post(Journal.this::writerSynced);
     }
 
     @Override
     public void abandoned(IOException cause) {
       loop.post(() -> fail("the directory failed", cause));
-    }
-
-    @Override
-    public void syncFailed(IOException cause) {
-      loop.post(() -> fail("cannot sync a partition's file", cause));
     }
   }
 
@@ -391,10 +365,10 @@ public final class Journal {
     private final long endPosition;
     private int writersLeft;
 
-    TailMove(long nextGroup, long endPosition, int inletsLeft) {
+    TailMove(long nextGroup, long endPosition, int writersLeft) {
       this.nextGroup = nextGroup;
       this.endPosition = endPosition;
-      this.writersLeft = inletsLeft;
+      this.writersLeft = writersLeft;
     }
   }
 

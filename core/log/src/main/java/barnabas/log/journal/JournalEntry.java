@@ -1,20 +1,18 @@
 package barnabas.log.journal;
 
 import barnabas.log.file.LogId;
-import barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Record batches to write to the journal, in addition to their segment file. An entry's properties
-/// must not change, because the journal's loop reads them.
+/// Record batches that the journal makes durable until their segment file is synced. Used on the
+/// writer's loop.
 public interface JournalEntry {
-
   LogId log();
 
   /// The offset of the first record.
   long baseOffset();
 
-  /// Names the segment that the batches were written to.
+  /// Names the segment that the batches belong to.
   long segmentBaseOffset();
 
   /// Where in the segment's file they begin, in bytes.
@@ -24,16 +22,22 @@ public interface JournalEntry {
   /// it.
   long durableEnd();
 
-  /// The segment's file.
-  DiskFile file();
+  /// The segment, which must be synced before the journal overwrites the entry.
+  Target target();
 
-  /// The batches, which the journal may read until [#durable] or [#failed].
+  /// The batches, which the journal copies when the entry is appended.
   ByteBuffer bytes();
 
-  /// The entry is in the journal, and durable. Called on the writer's loop, in the order of the
-  /// entries.
+  /// The entry is in the journal, and durable. Called in the order of the entries.
   void durable();
 
-  /// The journal failed before the entry was durable. Called on the writer's loop.
+  /// The journal failed before the entry was durable.
   void failed(IOException cause);
+
+  /// The long-term store of entries.
+  interface Target {
+    /// Makes all of its entries so far durable without the journal, then runs `done`; possibly
+    /// before this call returns. If that fails, `done` runs only after the journal was abandoned.
+    void sync(Runnable done);
+  }
 }

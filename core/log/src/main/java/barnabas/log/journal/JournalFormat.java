@@ -27,7 +27,7 @@ public final class JournalFormat {
   /// Two copies of the head, a block each.
   public static final int HEADS_BYTES = 2 * Folder.BLOCK_BYTES;
 
-  private static final int FRAME_ALIGNMENT = 8;
+  static final int FRAME_ALIGNMENT = 8;
 
   /// The header version written by release 0.1.
   static final int FIRST_VERSION = 1;
@@ -149,24 +149,31 @@ public final class JournalFormat {
         buffer.getInt(offset + 36));
   }
 
-  /// Writes an entry's frame at `offset`, padding included.
-  static void putFrame(CRC32C crc, ByteBuffer buffer, int offset, int mask, JournalEntry entry) {
+  /// Writes the header of an entry's frame, with a checksum that is not masked yet.
+  static void putFrameHead(CRC32C crc, ByteBuffer header, JournalEntry entry) {
     ByteBuffer bytes = entry.bytes();
-    int length = bytes.remaining();
-    int payload = offset + FRAME_HEAD_BYTES;
-    buffer.put(payload, bytes, bytes.position(), length);
-    int end = offset + frameBytes(length);
-    for (int i = payload + length; i < end; i++) {
-      buffer.put(i, (byte) 0);
+    crc.reset();
+    crc.update(bytes.duplicate());
+    header.putInt(4, (int) crc.getValue());
+    header.putLong(8, entry.log().topicId().high());
+    header.putLong(16, entry.log().topicId().low());
+    header.putLong(24, entry.baseOffset());
+    header.putLong(32, entry.segmentBaseOffset());
+    header.putLong(40, entry.position());
+    header.putLong(48, entry.durableEnd());
+    header.putInt(56, entry.log().partition());
+    header.putInt(60, bytes.remaining());
+    header.putInt(0, crc(crc, header, 4, FRAME_HEAD_BYTES - 4));
+  }
+
+  /// Appends a frame of so many bytes that belongs to no log: its topic id is 0.
+  static void putPadding(CRC32C crc, ByteBuffer buffer, int bytes, int mask) {
+    int offset = buffer.position();
+    for (int i = 0; i < bytes; i += Long.BYTES) {
+      buffer.putLong(0);
     }
-    buffer.putInt(offset + 4, crc(crc, buffer, payload, length));
-    buffer.putLong(offset + 8, entry.log().topicId().high());
-    buffer.putLong(offset + 16, entry.log().topicId().low());
-    buffer.putLong(offset + 24, entry.baseOffset());
-    buffer.putLong(offset + 32, entry.segmentBaseOffset());
-    buffer.putLong(offset + 40, entry.position());
-    buffer.putLong(offset + 48, entry.durableEnd());
-    buffer.putInt(offset + 56, entry.log().partition());
+    int length = bytes - FRAME_HEAD_BYTES;
+    buffer.putInt(offset + 4, crc(crc, buffer, offset + FRAME_HEAD_BYTES, length));
     buffer.putInt(offset + 60, length);
     buffer.putInt(offset, crc(crc, buffer, offset + 4, FRAME_HEAD_BYTES - 4) ^ mask);
   }

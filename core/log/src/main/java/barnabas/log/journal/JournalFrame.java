@@ -18,4 +18,9 @@ public record JournalFrame(
     long segmentBaseOffset,
     long position,
     int length,
-    long durableEnd) {}
+    long durableEnd) {
+  /// Whether the frame only fills a gap in its group.
+  boolean isPadding() {
+    return log.topicId().high() == 0 && log.topicId().low() == 0;
+  }
+}

@@ -1,5 +1,6 @@
 package barnabas.log.journal;
 
+import barnabas.log.journal.FrameBuffer.Frame;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -8,150 +9,127 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The ordered queue of entries waiting to be written to a journal, and the writers to notify.
-/// Owned by the journal.
+/// The frames that wait to be written to a journal, in order for each writer. Owned by the journal.
 final class JournalQueue {
-  private final List<WriterState> ports = new ArrayList<>();
-  private final ArrayDeque<Item> items = new ArrayDeque<>();
+  private final List<WriterQueue> queues = new ArrayList<>();
+
+  /// The index of the queue that fills the next group first.
+  private int first;
+
   private @Nullable IOException failure;
 
   /// The journal's writers.
   List<JournalWriter> writers() {
-    return ports.stream().map(port -> port.writer).toList();
+    return queues.stream().map(queue -> queue.writer).toList();
   }
 
   boolean isEmpty() {
-    return items.isEmpty();
+    for (WriterQueue queue : queues) {
+      if (!queue.frames.isEmpty() || !queue.marks.isEmpty()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Registers a writer. Its first entries may arrive before this call.
   void open(JournalWriter writer) {
-    port(writer);
+    queueOf(writer);
   }
 
-  /// Adds the entries of one loop iteration. After a failure they are dropped, since the writer has
+  /// Adds the frames of one loop iteration. After a failure they are dropped, since the writer has
   /// already failed them.
-  void add(JournalWriter writer, List<JournalEntry> entries) {
-    WriterState port = port(writer);
+  void add(JournalWriter writer, List<Frame> frames) {
+    WriterQueue queue = queueOf(writer);
     if (failure == null) {
-      items.add(new HandedOver(port, entries));
+      queue.frames.addAll(frames);
     }
   }
 
-  /// Adds a marker to the queue, and reports its group number to `owner`.
-  void mark(Loop owner, Outcome<Long> outcome) {
-    Mark mark = new Mark(owner, outcome);
-    if (failure != null) {
-      mark.failed(failure);
+  /// Adds a marker after a writer's frames, and reports its group number on the writer's loop.
+  void mark(JournalWriter writer, Outcome<Long> outcome) {
+    WriterQueue queue = queueOf(writer);
+    IOException cause = failure;
+    if (cause != null) {
+      writer.loop().post(() -> outcome.failed(cause));
     } else {
-      items.add(mark);
+      queue.marks.add(new Mark(queue.taken + queue.frames.size(), outcome));
     }
   }
 
-  /// Fills the ring's group from the front of the queue.
+  /// Fills the ring's group. The writers take turns at being first.
   ///
   /// @return whether there is anything to write
   boolean gatherInto(JournalRing ring) {
-    while (true) {
-      switch (items.peek()) {
-        case null -> {
-          return !ring.groupIsEmpty();
-        }
-        case Mark mark -> {
-          if (!ring.groupIsEmpty()) {
-            return true;
-          }
-          items.remove();
-          mark.reached(ring.nextGroup());
-        }
-        case HandedOver handed -> {
-          if (!handed.gatherInto(ring)) {
-            return !ring.groupIsEmpty();
-          }
-          items.remove();
-        }
-      }
+    for (int i = 0; i < queues.size(); i++) {
+      queues.get((first + i) % queues.size()).gatherInto(ring);
     }
+    if (!ring.groupIsEmpty()) {
+      first = (first + 1) % queues.size();
+    }
+    return !ring.groupIsEmpty();
   }
 
   /// Called when the group is durable; adds one response per writer.
   void groupWritten(ArrayDeque<Runnable> answers) {
-    for (WriterState port : ports) {
-      port.groupWritten(answers);
+    for (WriterQueue queue : queues) {
+      queue.groupWritten(answers);
     }
   }
 
-  /// Fails all queued and future items.
+  /// Fails all queued and future frames and markers.
   void fail(IOException cause) {
     failure = cause;
-    for (WriterState port : ports) {
-      port.failed(cause);
+    for (WriterQueue queue : queues) {
+      queue.fail(cause);
     }
-    for (Item item : items) {
-      if (item instanceof Mark mark) {
-        mark.failed(cause);
-      }
-    }
-    items.clear();
   }
 
-  private WriterState port(JournalWriter writer) {
-    for (WriterState port : ports) {
-      if (port.writer == writer) {
-        return port;
+  private WriterQueue queueOf(JournalWriter writer) {
+    for (WriterQueue queue : queues) {
+      if (queue.writer == writer) {
+        return queue;
       }
     }
-    WriterState port = new WriterState(writer);
-    ports.add(port);
+    WriterQueue queue = new WriterQueue(writer);
+    queues.add(queue);
     if (failure != null) {
-      port.failed(failure);
+      queue.fail(failure);
     }
-    return port;
+    return queue;
   }
 
-  /// A queued item.
-  private sealed interface Item {}
-
-  private record Mark(Loop owner, Outcome<Long> outcome) implements Item {
-    void reached(long group) {
-      owner.post(() -> outcome.done(group));
-    }
-
-    void failed(IOException cause) {
-      owner.post(() -> outcome.failed(cause));
-    }
-  }
-
-  private static final class HandedOver implements Item {
-    private final WriterState port;
-    private final List<JournalEntry> entries;
-    private int taken;
-
-    HandedOver(WriterState port, List<JournalEntry> entries) {
-      this.port = port;
-      this.entries = entries;
-    }
-
-    /// Returns whether all entries fit.
-    boolean gatherInto(JournalRing ring) {
-      while (taken < entries.size()) {
-        if (!ring.gather(entries.get(taken))) {
-          return false;
-        }
-        taken++;
-        port.inGroup++;
-      }
-      return true;
-    }
-  }
+  /// @param frames the number of its writer's frames before it, since the start
+  private record Mark(long frames, Outcome<Long> outcome) {}
 
   /// The journal's state for one writer.
-  private static final class WriterState {
+  private static final class WriterQueue {
     private final JournalWriter writer;
+    private final List<Frame> frames = new ArrayList<>();
+    private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+
+    /// The number of frames that have left the queue, and of those in the current group.
+    private long taken;
+
     private int inGroup;
 
-    WriterState(JournalWriter writer) {
+    WriterQueue(JournalWriter writer) {
       this.writer = writer;
+    }
+
+    /// Frames on either side of a marker are never in the same group.
+    void gatherInto(JournalRing ring) {
+      long group = ring.nextGroup();
+      while (!marks.isEmpty() && marks.getFirst().frames == taken) {
+        Outcome<Long> outcome = marks.removeFirst().outcome;
+        writer.loop().post(() -> outcome.done(group));
+      }
+      int ready = marks.isEmpty() ? frames.size() : (int) (marks.getFirst().frames - taken);
+      if (ready > 0) {
+        inGroup = ring.gather(frames.subList(0, ready));
+        frames.subList(0, inGroup).clear();
+        taken += inGroup;
+      }
     }
 
     void groupWritten(ArrayDeque<Runnable> answers) {
@@ -166,8 +144,13 @@ final class JournalQueue {
       }
     }
 
-    void failed(IOException cause) {
+    void fail(IOException cause) {
       writer.loop().post(() -> writer.failed(cause));
+      for (Mark mark : marks) {
+        writer.loop().post(() -> mark.outcome.failed(cause));
+      }
+      marks.clear();
+      frames.clear();
     }
   }
 }

@@ -122,6 +122,9 @@ public final class JournalReplay {
       if (later == null) {
         break;
       }
+      if (!allLegible) {
+        salvage(window, later, visitor);
+      }
       damages.add(damage(later, broken, group, allLegible));
       endPosition = later.position();
       nextGroup = later.group();
@@ -170,14 +173,44 @@ public final class JournalReplay {
       if (frame == null) {
         return false;
       }
-      if (JournalFormat.payloadIsValid(crc, bytes, offset, frame.length())) {
-        visitor.frame(frame, bytes.slice(offset + JournalFormat.FRAME_HEAD_BYTES, frame.length()));
-      } else {
+      if (!visitIfValid(bytes, offset, frame, visitor)) {
         broken.add(frame);
       }
       offset += JournalFormat.frameBytes(frame.length());
     }
     return true;
+  }
+
+  /// Visits the intact frames between a corrupt header and the next intact group. They may be the
+  /// only copy of their batches, and their checksums identify them without the frames before them.
+  /// Some may have been visited already.
+  private void salvage(JournalWindow window, JournalFormat.GroupHeader later, Visitor visitor)
+      throws IOException {
+    int length = (int) Math.min(later.position() - endPosition, head.groupBytesMax());
+    var group = new JournalFormat.GroupHeader(head.runId(), nextGroup, endPosition, length, 0);
+    ByteBuffer bytes = window.bytes(endPosition, length);
+    for (int offset = JournalFormat.GROUP_HEAD_BYTES; offset < length; ) {
+      JournalFrame frame = legibleFrame(bytes, offset, group);
+      if (frame == null) {
+        offset += JournalFormat.FRAME_ALIGNMENT;
+      } else {
+        visitIfValid(bytes, offset, frame, visitor);
+        offset += JournalFormat.frameBytes(frame.length());
+      }
+    }
+  }
+
+  /// @return false if the frame has corrupt batches
+  private boolean visitIfValid(ByteBuffer bytes, int offset, JournalFrame frame, Visitor visitor)
+      throws IOException {
+    if (frame.isPadding()) {
+      return true;
+    }
+    boolean valid = JournalFormat.payloadIsValid(crc, bytes, offset, frame.length());
+    if (valid) {
+      visitor.frame(frame, bytes.slice(offset + JournalFormat.FRAME_HEAD_BYTES, frame.length()));
+    }
+    return valid;
   }
 
   private @Nullable JournalFrame legibleFrame(

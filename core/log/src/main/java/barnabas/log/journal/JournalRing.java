@@ -4,9 +4,10 @@ import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
+import java.util.ArrayList;
+import java.util.List;
 
-/// The journal's ring file during writing: the group buffer, the header and the stream position.
+/// The journal's ring file during writing: the next group, the header and the stream position.
 /// Owned by the journal's loop; the blocking methods run in disk tasks that the loop waits for.
 public final class JournalRing {
   /// Shared and never changed: direct memory is freed only by a collection.
@@ -15,24 +16,16 @@ public final class JournalRing {
   private final DiskFile file;
 
   private final ByteBuffer block = Folder.alignedBuffer(Folder.BLOCK_BYTES);
-  private final CRC32C crc = new CRC32C();
-  private ByteBuffer group;
-
-  /// The buffer in which the next group is assembled.
-  private ByteBuffer nextBuffer;
+  private final JournalGroup group;
 
   private JournalHeader head;
   private long nextGroup;
   private long endPosition;
-  private int groupLength;
-  private int groupFrames;
-  private int mask;
 
   JournalRing(DiskFile file, JournalHeader head) {
     this.file = file;
     this.head = head;
-    this.group = Folder.alignedBuffer(head.groupBytesMax());
-    this.nextBuffer = group;
+    this.group = new JournalGroup(head.groupBytesMax());
     this.nextGroup = head.tailGroup();
     this.endPosition = head.tailPosition();
     beginGroup();
@@ -62,53 +55,48 @@ public final class JournalRing {
   }
 
   boolean groupIsEmpty() {
-    return groupFrames == 0;
+    return group.isEmpty();
   }
 
   /// Bytes of the group that is being gathered.
   int groupBytes() {
-    return groupLength;
+    return group.length();
   }
 
-  /// Gathers the groups after the present one in another buffer of the same size.
-  void gatherIn(ByteBuffer buffer) {
-    nextBuffer = buffer;
+  /// Adds one loop's consecutive frames to the current group, as far as the group and the ring have
+  /// space, and returns their number.
+  int gather(List<FrameBuffer.Frame> frames) {
+    return group.add(
+        frames, (int) Math.min(head.groupBytesMax(), head.capacityBytes() - liveBytes()));
   }
 
-  /// Adds an entry to the current group; returns false if the group or the ring is full.
-  boolean gather(JournalEntry entry) {
-    int end = groupLength + JournalFormat.frameBytes(entry.bytes().remaining());
-    if (end > group.capacity() || JournalFormat.blocks(end) > head.capacityBytes() - liveBytes()) {
-      return false;
-    }
-    JournalFormat.putFrame(crc, group, groupLength, mask, entry);
-    groupLength = end;
-    groupFrames++;
-    return true;
-  }
-
-  /// Writes the gathered group; durable on return. Blocks.
+  /// Writes the gathered group; durable on return. Blocks. The part with the group's header is
+  /// written last.
   void writeGroup() throws IOException {
-    int bytes = (int) JournalFormat.blocks(groupLength);
-    for (int i = groupLength; i < bytes; i += Long.BYTES) {
-      group.putLong(i, 0);
+    long beforeWrap = head.bytesToRingEnd(endPosition);
+    List<ByteBuffer> first = new ArrayList<>();
+    List<ByteBuffer> wrapped = new ArrayList<>();
+    long at = 0;
+    for (ByteBuffer part : group.seal(head.runId(), nextGroup, endPosition)) {
+      int size = part.remaining();
+      int fitting = Math.clamp(beforeWrap - at, 0, size);
+      if (fitting < size) {
+        wrapped.add(part.slice(fitting, size - fitting));
+      }
+      if (fitting > 0) {
+        first.add(part.limit(fitting));
+      }
+      at += size;
     }
-    JournalFormat.putGroupHead(
-        crc,
-        group,
-        new JournalFormat.GroupHeader(
-            head.runId(), nextGroup, endPosition, groupLength, groupFrames));
-    int first = (int) Math.min(bytes, head.bytesToRingEnd(endPosition));
-    if (first < bytes) {
-      file.write(head.filePosition(endPosition + first), group.limit(bytes).position(first));
+    if (!wrapped.isEmpty()) {
+      file.write(head.filePosition(endPosition + beforeWrap), wrapped);
     }
-    file.write(head.filePosition(endPosition), group.limit(first).position(0));
-    group.clear();
+    file.write(head.filePosition(endPosition), first);
   }
 
   /// Advances past the group that was written.
   void groupWritten() {
-    endPosition += JournalFormat.blocks(groupLength);
+    endPosition += JournalFormat.blocks(group.length());
     nextGroup++;
     beginGroup();
   }
@@ -149,9 +137,6 @@ public final class JournalRing {
   }
 
   private void beginGroup() {
-    group = nextBuffer;
-    groupLength = JournalFormat.GROUP_HEAD_BYTES;
-    groupFrames = 0;
-    mask = JournalFormat.mask(head.runId(), nextGroup);
+    group.begin(JournalFormat.mask(head.runId(), nextGroup));
   }
 }

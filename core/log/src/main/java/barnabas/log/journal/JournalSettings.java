@@ -15,10 +15,10 @@ public record JournalSettings(
   static final int GROUP_BYTES_LIMIT = 16 << 20;
 
   /// A ring of 8 MiB is zero-filled while a first start elects its controller; at 256 MiB the files
-  /// of 1,000 partitions are synced every few seconds at full load. From 64 KiB up, syncing one
+  /// of 1,000 partitions are synced every few seconds at full load. From 256 KiB up, syncing one
   /// file costs less than writing its bytes twice.
   public static final JournalSettings DEFAULT =
-      new JournalSettings(8 << 20, 256 << 20, 1 << 20, 64 << 10);
+      new JournalSettings(8 << 20, 256 << 20, 1 << 20, 256 << 10);
 
   public JournalSettings {
     requireBlocks("ringBytesMin", ringBytesMin);

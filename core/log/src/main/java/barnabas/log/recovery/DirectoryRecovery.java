@@ -68,6 +68,8 @@ public final class DirectoryRecovery {
 
   public Recovered run() throws IOException {
     boolean clean = Checkpoint.takeCleanMark(folder);
+    // The replay may need this space.
+    LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
     @Nullable Map<LogId, Checkpoint.Entry> stored = Checkpoint.read(folder);
     checkpoint = stored == null ? Map.of() : stored;
     boolean pointsLost = stored == null && folder.exists(Checkpoint.NAME);

@@ -10,9 +10,10 @@ import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogId;
 import barnabas.log.file.RepairSwap;
+import barnabas.wire.Payload;
 import barnabas.world.Disk;
-import barnabas.world.FileSlice;
 import barnabas.world.Outcome;
+import barnabas.world.Payloads;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -126,39 +127,37 @@ public final class LogRepair {
   }
 
   private void copyOwn(ReadResult read, RepairedSegments output) {
-    if (!(read instanceof ReadResult.Batches(FileSlice slice, long _))) {
+    if (!(read instanceof ReadResult.Batches(Payload payload, long _))) {
       fetch(donors, output);
       return;
     }
+    Payloads.load(
+        environment.disk(),
+        environment.loop(),
+        payload,
+        Integer.MAX_VALUE,
+        Outcome.of(
+            batches -> copyOwn(batches, output),
+            cause -> {
+              LOG.warn(
+                  "{}: cannot read offset {}: {}", log.name(), output.offset(), cause.getMessage());
+              fetch(donors, output);
+            }));
+  }
+
+  private void copyOwn(ByteBuffer batches, RepairedSegments output) {
     EpochHistory epochs = log.internals().segments().epochs();
     run(
-        folder -> output.add(folder, bytesOf(slice), Long.MAX_VALUE, epochs),
+        folder -> output.add(folder, batches, Long.MAX_VALUE, epochs),
         Outcome.of(
             taken -> {
-              slice.release();
               if (taken) {
                 next(output);
               } else {
                 fetch(donors, output);
               }
             },
-            cause -> {
-              slice.release();
-              failed(cause);
-            }));
-  }
-
-  /// None if they can't be read.
-  private static ByteBuffer bytesOf(FileSlice slice) {
-    ByteBuffer bytes = ByteBuffer.allocate(slice.size());
-    try {
-      slice.file().read(slice.position(), bytes);
-      return bytes.flip();
-    } catch (IOException cause) {
-      LOG.warn(
-          "{} can't be read at {}: {}", slice.file().path(), slice.position(), cause.getMessage());
-      return bytes.limit(0);
-    }
+            this::failed));
   }
 
   private void fetch(List<Donor> asked, RepairedSegments output) {

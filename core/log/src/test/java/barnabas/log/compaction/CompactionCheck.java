@@ -9,7 +9,6 @@ import barnabas.log.producer.ProducerDecision;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
-import barnabas.world.FileSlice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -119,10 +118,10 @@ final class CompactionCheck {
         throw new AssertionError("seed " + rig.world.seed() + " at " + next + ": " + result[0]);
       }
       assertThat(batches.nextOffset()).as("seed %s", rig.world.seed()).isGreaterThan(next);
-      FileSlice slice = (FileSlice) batches.payload();
-      ByteBuffer bytes = ByteBuffer.allocate(slice.size());
+
+      ByteBuffer bytes = ByteBuffer.allocate(batches.payload().size());
       boolean[] filled = new boolean[1];
-      rig.loop().post(() -> rig.fill(slice, bytes, () -> filled[0] = true));
+      rig.loop().post(() -> rig.fill(batches.payload(), bytes, () -> filled[0] = true));
       if (!rig.await(incarnation, () -> filled[0])) {
         return false;
       }

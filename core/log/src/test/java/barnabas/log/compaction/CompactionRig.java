@@ -28,10 +28,11 @@ import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
+import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 import barnabas.wire.Uuid;
-import barnabas.world.FileSlice;
 import barnabas.world.Outcome;
+import barnabas.world.Payloads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -156,6 +157,7 @@ final class CompactionRig {
                         0,
                         0,
                         JournalRig.SMALL,
+                        JournalRig.SMALL_CACHE,
                         cleaner,
                         new ScrubSettings(10, 10_000_000),
                         LogDirectorySettings.DEFAULT.producersMax(),
@@ -396,20 +398,19 @@ final class CompactionRig {
     batches.tailMap(offset, true).clear();
   }
 
-  /// Reads a piece of a file and releases it. On the log's loop.
-  void fill(FileSlice slice, ByteBuffer target, Runnable then) {
-    node.disk(DISK)
-        .read(
-            loop(),
-            slice.file(),
-            slice.position(),
-            target,
-            Outcome.of(
-                _ -> {
-                  slice.release();
-                  then.run();
-                },
-                CompactionRig::fail));
+  /// Copies a read's payload and releases it. On the log's loop.
+  void fill(Payload payload, ByteBuffer target, Runnable then) {
+    Payloads.load(
+        node.disk(DISK),
+        loop(),
+        payload,
+        target.remaining(),
+        Outcome.of(
+            bytes -> {
+              target.put(bytes);
+              then.run();
+            },
+            CompactionRig::fail));
   }
 
   private static @Nullable ByteBuffer bytes(@Nullable String text) {

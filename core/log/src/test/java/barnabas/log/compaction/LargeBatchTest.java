@@ -110,6 +110,7 @@ final class LargeBatchTest {
     LogWorld w = LogWorld.calm();
     w.result(batch(codec));
     w.appendSynced("a neighbour without a key");
+    w.flush();
     watchReads(w);
 
     List<List<String>> left = new ArrayList<>();

@@ -11,8 +11,8 @@ import barnabas.log.producer.ProducerEntry;
 import barnabas.record.RecordBatch;
 import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
-import barnabas.world.FileSlice;
 import barnabas.world.Outcome;
+import barnabas.world.Payloads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -238,30 +238,12 @@ final class CrashCheck {
   }
 
   private void takeBytes(Payload payload, Consumer<Object> taken) {
-    switch (payload) {
-      case FileSlice slice -> {
-        ByteBuffer target = ByteBuffer.allocate(slice.size());
-        rig.node
-            .disk(CrashRig.DISK)
-            .read(
-                rig.loop(model),
-                slice.file(),
-                slice.position(),
-                target,
-                Outcome.of(
-                    _ -> {
-                      slice.release();
-                      taken.accept(target.array());
-                    },
-                    cause -> taken.accept(refused(cause))));
-      }
-      case Payload.Memory memory -> {
-        byte[] copy = new byte[memory.size()];
-        memory.bytes().duplicate().get(copy);
-        taken.accept(copy);
-      }
-      default -> throw new IllegalStateException("what is " + payload);
-    }
+    Payloads.load(
+        rig.node.disk(CrashRig.DISK),
+        rig.loop(model),
+        payload,
+        Integer.MAX_VALUE,
+        Outcome.of(bytes -> taken.accept(bytes.array()), cause -> taken.accept(refused(cause))));
   }
 
   private static Refusal refused(IOException cause) {

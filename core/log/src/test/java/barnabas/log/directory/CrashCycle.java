@@ -41,7 +41,7 @@ final class CrashCycle {
     if (ends.contains(End.POWER_CUT) && random.chance(50)) {
       rig.node.cutPowerAfter(1 + random.nextInt(500));
     }
-    for (int i = random.nextInt(120); i > 0 && rig.node.processRuns() == number; i--) {
+    for (int i = random.nextInt(140); i > 0 && rig.node.processRuns() == number; i--) {
       CrashLog log = rig.logs.get(random.nextInt(rig.logs.size()));
       rig.loop(log).post(() -> act(log));
       if (random.chance(40)) {
@@ -125,6 +125,8 @@ final class CrashCycle {
       new CrashReplica(rig, log).restart();
     } else if (rig.replicated && kind < 4) {
       new CrashReplica(rig, log).repair(_ -> {});
+    } else if (kind < 10) {
+      new CrashRead(rig, log).run();
     } else if (kind < 34) {
       rig.append(log);
     } else if (kind < 36) {

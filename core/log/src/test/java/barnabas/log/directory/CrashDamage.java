@@ -135,6 +135,34 @@ final class CrashDamage {
     } else if (path.equals(JournalFormat.FILE) && unclean && rig.powerFails) {
       rig.logs.forEach(model -> model.harm(0, Long.MAX_VALUE));
       rig.logs.forEach(model -> model.endMayBeLost = true);
+    } else if (path.equals(JournalFormat.FILE) && unclean) {
+      rig.logs.forEach(this::harmUnflushed);
+    }
+  }
+
+  /// The journal has the only copy of the batches that are missing in their segments.
+  private void harmUnflushed(CrashLog model) {
+    for (String path : CrashCycle.files(rig)) {
+      if (path.startsWith(model.id.folderName() + '/') && path.endsWith(SEGMENT)) {
+        long left = sizeOf(path);
+        long next = endOf(path, model);
+        for (CrashLog.Batch batch : model.from(LogFiles.segmentBase(name(path)))) {
+          left -= batch.bytes().length;
+          if (left < 0 && batch.baseOffset() < next) {
+            model.harm(batch.baseOffset(), Long.MAX_VALUE);
+            model.endMayBeLost = true;
+            return;
+          }
+        }
+      }
+    }
+  }
+
+  private long sizeOf(String path) {
+    try {
+      return medium.size(path);
+    } catch (IOException unexpected) {
+      throw new UncheckedIOException(unexpected);
     }
   }
 

@@ -47,6 +47,7 @@ final class CrashRig {
           0,
           0,
           JournalRig.SMALL,
+          JournalRig.SMALL_CACHE,
           new CompactorSettings(true, 5, 1 << 20, 0.9, Double.MAX_VALUE, 20_000),
           new ScrubSettings(20, 20_000_000),
           LogDirectorySettings.DEFAULT.producersMax(),
@@ -375,11 +376,6 @@ final class CrashRig {
     @Override
     public boolean isReplicated() {
       return replicated;
-    }
-
-    @Override
-    public boolean hasFollowers() {
-      return replicated && random.chance(50);
     }
 
     /// What is safe outlives the process, but in a relaxed log not the power.

@@ -30,6 +30,8 @@ class DiskFaultsTest {
         expected.add(i + "=" + LogWorld.value(i, 1_500));
         w.appendSynced(LogWorld.value(i, 1_500));
       }
+      w.stopAndStart();
+      assertThat(w.records(0, 1 << 20)).isEqualTo(expected);
       w.medium().faults(FULL);
       w.onLoop(
           () -> {

@@ -9,7 +9,6 @@ import barnabas.log.file.EpochHistory;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.SimTuning;
-import barnabas.world.Disk;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -174,7 +173,8 @@ class FullDiskTest {
     return w;
   }
 
-  /// A log of 20 records in several segments on a disk that has no room for another.
+  /// A log of 20 records in several segments on a disk that has no room for another. The last one
+  /// was written into the reserve.
   private static LogWorld full(int seed) {
     LogWorld w = new LogWorld(seed, seed % 2 == 0 ? SimTuning.CALM : SimTuning.ROUGH);
     w.settings = changing(LogSettings.DEFAULT).segmentBytes(5_000).build();
@@ -182,12 +182,14 @@ class FullDiskTest {
     w.create(LogWorld.LOG);
     for (int i = 0; i < 20; i++) {
       w.appendSynced(LogWorld.value(i, 1_500));
+      if (i == 18 && seed % 4 > 1) {
+        w.checkpoint();
+      }
     }
-    if (seed % 4 > 1) {
-      w.checkpoint();
-    }
-    Disk.Space space = w.node.disk("d0").space();
-    w.medium().capacity(space.totalBytes() - space.freeBytes());
+    w.world.runFor(1_000);
+    w.fillDisk();
+    w.flush();
+    w.fillDisk();
     return w;
   }
 

@@ -25,8 +25,8 @@ final class LogRegistryTest {
   }
 
   @Test
-  void aCheckpointWaitsEightTimesAtMost() {
-    assertThat(timesUntilCheckpoint(900, 900)).isEqualTo(8);
+  void aCheckpointWaitsFourTimesAtMost() {
+    assertThat(timesUntilCheckpoint(500, 500)).isEqualTo(4);
   }
 
   @Test

@@ -6,6 +6,7 @@ import barnabas.log.LogRemoval;
 import barnabas.log.LogSettings;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
+import barnabas.log.cache.CacheSettings;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.file.LogId;
 import barnabas.log.journal.JournalSettings;
@@ -13,6 +14,7 @@ import barnabas.record.BatchBuilder;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
+import barnabas.sim.ports.SimConnection;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimNode;
@@ -21,7 +23,6 @@ import barnabas.sim.ports.SimWorld;
 import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 import barnabas.wire.Uuid;
-import barnabas.world.FileSlice;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,6 +43,7 @@ public final class LogWorld {
   public final SimNode node;
   public final List<String> heard = new ArrayList<>();
   public LogSettings settings = LogSettings.DEFAULT;
+  public CacheSettings cache = new CacheSettings(1 << 20, 16 << 10, 64 << 10);
   public long checkpointMs = 3_600_000;
   long checkpointBytes = 1L << 40;
   public long retentionDelayMs;
@@ -95,6 +97,7 @@ public final class LogWorld {
                     retentionDelayMs,
                     retentionIntervalMs,
                     JOURNAL,
+                    cache,
                     CompactorSettings.DEFAULT,
                     scrub,
                     producersMax,
@@ -157,6 +160,18 @@ public final class LogWorld {
     boolean[] done = new boolean[1];
     node.blockingLoop("journal").post(() -> directory.checkpoint(() -> done[0] = true));
     until(() -> done[0]);
+  }
+
+  /// Has the log's records written to their files, as a timestamp search does.
+  public void flush() {
+    List<PartitionLog.Found> found = new ArrayList<>();
+    onLoop(() -> log.findMaxTimestamp(0, Outcome.of(found::add, LogWorld::fail)));
+    until(() -> !found.isEmpty());
+  }
+
+  /// Lowers the disk's capacity to the space that is in use.
+  public void fillDisk() {
+    medium().capacity(medium().usedBytes());
   }
 
   /// Runs a task on the log's loop, to its end.
@@ -230,22 +245,9 @@ public final class LogWorld {
   }
 
   public static ByteBuffer bytes(Payload payload) {
-    switch (payload) {
-      case FileSlice slice -> {
-        ByteBuffer bytes = ByteBuffer.allocate(slice.size());
-        try {
-          slice.file().read(slice.position(), bytes);
-        } catch (IOException cause) {
-          throw new AssertionError(cause);
-        }
-        payload.release();
-        return bytes.flip();
-      }
-      case Payload.Memory memory -> {
-        return memory.bytes();
-      }
-      default -> throw new AssertionError(payload);
-    }
+    ByteBuffer bytes = ByteBuffer.allocate(payload.size()).put(SimConnection.bytesOf(payload));
+    payload.release();
+    return bytes.flip();
   }
 
   /// Offset and value of every record from `offset` on, read a piece at a time.
@@ -294,11 +296,6 @@ public final class LogWorld {
     return new LogListener() {
       @Override
       public boolean isReplicated() {
-        return replicated;
-      }
-
-      @Override
-      public boolean hasFollowers() {
         return replicated;
       }
 

@@ -1,5 +1,7 @@
 package barnabas.log.journal;
 
+import barnabas.log.cache.CacheSettings;
+import barnabas.log.cache.PagePool;
 import barnabas.log.file.LogId;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
@@ -15,12 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// A journal on a simulated disk with plain files as its logs: the replay writes batches into them,
 /// as a log directory's recovery does.
 public final class JournalRig {
   public static final JournalSettings SMALL =
       new JournalSettings(64 << 10, 256 << 10, 16 << 10, 8 << 10);
+  public static final CacheSettings SMALL_CACHE = new CacheSettings(64 << 10, 4 << 10, 16 << 10);
+
   public static final String DISK = "d";
 
   final SimWorld world;
@@ -34,7 +39,8 @@ public final class JournalRig {
   boolean clean;
   Journal journal;
   List<DiskFile> files;
-  List<JournalWriter> inlets;
+  List<JournalWriter> writers;
+  private List<Segment> targets = List.of();
   private final int[] ends;
 
   public JournalRig(long seed, SimTuning tuning, JournalSettings settings, int fileCount) {
@@ -95,7 +101,8 @@ public final class JournalRig {
     }
     files = opened;
     journal = new Journal(places.getFirst(), disk, journalLoop(), settings, node.meter());
-    inlets = List.of(journal.writer(node.loop("loop-0")), journal.writer(node.loop("loop-1")));
+    writers = List.of(writer(loop(0), disk), writer(loop(1), disk));
+    targets = IntStream.range(0, fileCount).mapToObj(Segment::new).toList();
     for (int i = 0; i < fileCount; i++) {
       List<JournalEntry> of = acknowledged.get(i);
       ends[i] = of.isEmpty() ? 0 : of.getLast().position() + of.getLast().bytes().limit();
@@ -103,7 +110,8 @@ public final class JournalRig {
     return true;
   }
 
-  /// Appends `length` random bytes to a file: written and handed over in one turn of its loop.
+  /// Appends `length` random bytes to a file: they reach it only when the journal needs their
+  /// space.
   public void append(int file, int length) {
     byte[] bytes = new byte[length];
     for (int i = 0; i < length; i++) {
@@ -115,27 +123,55 @@ public final class JournalRig {
   private void appendHere(int file, ByteBuffer bytes) {
     int position = ends[file];
     ends[file] += bytes.remaining();
-    node.disk(DISK)
-        .write(
-            loop(file),
-            files.get(file),
-            position,
-            bytes.duplicate(),
-            Outcome.of(count -> {}, failures::add));
-    inlets.get(file % 2).append(new Entry(file, position, files.get(file), bytes));
+    Entry entry = new Entry(file, position, targets.get(file), bytes);
+    entry.target.unwritten.add(entry);
+    writers.get(file % 2).append(entry);
+  }
+
+  private JournalWriter writer(SimLoop loop, Disk disk) {
+    return journal.writer(loop, new PagePool(loop, disk, SMALL_CACHE));
+  }
+
+  /// A file whose entries are written when it is synced. A failure abandons the journal.
+  private final class Segment implements JournalEntry.Target {
+    private final int number;
+    private final List<Entry> unwritten = new ArrayList<>();
+
+    Segment(int number) {
+      this.number = number;
+    }
+
+    @Override
+    public void sync(Runnable done) {
+      List<Entry> entries = List.copyOf(unwritten);
+      unwritten.clear();
+      DiskFile file = files.get(number);
+      node.disk(DISK)
+          .run(
+              loop(number),
+              number,
+              _ -> {
+                for (Entry entry : entries) {
+                  file.write(entry.position, entry.bytes.duplicate());
+                }
+                file.sync();
+                return file;
+              },
+              Outcome.of(_ -> done.run(), writers.get(number % 2)::abandon));
+    }
   }
 
   /// An entry of one of the files, which lands in `acknowledged`.
   private final class Entry implements JournalEntry {
     private final int number;
     private final int position;
-    private final DiskFile file;
+    private final Segment target;
     private final ByteBuffer bytes;
 
-    Entry(int number, int position, DiskFile file, ByteBuffer bytes) {
+    Entry(int number, int position, Segment target, ByteBuffer bytes) {
       this.number = number;
       this.position = position;
-      this.file = file;
+      this.target = target;
       this.bytes = bytes;
     }
 
@@ -165,8 +201,8 @@ public final class JournalRig {
     }
 
     @Override
-    public DiskFile file() {
-      return file;
+    public Target target() {
+      return target;
     }
 
     @Override

@@ -50,8 +50,8 @@ final class JournalTest {
   void aBatchOfTheLargestSizeIsTakenAndOneByteMoreIsNot() {
     JournalRig rig = started(JournalRig.SMALL, 1);
 
-    assertThat(rig.inlets.getFirst().accepts(8 << 10)).isTrue();
-    assertThat(rig.inlets.getFirst().accepts((8 << 10) + 1)).isFalse();
+    assertThat(rig.writers.getFirst().accepts(8 << 10)).isTrue();
+    assertThat(rig.writers.getFirst().accepts((8 << 10) + 1)).isFalse();
     rig.append(0, 8 << 10);
     rig.runFor(10);
 
@@ -157,7 +157,7 @@ final class JournalTest {
     List<Long> marks = new ArrayList<>();
 
     rig.append(0, 100);
-    rig.loop(0).post(() -> rig.inlets.getFirst().mark(Outcome.of(marks::add, cause -> {})));
+    rig.loop(0).post(() -> rig.writers.getFirst().mark(Outcome.of(marks::add, cause -> {})));
     rig.append(0, 101);
     rig.runFor(10);
     rig.node.kill();
@@ -228,12 +228,7 @@ final class JournalTest {
     }
     rig.runFor(10);
 
-    rig.loop(0)
-        .post(
-            () -> {
-              rig.inlets.getFirst().abandon(new IOException("broken elsewhere"));
-              rig.inlets.getFirst().forget(rig.files.getFirst());
-            });
+    rig.loop(0).post(() -> rig.writers.getFirst().abandon(new IOException("broken elsewhere")));
     rig.append(0, 8000);
     rig.runFor(1000);
     rig.node.cutPower();
@@ -266,7 +261,7 @@ final class JournalTest {
   }
 
   @Test
-  void aDamagedGroupHeadInTheMiddleIsReportedThoughNothingIsKnownOfItsBatches() throws IOException {
+  void aDamagedGroupHeaderInTheMiddleIsReportedAndItsBatchesAreReplayed() throws IOException {
     JournalRig rig = started(JournalRig.SMALL, 1);
     for (int i = 0; i < 3; i++) {
       rig.append(0, 100);
@@ -277,9 +272,27 @@ final class JournalTest {
     rig.node.medium("d").flipBit(RING, 8192 + 4096 + 20, 0);
     rig.start();
 
-    assertThat(rig.replayed).hasSize(2);
+    assertThat(rig.replayed).hasSize(3);
     assertThat(rig.damages).hasSize(1);
     assertThat(rig.damages.getFirst().allNamed()).isFalse();
+  }
+
+  @Test
+  void aDamagedFrameHeaderCostsOnlyItsOwnBatches() throws IOException {
+    JournalRig rig = started(JournalRig.SMALL, 1);
+    for (int i = 0; i < 4; i++) {
+      rig.append(0, 100);
+      if (i >= 2) {
+        rig.runFor(10);
+      }
+    }
+    rig.node.kill();
+    rig.node.medium("d").flipBit(RING, 8192 + 64 + 60, 6);
+
+    rig.start();
+
+    assertThat(rig.replayed).extracting(JournalFrame::baseOffset).containsExactly(100L, 200L, 300L);
+    assertThat(rig.damages).hasSize(1);
   }
 
   @Test

@@ -156,7 +156,7 @@ class HeaderDamageTest {
     w.medium().cut(LogFiles.segment(LogWorld.LOG, 0), position(w, 2));
     w.start();
     w.open(LogWorld.LOG);
-    w.medium().faults(full(LogFiles.segment(LogWorld.LOG, 3)));
+    w.medium().faults(full(LogFiles.RESERVE));
     w.onLoop(() -> w.log.append(LogWorld.batch(3, 0, 1_000, LARGE).bytes()));
     w.until(() -> w.heard.contains("undone 3"));
     w.medium().faults(DiskFaults.NONE);
@@ -171,7 +171,7 @@ class HeaderDamageTest {
 
   private static DiskFaults full(String path) {
     return operation ->
-        operation.kind() == DiskFaults.Kind.WRITE && operation.path().equals(path)
+        operation.kind() == DiskFaults.Kind.OPEN && operation.path().equals(path)
             ? DiskFaults.Fault.full()
             : DiskFaults.Fault.NONE;
   }

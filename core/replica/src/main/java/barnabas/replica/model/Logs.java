@@ -21,7 +21,12 @@ public interface Logs {
   /// Copies the result of a log read into memory. Releases the payload.
   ///
   /// @param outcome delivered on the calling loop
-  void load(LogId id, Payload payload, Outcome<ByteBuffer> outcome);
+  default void load(LogId id, Payload payload, Outcome<ByteBuffer> outcome) {
+    load(id, payload, Integer.MAX_VALUE, outcome);
+  }
+
+  /// The same for only the payload's first bytes.
+  void load(LogId id, Payload payload, int bytesMax, Outcome<ByteBuffer> outcome);
 
   /// Deletes the log of a partition, whether it is open or not.
   void delete(LogId id);

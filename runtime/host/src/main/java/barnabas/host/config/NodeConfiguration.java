@@ -4,8 +4,10 @@ import barnabas.auth.ListenerSecurity;
 import barnabas.broker.ClusterSettings;
 import barnabas.broker.NodeSettings;
 import barnabas.broker.session.SessionLimits;
+import barnabas.host.os.MemoryLimit;
 import barnabas.host.os.OpenFiles;
 import barnabas.link.DialCredentials;
+import barnabas.log.cache.CacheSettings;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.directory.ScrubSettings;
@@ -37,6 +39,15 @@ public final class NodeConfiguration {
   private static final int PRODUCER_BYTES = 350;
 
   private static final int HEAP_SHARE = 6;
+
+  /// By default, the write cache may take this fraction of the machine's memory, within bounds.
+  private static final int CACHE_SHARE = 128;
+
+  /// Segments bypass the page cache at rates that would fill the machine's memory sooner than this.
+  private static final int PAGE_CACHE_SECONDS = 180;
+
+  private static final long CACHE_BYTES_MIN = 16L << 20;
+  private static final long CACHE_BYTES_MAX = 2L << 30;
 
   private NodeConfiguration() {}
 
@@ -86,10 +97,23 @@ public final class NodeConfiguration {
             ringBytesMax,
             journal.groupBytesMax(),
             journal.entryBytesMax()),
+        cache(settings, loops),
         cleaner(settings),
         scrub(settings, loops),
         producers(settings, loops),
         files(settings, loops));
+  }
+
+  /// The write cache of one loop of one directory.
+  private static CacheSettings cache(ServerSettings settings, int loops) {
+    long memoryBytes = MemoryLimit.usableBytes();
+    long asked = settings.number("log.cache.bytes", -1);
+    long bytes =
+        asked > 0 ? asked : Math.clamp(memoryBytes / CACHE_SHARE, CACHE_BYTES_MIN, CACHE_BYTES_MAX);
+    int shares = loops * settings.directories().size();
+    return CacheSettings.DEFAULT
+        .withBytesMax(bytes / shares)
+        .withPageCacheRate(memoryBytes / PAGE_CACHE_SECONDS / shares);
   }
 
   /// As many as fit into a sixth of the heap, for one loop of one directory.

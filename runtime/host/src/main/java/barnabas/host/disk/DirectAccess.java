@@ -3,10 +3,10 @@ package barnabas.host.disk;
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,11 +19,16 @@ final class DirectAccess {
   private DirectAccess() {}
 
   /// A channel for the caller to close, or null if the file can't be reached this way.
-  static @Nullable FileChannel reopen(FileChannel file, Path name) {
+  ///
+  /// @param key the result of [#keyOf] when the file was opened
+  static @Nullable FileChannel reopen(Path name, @Nullable Object key) {
+    if (key == null) {
+      return null;
+    }
     try {
       FileChannel direct =
           FileChannel.open(name, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
-      if (isSameFile(file, direct)) {
+      if (key.equals(keyOf(name))) {
         return direct;
       }
       direct.close();
@@ -33,18 +38,13 @@ final class DirectAccess {
     return null;
   }
 
-  /// Java has no `fstat`, but it refuses a second lock on the same bytes of one file. Each thread
-  /// locks a byte of its own.
-  private static boolean isSameFile(FileChannel one, FileChannel other) {
-    long position = Thread.currentThread().threadId();
-    try (FileLock _ = one.tryLock(position, 1, false);
-        FileLock _ = other.tryLock(position, 1, false)) {
-      return false;
-    } catch (OverlappingFileLockException _) {
-      return true;
+  /// The identity of the file that has a name now; null if it is unknown.
+  static @Nullable Object keyOf(Path name) {
+    try {
+      return Files.readAttributes(name, BasicFileAttributes.class).fileKey();
     } catch (IOException e) {
-      LOG.debug("files can't be compared: {}", e.toString());
-      return false;
+      LOG.debug("cannot identify {}: {}", name, e.toString());
+      return null;
     }
   }
 }

@@ -16,6 +16,9 @@ public interface FileOptimizations {
     return Folder.alignedBuffer(bytes);
   }
 
+  /// See [Folder#discard].
+  default void discard(ByteBuffer buffer) {}
+
   /// See [Folder#delete].
   default void delete(Path path) throws IOException {
     Files.delete(path);

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -30,9 +29,8 @@ import org.slf4j.LoggerFactory;
 /// loops.
 ///
 /// A loop that serves sockets never modifies the file system during an iteration, because even a
-/// write to the page cache hangs if the disk does. An iteration's writes become one job for the
-/// directory's journal loop or, if large, for the I/O threads. A loop that also writes the journal
-/// runs the job between two iterations. A loop without sockets may do its own I/O.
+/// write to the page cache hangs if the disk does. A loop that also writes the journal runs short
+/// journal writes between two iterations. A loop without sockets may do its own I/O.
 public final class HostDisk implements Disk {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
@@ -68,7 +66,7 @@ public final class HostDisk implements Disk {
   private final ThreadPoolExecutor bulk;
 
   private final Map<Integer, Lane> lanes = new HashMap<>();
-  private final Map<HostLoop, WriteBatcher> gatherings = new ConcurrentHashMap<>();
+
   private final AtomicBoolean spaceAsked = new AtomicBoolean();
   private volatile Space space;
   private volatile long spaceNanos;
@@ -225,23 +223,6 @@ public final class HostDisk implements Disk {
   }
 
   @Override
-  public void write(
-      Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
-    gatheringOf(owner).add((HostFile) file, position, bytes, false, outcome);
-  }
-
-  @Override
-  public void writeUncached(
-      Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
-    gatheringOf(owner).add((HostFile) file, position, bytes, folder.hasDirectIo(), outcome);
-  }
-
-  private WriteBatcher gatheringOf(Loop owner) {
-    return gatherings.computeIfAbsent(
-        (HostLoop) owner, loop -> new WriteBatcher(loop, journal, threads));
-  }
-
-  @Override
   public void read(
       Loop owner, DiskFile file, long position, ByteBuffer target, Outcome<Integer> outcome) {
     var hostFile = (HostFile) file;
@@ -249,7 +230,6 @@ public final class HostDisk implements Disk {
     int size = target.remaining();
     boolean inline =
         owner.current()
-            && !hostFile.hasWritesUnderWay()
             && (size == 0
                 || mayBlock(owner)
                 || (size <= INLINE_READ_BYTES_MAX && hostFile.isWarm(position, size)));
@@ -258,33 +238,6 @@ public final class HostDisk implements Disk {
     } else {
       perform((HostLoop) owner, hostFile, reading, outcome);
     }
-  }
-
-  @Override
-  public void sync(Loop owner, DiskFile file, Outcome<Long> outcome) {
-    var hostFile = (HostFile) file;
-    if (mayBlock(owner) && !hostFile.hasWritesUnderWay()) {
-      attempt(
-          owner,
-          () -> {
-            hostFile.sync();
-            return hostFile.size();
-          },
-          outcome);
-      return;
-    }
-    hostFile.beginLease();
-    Outcome<Long> delivered =
-        Outcome.of(
-            size -> {
-              hostFile.endLease();
-              owner.post(() -> outcome.done(size));
-            },
-            cause -> {
-              hostFile.endLease();
-              owner.post(() -> outcome.failed(cause));
-            });
-    hostFile.afterWrites(() -> hostFile.syncTogether(delivered));
   }
 
   @Override
@@ -319,19 +272,23 @@ public final class HostDisk implements Disk {
     return new HostFile(this, path, channel, new PageCacheEstimate(clock));
   }
 
+  /// Whether O_DIRECT has been seen to work here.
+  boolean hasDirectIo() {
+    return folder.hasDirectIo();
+  }
+
   void execute(Runnable piece) {
     threads.execute(piece);
   }
 
-  /// Does an operation on a file on the directory's threads, after the writes issued so far.
+  /// Does an operation on a file on the directory's threads.
   <T> void perform(HostLoop owner, HostFile file, Operation<T> operation, Outcome<T> outcome) {
     file.beginLease();
-    Runnable piece =
+    execute(
         () -> {
           attempt(owner, operation, outcome);
           file.endLease();
-        };
-    file.afterWrites(() -> execute(piece));
+        });
   }
 
   /// Closes a channel: inline within a task, which may block, otherwise on the I/O threads. If

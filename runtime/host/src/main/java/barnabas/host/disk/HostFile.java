@@ -2,7 +2,6 @@ package barnabas.host.disk;
 
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.SendableFile;
-import barnabas.world.Folder;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.EOFException;
@@ -11,14 +10,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// An open file of a [HostDisk]. Its operation ordering is guarded by this object; the other fields
-/// are final.
+/// An open file of a [HostDisk]. Its mutable fields are guarded by this object.
 ///
 /// The file is reference-counted by leases, held by the opener, each slice and each pending
 /// operation. The last release closes the channel, but never on a non-blocking loop, because
@@ -31,35 +28,27 @@ final class HostFile implements LeasedFile, SendableFile {
 
   private final HostDisk disk;
   private final String path;
+  private final @Nullable Object key;
   private final FileChannel channel;
   private final PageCacheEstimate cacheEstimate;
   private final AtomicInteger leases = new AtomicInteger(1);
-  private final ArrayDeque<AfterWrites> afterWrites = new ArrayDeque<>(0);
-  private List<Outcome<Long>> syncsWaiting = new ArrayList<>();
-  private boolean syncing;
 
   /// Held during a sync. Linux reports a failed write once per open file, so one of two concurrent
   /// syncs would succeed.
   private final Object oneSync = new Object();
-
-  /// The way that the last write took. Owned by the loop that writes the file.
-  WriteBatcher.@Nullable Route route;
 
   /// Counts changes that have ended. The first is whatever happened before the file was opened.
   private long changes = 1;
 
   private long changesSynced;
   private boolean closed;
-  private long writesIssued;
-  private long writesDone;
-  private @Nullable IOException syncFailure;
 
-  /// An operation that has to follow the writes issued before it.
-  private record AfterWrites(long writes, Runnable begin) {}
+  private @Nullable IOException syncFailure;
 
   HostFile(HostDisk disk, String path, FileChannel channel, PageCacheEstimate cacheEstimate) {
     this.disk = disk;
     this.path = path;
+    this.key = DirectAccess.keyOf(Path.of(disk.path(), path));
     this.channel = channel;
     this.cacheEstimate = cacheEstimate;
   }
@@ -103,38 +92,41 @@ final class HostFile implements LeasedFile, SendableFile {
     cacheEstimate.written(position, size);
   }
 
-  /// Writes the whole blocks among the bytes with O_DIRECT, and both ends through the page cache.
-  ///
-  /// @param source at least a block
-  /// @param aligned memory to copy the blocks through
-  void writeUncached(long position, ByteBuffer source, ByteBuffer aligned) throws IOException {
-    FileChannel direct = DirectAccess.reopen(channel, Path.of(disk.path(), path));
-    if (direct == null) {
-      write(position, source);
-      return;
-    }
-    cacheEstimate.cut(position);
-    try (direct) {
-      long at = writeAll(position, take(source, Math.floorMod(-position, Folder.BLOCK_BYTES)));
-      while (source.remaining() >= Folder.BLOCK_BYTES) {
-        int size = Math.min(source.remaining(), aligned.capacity());
-        aligned.clear().put(take(source, size - size % Folder.BLOCK_BYTES)).flip();
-        at += direct.write(aligned, at);
-        if (aligned.hasRemaining()) {
-          // The disk is full. An ordinary write says so, wherever the short one ended.
-          at = writeAll(at, aligned);
-        }
-      }
-      writeAll(at, source);
+  @Override
+  public void write(long position, List<ByteBuffer> sources) throws IOException {
+    try {
+      cacheEstimate.written(position, (int) GatherWrites.write(channel, position, sources));
     } finally {
       changed();
     }
   }
 
-  private static ByteBuffer take(ByteBuffer source, int size) {
-    ByteBuffer piece = source.slice(source.position(), size);
-    source.position(source.position() + size);
-    return piece;
+  @Override
+  public void writeUncached(long position, List<ByteBuffer> sources) throws IOException {
+    FileChannel direct =
+        disk.hasDirectIo() ? DirectAccess.reopen(Path.of(disk.path(), path), key) : null;
+    if (direct == null) {
+      write(position, sources);
+      return;
+    }
+    cacheEstimate.cut(position);
+    try (direct) {
+      GatherWrites.writeUncached(channel, direct, position, sources);
+    } finally {
+      changed();
+    }
+  }
+
+  @Override
+  public void allocate(long size) throws IOException {
+    try {
+      for (long at = channel.size(); at < size; ) {
+        at =
+            writeAll(at, Filler.BYTES.slice(0, (int) Math.min(Filler.BYTES.capacity(), size - at)));
+      }
+    } finally {
+      changed();
+    }
   }
 
   /// @return the position after the bytes
@@ -267,74 +259,14 @@ final class HostFile implements LeasedFile, SendableFile {
     return size;
   }
 
-  /// Counts a write whose completion [#writeDone] will report.
-  synchronized void writeIssued() {
-    writesIssued++;
-  }
+  /// Bytes that take space on a file system that compresses, too.
+  private static final class Filler {
+    private static final ByteBuffer BYTES = ByteBuffer.allocateDirect(128 << 10);
 
-  void writeDone() {
-    synchronized (this) {
-      writesDone++;
-    }
-    for (Runnable due = dueAfterWrites(); due != null; due = dueAfterWrites()) {
-      due.run();
-    }
-  }
-
-  private synchronized @Nullable Runnable dueAfterWrites() {
-    AfterWrites first = afterWrites.peek();
-    if (first == null || first.writes > writesDone) {
-      return null;
-    }
-    afterWrites.remove();
-    return first.begin;
-  }
-
-  /// Begins an operation once the writes issued so far are done: now if they are.
-  void afterWrites(Runnable begin) {
-    synchronized (this) {
-      if (writesDone < writesIssued) {
-        afterWrites.add(new AfterWrites(writesIssued, begin));
-        return;
-      }
-    }
-    begin.run();
-  }
-
-  synchronized boolean hasWritesUnderWay() {
-    return writesDone < writesIssued;
-  }
-
-  /// Syncs once for all waiting callers, and completes `outcome` on an I/O thread.
-  void syncTogether(Outcome<Long> outcome) {
-    synchronized (this) {
-      syncsWaiting.add(outcome);
-      if (syncing) {
-        return;
-      }
-      syncing = true;
-    }
-    disk.execute(this::syncWaiting);
-  }
-
-  private void syncWaiting() {
-    while (true) {
-      List<Outcome<Long>> group;
-      synchronized (this) {
-        group = syncsWaiting;
-        if (group.isEmpty()) {
-          syncing = false;
-          return;
-        }
-        syncsWaiting = new ArrayList<>();
-      }
-      try {
-        sync();
-        long size = size();
-        group.forEach(outcome -> outcome.done(size));
-      } catch (IOException e) {
-        group.forEach(outcome -> outcome.failed(e));
-      }
+    static {
+      byte[] random = new byte[BYTES.capacity()];
+      new SplittableRandom(0).nextBytes(random);
+      BYTES.put(0, random);
     }
   }
 }

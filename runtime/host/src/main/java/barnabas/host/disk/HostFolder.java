@@ -101,6 +101,11 @@ final class HostFolder implements Folder {
   }
 
   @Override
+  public void discard(ByteBuffer buffer) {
+    means.discard(buffer);
+  }
+
+  @Override
   public boolean exists(String path) {
     return Files.exists(resolve(path));
   }

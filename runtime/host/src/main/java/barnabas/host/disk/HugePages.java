@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import barnabas.host.os.CLibrary;
 import barnabas.world.Folder;
+import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
@@ -19,6 +20,7 @@ final class HugePages {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
   private static final long PAGE_BYTES = 2 << 20;
+  private static final int MADV_DONTNEED = 4;
   private static final int MADV_HUGEPAGE = 14;
 
   private HugePages() {}
@@ -35,19 +37,39 @@ final class HugePages {
       // Not by an Arena, which touches the memory before the kernel has the advice.
       MethodHandle allocate =
           CLibrary.link("aligned_alloc", FunctionDescriptor.of(ADDRESS, JAVA_LONG, JAVA_LONG));
-      MethodHandle advise =
-          CLibrary.link("madvise", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+
       var memory = (MemorySegment) allocate.invokeExact(PAGE_BYTES, size);
       if (memory.address() == 0) {
         return Folder.alignedBuffer(bytes);
       }
-      if ((int) advise.invokeExact(memory, size, MADV_HUGEPAGE) != 0) {
+      if ((int) madvise().invokeExact(memory, size, MADV_HUGEPAGE) != 0) {
         LOG.debug("the kernel has no transparent huge pages");
       }
       return memory.reinterpret(bytes).fill((byte) 0).asByteBuffer();
     } catch (Throwable unlinked) {
-      LOG.info("the journal is written without huge pages: {}", unlinked.toString());
+      LOG.info("the write cache has no huge pages: {}", unlinked.toString());
       return Folder.alignedBuffer(bytes);
     }
+  }
+
+  /// Returns the physical memory of a [#buffer] to the system.
+  static void discard(ByteBuffer buffer) {
+    MemorySegment memory = MemorySegment.ofBuffer(buffer);
+    // The advice applies to whole pages, which an ordinary buffer may share with other data.
+    if (!"Linux".equals(System.getProperty("os.name"))
+        || (memory.address() | memory.byteSize()) % PAGE_BYTES != 0) {
+      return;
+    }
+    try {
+      if ((int) madvise().invokeExact(memory, memory.byteSize(), MADV_DONTNEED) != 0) {
+        LOG.debug("the kernel did not take back unused memory");
+      }
+    } catch (Throwable unlinked) {
+      LOG.debug("unused memory is not returned: {}", unlinked.toString());
+    }
+  }
+
+  private static MethodHandle madvise() throws IOException {
+    return CLibrary.link("madvise", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
   }
 }

@@ -37,22 +37,9 @@ public final class MemoryDisk implements Disk {
   }
 
   @Override
-  public void write(
-      Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
-    long count = bytes.remaining();
-    ((MemoryFile) file).write(position, bytes);
-    outcome.done(count);
-  }
-
-  @Override
   public void read(
       Loop owner, DiskFile file, long position, ByteBuffer target, Outcome<Integer> outcome) {
     outcome.done(((MemoryFile) file).read(position, target));
-  }
-
-  @Override
-  public void sync(Loop owner, DiskFile file, Outcome<Long> outcome) {
-    outcome.done(((MemoryFile) file).size());
   }
 
   @Override

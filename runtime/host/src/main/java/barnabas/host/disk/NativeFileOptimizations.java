@@ -15,6 +15,11 @@ public final class NativeFileOptimizations implements FileOptimizations {
   }
 
   @Override
+  public void discard(ByteBuffer buffer) {
+    HugePages.discard(buffer);
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     deletion.delete(path);
   }

@@ -162,6 +162,12 @@ enum Metric {
       METER_TIMING, "directory", "Duration of journal writes, including the sync."),
   JOURNAL_GROUPS(METER_COUNTER, "directory", "Journal writes."),
   JOURNAL_BYTES(METER_COUNTER, "directory", "Bytes that were written to the journal."),
+  LOG_CACHE_FLUSHED_BYTES(
+      METER_COUNTER, "directory", "Bytes written from the write cache to segment files."),
+  LOG_CACHE_WAITS(
+      METER_COUNTER,
+      "directory",
+      "Appends that waited for memory or reserved disk space in the write cache."),
   LOG_CHECKPOINTS(
       METER_COUNTER, "directory", "Checkpoints taken; each shortens recovery at the next start."),
   LOG_CHECKPOINT_SECONDS(METER_TIMING, "directory", "Duration of checkpoints."),

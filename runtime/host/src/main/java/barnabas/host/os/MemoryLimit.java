@@ -9,11 +9,19 @@ public final class MemoryLimit {
   private static final List<String> FILES =
       List.of("memory.max", "memory.high", "memory.limit_in_bytes");
 
+  /// The memory of a machine that does not report it as Linux does.
+  private static final long ASSUMED_BYTES = 8L << 30;
+
   private MemoryLimit() {}
 
   /// The limit, or `Long.MAX_VALUE` if there is none.
   public static long bytes() {
     return bytes(Path.of("/"));
+  }
+
+  /// The smaller of the limit and the machine's memory.
+  public static long usableBytes() {
+    return Math.min(bytes(), PageCache.memoryInfo("MemTotal", ASSUMED_BYTES));
   }
 
   /// @param root where `proc` and `sys` are

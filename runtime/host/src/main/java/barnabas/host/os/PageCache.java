@@ -16,16 +16,17 @@ public final class PageCache {
   private PageCache() {}
 
   public static long trustedBytes() {
-    return Math.min(availableBytes(), MemoryLimit.bytes()) / SHARE;
+    return Math.min(memoryInfo("MemAvailable", FALLBACK_BYTES), MemoryLimit.bytes()) / SHARE;
   }
 
-  private static long availableBytes() {
+  /// A figure of `/proc/meminfo`, in bytes.
+  static long memoryInfo(String name, long fallback) {
     for (String line : lines(Path.of("/proc/meminfo"))) {
-      if (line.startsWith("MemAvailable:")) {
+      if (line.startsWith(name + ":")) {
         return Long.parseLong(line.replaceAll("\\D", "")) << 10;
       }
     }
-    return FALLBACK_BYTES;
+    return fallback;
   }
 
   /// The lines of a file that Linux makes; none where it doesn't.

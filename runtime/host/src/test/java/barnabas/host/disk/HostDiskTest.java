@@ -17,9 +17,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -83,40 +81,7 @@ class HostDiskTest {
   }
 
   @Test
-  void writesOfOneTurnLandWhereTheyBelongWhateverLiesBesideThem() throws IOException {
-    var files = new ArrayList<DiskFile>();
-    rig.disk().run(loop, 1, f -> f.open("one"), Outcome.of(files::add, _ -> {}));
-    rig.disk().run(loop, 2, f -> f.open("other"), Outcome.of(files::add, _ -> {}));
-    rig.until(loop, () -> files.size() == 2);
-    var random = new Random(5);
-    var expected = new byte[2][400_000];
-    var written = new ArrayList<Long>();
-    var end = new int[2];
-
-    rig.on(
-        loop,
-        () -> {
-          for (int i = 0; i < 300; i++) {
-            int file = random.nextInt(8) == 0 ? 1 : 0;
-            var bytes = new byte[random.nextInt(1, 2_000)];
-            random.nextBytes(bytes);
-            int at = random.nextInt(6) == 0 ? random.nextInt(end[file] + 1) : end[file];
-            System.arraycopy(bytes, 0, expected[file], at, bytes.length);
-            end[file] = Math.max(end[file], at + bytes.length);
-            Outcome<Long> outcome = Outcome.of(written::add, _ -> {});
-            rig.disk().write(loop, files.get(file), at, ByteBuffer.wrap(bytes), outcome);
-          }
-        });
-    rig.until(loop, () -> written.size() == 300);
-
-    for (int file = 0; file < 2; file++) {
-      Path path = folder.resolve("data").resolve(files.get(file).path());
-      assertThat(Files.readAllBytes(path)).isEqualTo(Arrays.copyOf(expected[file], end[file]));
-    }
-  }
-
-  @Test
-  void aLoopGoesOnWhileTheDirectorysJournalLoopHangsInAWrite() {
+  void aSegmentIsWrittenWhileTheDirectorysJournalLoopHangs() {
     var files = new ArrayList<DiskFile>();
     rig.disk().run(loop, 1, f -> f.open("file"), Outcome.of(files::add, _ -> {}));
     rig.until(loop, () -> !files.isEmpty());
@@ -124,20 +89,18 @@ class HostDiskTest {
     rig.blockingLoop("journal").post(() -> awaitUninterrupted(hang));
     var written = new ArrayList<Long>();
 
-    rig.on(
-        loop,
-        () ->
-            rig.disk()
-                .write(
-                    loop,
-                    files.getFirst(),
-                    0,
-                    ByteBuffer.allocate(10),
-                    Outcome.of(written::add, _ -> {})));
-    rig.on(loop, () -> assertThat(written).isEmpty());
+    rig.disk()
+        .run(
+            loop,
+            1,
+            _ -> {
+              files.getFirst().write(0, List.of(ByteBuffer.allocate(10)));
+              return files.getFirst().size();
+            },
+            Outcome.of(written::add, _ -> {}));
+    rig.until(loop, () -> written.size() == 1);
     hang.countDown();
 
-    rig.until(loop, () -> written.size() == 1);
     assertThat(written).containsExactly(10L);
   }
 
@@ -236,33 +199,6 @@ class HostDiskTest {
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
-  }
-
-  @Test
-  void smallAndLargeWritesOfOneFileKeepTheirOrder() throws IOException {
-    var files = new ArrayList<DiskFile>();
-    rig.disk().run(loop, 1, f -> f.open("file"), Outcome.of(files::add, _ -> {}));
-    rig.until(loop, () -> !files.isEmpty());
-    var done = new ArrayList<Long>();
-
-    rig.on(
-        loop,
-        () -> {
-          for (int i = 0; i < 100; i++) {
-            byte[] bytes = new byte[i % 3 == 0 ? 100_000 : 10];
-            java.util.Arrays.fill(bytes, (byte) i);
-            rig.disk()
-                .write(
-                    loop,
-                    files.getFirst(),
-                    0,
-                    ByteBuffer.wrap(bytes),
-                    Outcome.of(done::add, _ -> {}));
-          }
-        });
-
-    rig.until(loop, () -> done.size() == 100);
-    assertThat(Files.readAllBytes(folder.resolve("data/file"))).startsWith(new byte[] {99, 99});
   }
 
   /// The kernel's own full device stands for a full file system.

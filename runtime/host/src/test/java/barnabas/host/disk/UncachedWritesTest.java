@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.host.HostRig;
 import barnabas.world.DiskFile;
+import barnabas.world.Folder;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,24 +77,17 @@ class UncachedWritesTest {
     assertThat(Arrays.mismatch(Files.readAllBytes(moved), expected)).isEqualTo(-1);
   }
 
-  /// Writes the pieces between the positions, all in one turn.
-  private void write(int... positions) {
-    var outcomes = new ArrayList<Object>();
-    rig.on(
-        loop,
-        () -> {
-          for (int i = 1; i < positions.length; i++) {
-            int from = positions[i - 1];
-            rig.disk()
-                .writeUncached(
-                    loop,
-                    file,
-                    from,
-                    ByteBuffer.wrap(expected, from, positions[i] - from),
-                    Outcome.of(outcomes::add, outcomes::add));
-          }
-        });
-    rig.until(loop, () -> outcomes.size() == positions.length - 1);
-    assertThat(outcomes).hasOnlyElementsOfType(Long.class);
+  /// Writes the ranges between the positions, each from two buffers. Every third range is not
+  /// aligned in memory as in the file.
+  private void write(int... positions) throws IOException {
+    ByteBuffer aligned = Folder.alignedBuffer(expected.length).put(0, expected);
+    for (int i = 1; i < positions.length; i++) {
+      ByteBuffer source = i % 3 == 0 ? ByteBuffer.wrap(expected) : aligned;
+      int from = positions[i - 1];
+      int half = (positions[i] - from) / 2;
+      file.writeUncached(
+          from,
+          List.of(source.slice(from, half), source.slice(from + half, positions[i] - from - half)));
+    }
   }
 }

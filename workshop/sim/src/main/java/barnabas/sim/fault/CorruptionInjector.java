@@ -7,7 +7,9 @@ import barnabas.sim.ports.SimWorld;
 import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.EventLog;
 import barnabas.sim.scenario.TaskScheduler;
+import barnabas.world.Folder;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,8 +110,9 @@ final class CorruptionInjector {
     }
   }
 
-  /// Flips bits in the ring, and in one of its heads now and then. A disk that has failed may hold
-  /// less than was seen, so that the journal is needed.
+  /// Flips bits in the ring, and in one of its heads now and then. This must lose nothing, so it
+  /// spares the groups with batches that are in no segment yet; the log's `CrashTest` corrupts
+  /// those. A disk that has failed may hold less than was seen, so that the journal is needed.
   private void journal(BrokerMachine broker, int bits, long downMs) {
     if (!broker.runs() || broker.faults().hasFailed()) {
       return;
@@ -119,14 +122,17 @@ final class CorruptionInjector {
       medium.settle();
       BitFlipper rot = new BitFlipper(medium, world.random());
       if (medium.list("").contains(JOURNAL)) {
-        long bytes = rot.bytes(JOURNAL).limit() - JOURNAL_HEADS_BYTES;
+        ByteBuffer file = rot.bytes(JOURNAL);
+        int capacity =
+            (int) Math.min(Math.max(file.getLong(32), 0), file.limit() - JOURNAL_HEADS_BYTES);
+        BitSet sole = JournalCopies.soleBlocks(medium, file.slice(JOURNAL_HEADS_BYTES, capacity));
         for (int i = 0; i < bits; i++) {
-          boolean head = i == 0 && world.random().chance(20);
-          rot.flip(
-              JOURNAL,
-              head
-                  ? world.random().nextInt(JOURNAL_HEADS_BYTES)
-                  : JOURNAL_HEADS_BYTES + world.random().upTo(bytes - 1));
+          long inRing = world.random().upTo(file.limit() - JOURNAL_HEADS_BYTES - 1);
+          if (i == 0 && world.random().chance(20)) {
+            rot.flip(JOURNAL, world.random().nextInt(JOURNAL_HEADS_BYTES));
+          } else if (!sole.get((int) (inRing / Folder.BLOCK_BYTES))) {
+            rot.flip(JOURNAL, JOURNAL_HEADS_BYTES + inRing);
+          }
         }
       }
     }

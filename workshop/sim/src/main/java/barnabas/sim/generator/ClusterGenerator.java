@@ -102,6 +102,7 @@ final class ClusterGenerator {
                 logs.retentionDelayMs(),
                 logs.retentionIntervalMs(),
                 logs.journal(),
+                logs.cache(),
                 LogDirectorySettings.DEFAULT.compactor(),
                 ScrubSettings.NEVER,
                 logs.producersMax(),

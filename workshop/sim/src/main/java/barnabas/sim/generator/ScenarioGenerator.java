@@ -1,5 +1,6 @@
 package barnabas.sim.generator;
 
+import barnabas.log.cache.CacheSettings;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.directory.ScrubSettings;
@@ -192,12 +193,24 @@ public final class ScenarioGenerator {
             random.nextInt(5_000),
             random.nextInt(20_000),
             journal,
+            cache(keys.hashCode()),
             cleaner(),
             scrub(),
             LogDirectorySettings.DEFAULT.producersMax(),
             LogDirectorySettings.DEFAULT.filesMax()),
         new QuorumSettings(500 + random.nextInt(20_000), 1_000, 1 << 20, 2 << 20),
         null);
+  }
+
+  /// Small, so that appends wait, tails are evicted and readers lag behind the cache.
+  ///
+  /// @param choice any number
+  private CacheSettings cache(int choice) {
+    return new CacheSettings(
+        (32 << 10) << Math.floorMod(choice, 4),
+        4 << 10,
+        (4 << 10) << Math.floorMod(choice, 3),
+        Math.floorMod(choice, 5) * 1_000L);
   }
 
   private ScrubSettings scrub() {

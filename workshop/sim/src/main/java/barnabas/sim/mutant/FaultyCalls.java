@@ -3,14 +3,12 @@ package barnabas.sim.mutant;
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.engine.Machine;
 import barnabas.log.PartitionLog;
-import barnabas.world.Disk;
 import barnabas.world.DiskFile;
-import barnabas.world.Loop;
-import barnabas.world.Outcome;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// Faulty replacements for calls in the product, which mutation tests substitute for the originals.
 /// Each method takes the receiver of the original call as its first argument.
@@ -30,6 +28,11 @@ public final class FaultyCalls {
     }
   }
 
+  /// Reports a segment as synced without writing its cached bytes.
+  public static void skipSync(Object segment, Runnable done) {
+    done.run();
+  }
+
   /// Reuses a request's buffer while it may still be read.
   public static void useBytesAgain(Object request) throws ReflectiveOperationException {
     Field field = RequestContext.class.getDeclaredField("frame");
@@ -40,13 +43,11 @@ public final class FaultyCalls {
     }
   }
 
-  /// Retries an asynchronous sync in the same way.
-  public static void diskSyncAgain(Object disk, Loop owner, DiskFile file, Outcome<Long> outcome) {
-    Disk synced = (Disk) disk;
-    synced.sync(
-        owner,
-        file,
-        Outcome.of(outcome::done, believedToPass -> synced.sync(owner, file, outcome)));
+  /// The same for several files.
+  public static void syncAllAgain(Object folder, List<DiskFile> files) throws IOException {
+    for (DiskFile file : files) {
+      syncAgain(file);
+    }
   }
 
   /// Applies an event of a transaction without waiting for its marker.

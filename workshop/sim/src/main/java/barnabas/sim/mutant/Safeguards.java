@@ -25,9 +25,7 @@ public final class Safeguards {
               leavesOut("log.file.SyncBatch", "sync", "sync", null)),
           late(
               "treat a failed sync as a disk failure",
-              does("log.journal.JournalWriter", "*", "sync", "diskSyncAgain"),
-              does("log.CheckpointSnapshot", "run", "sync", "syncAgain"),
-              does("log.SegmentRoller", "storeBlocks", "sync", "syncAgain"),
+              does("log.cache.Flush", "performAll", "sync", "syncAllAgain"),
               does("log.file.ChecksummedFile", "write", "sync", "syncAgain"),
               does("quorum.LogFile", "*", "sync", "syncAgain")),
           soon(
@@ -57,6 +55,20 @@ public final class Safeguards {
           late(
               "persist the log start offset before reporting it",
               leavesOut("log.LogChanges", "moveStartNow", "store", null)),
+          soon(
+              "flush the write cache before trimming the journal",
+              does("log.journal.JournalWriter", "*", "sync", "skipSync")),
+          late(
+              "flush the write cache before a checkpoint",
+              leavesOut("log.CheckpointSnapshots", "advance", "fileSyncedOffset", Long.MAX_VALUE)),
+          late(
+              "flush the write cache before a truncation",
+              leavesOut("log.AppendQueue", "notifyIfIdle", "flush", null),
+              leavesOut("log.AppendQueue", "notifyIfIdle", "allMatch", 1)),
+          late(
+              "keep a cached page until its readers have finished",
+              gives("log.cache.PagePool", "pin", null),
+              gives("log.cache.PagePool", "unpin", null)),
           unsynced("sync partition files before trimming the journal", ".*\\.log"),
           unsynced("write the journal with direct I/O", "journal.*"));
 

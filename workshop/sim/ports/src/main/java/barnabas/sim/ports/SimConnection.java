@@ -344,6 +344,11 @@ public final class SimConnection implements Connection {
       case Payload.Memory memory -> {
         return memory.bytes().duplicate();
       }
+      case Payload.Sequence sequence -> {
+        ByteBuffer bytes = ByteBuffer.allocate(sequence.size());
+        sequence.parts().forEach(part -> bytes.put(bytesOf(part)));
+        return bytes.flip();
+      }
       case SimFile.Slice slice -> {
         ByteBuffer bytes = ByteBuffer.allocate(slice.size());
         slice.file().readCached(slice.position(), bytes);

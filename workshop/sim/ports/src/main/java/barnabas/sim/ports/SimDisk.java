@@ -9,16 +9,13 @@ import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// A simulated log directory for the lifetime of one process. Owned by its node.
 ///
 /// A task runs as one event. On a loop that may block, it can also run inside the call. The power
-/// can be cut at any of its operations. A loop's writes, reads and syncs complete inside the call
-/// or later, in order for each file. A write reads its buffer when it executes, not when it is
-/// submitted.
+/// can be cut at any of its operations. A loop's reads complete inside the call or later.
 public final class SimDisk implements Disk {
   private static final long OPERATION_NANOS = 20_000;
 
@@ -29,7 +26,7 @@ public final class SimDisk implements Disk {
   private final SimMedium medium;
   private final SimFolder folder;
   private final Map<Integer, ArrayDeque<Runnable>> lanes = new TreeMap<>();
-  private final Map<SimInode, FileQueue> fileQueues = new IdentityHashMap<>();
+
   private long slowNanos;
   private int openFiles;
 
@@ -87,20 +84,6 @@ public final class SimDisk implements Disk {
   }
 
   @Override
-  public void write(
-      Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
-    enqueue(
-        owner,
-        (SimFile) file,
-        () -> {
-          long count = bytes.remaining();
-          file.write(position, bytes);
-          return count;
-        },
-        outcome);
-  }
-
-  @Override
   public void read(
       Loop owner, DiskFile file, long position, ByteBuffer target, Outcome<Integer> outcome) {
     requireAlive();
@@ -113,18 +96,6 @@ public final class SimDisk implements Disk {
   }
 
   @Override
-  public void sync(Loop owner, DiskFile file, Outcome<Long> outcome) {
-    enqueue(
-        owner,
-        (SimFile) file,
-        () -> {
-          file.sync();
-          return ((SimFile) file).inode().size();
-        },
-        outcome);
-  }
-
-  @Override
   public Space space() {
     long total = medium.capacityBytes();
     return new Space(Math.max(0, total - medium.usedBytes()), total);
@@ -133,38 +104,6 @@ public final class SimDisk implements Disk {
   /// Files that are open, or closed with slices that were not released.
   public int openFiles() {
     return openFiles;
-  }
-
-  private void enqueue(Loop owner, SimFile file, Step<Long> step, Outcome<Long> outcome) {
-    requireAlive();
-    FileQueue queue = fileQueues.computeIfAbsent(file.inode(), i -> new FileQueue());
-    boolean idle = queue.undelivered == 0;
-    queue.undelivered++;
-    Outcome<Long> counted =
-        Outcome.of(
-            value -> {
-              queue.undelivered--;
-              outcome.done(value);
-            },
-            cause -> {
-              queue.undelivered--;
-              outcome.failed(cause);
-            });
-    Outcome<Long> leased = leased(file, counted);
-    if (idle && inline()) {
-      finish(owner, step, leased, true);
-      return;
-    }
-    queue.waiting.add(
-        () -> {
-          if (finish(owner, step, leased, false)) {
-            queue.waiting.remove();
-            startNext(queue.waiting);
-          }
-        });
-    if (queue.waiting.size() == 1) {
-      startNext(queue.waiting);
-    }
   }
 
   /// A file may be closed before its pending operations complete.
@@ -318,12 +257,5 @@ public final class SimDisk implements Disk {
     Hanging() {
       super("hangs", null, false, false);
     }
-  }
-
-  /// The pending operations of one file. Outcomes of one file are delivered in order, so nothing
-  /// completes inside a call while an outcome is still pending.
-  private static final class FileQueue {
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-    private int undelivered;
   }
 }

@@ -6,6 +6,7 @@ import barnabas.world.FileSlice;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// An open simulated file, valid for the lifetime of one process. Owned by its disk. Misuse (after
 /// closing, unaligned, or from another process run) is a bug and throws.
@@ -52,9 +53,15 @@ public final class SimFile implements DiskFile {
 
   @Override
   public void write(long position, ByteBuffer source) throws IOException {
-    requireUsable();
     if (durable) {
       requireAligned(position, source);
+    }
+    writeChecked(position, source);
+  }
+
+  private void writeChecked(long position, ByteBuffer source) throws IOException {
+    requireUsable();
+    if (durable) {
       DiskFaults.Fault fault = disk.stepDurableWrite(this, position, source);
       if (fault instanceof DiskFaults.Lies) {
         inode.write(position, take(source));
@@ -72,6 +79,31 @@ public final class SimFile implements DiskFile {
       inode.write(position, take(source));
     }
     inode.setChanged(disk.wallMs());
+  }
+
+  /// One operation, like the system call.
+  @Override
+  public void write(long position, List<ByteBuffer> sources) throws IOException {
+    int size = 0;
+    for (ByteBuffer source : sources) {
+      if (durable) {
+        requireAligned(position + size, source);
+      }
+      size += source.remaining();
+    }
+    ByteBuffer all = ByteBuffer.allocate(size);
+    sources.forEach(all::put);
+    writeChecked(position, all.flip());
+  }
+
+  /// As durable as any unsynced write. A direct write into existing blocks could leave readers with
+  /// stale pages, so it is a bug.
+  @Override
+  public void writeUncached(long position, List<ByteBuffer> sources) throws IOException {
+    if (position < inode.size()) {
+      throw new IllegalStateException("a direct write at " + position + " overlaps " + path);
+    }
+    write(position, sources);
   }
 
   /// Performs the part of a failing write that fits, or less.

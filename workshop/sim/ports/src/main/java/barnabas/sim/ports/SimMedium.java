@@ -4,6 +4,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 
 /// The simulated storage device of a log directory. Its names and files each have a visible layer
 /// and a durable layer that survives a power cut. Owned by its node, and kept across process runs.
@@ -91,6 +92,7 @@ public final class SimMedium {
   /// @param bit 0 to 7
   /// @throws FileNotFoundException if there is no such file
   public void flipBit(String path, long position, int bit) throws IOException {
+    Objects.checkIndex(position, size(path));
     file(path).flipBit(position, bit);
   }
 

@@ -177,24 +177,26 @@ final class SimDiskTest {
   }
 
   @Test
-  void operationsOfOneFileCompleteInOrder() {
-    SimWorld world = new SimWorld(5, SimTuning.ROUGH);
-    SimNode node = world.node("a");
-    DiskFile file = inTask(node, folder -> folder.open("f"));
-    List<Integer> order = new ArrayList<>();
+  void aDirectWriteIsNoSyncAndMustNotOverlapTheFile() {
+    Set<String> outcomes = new HashSet<>();
+    for (int seed = 0; seed < SEEDS; seed++) {
+      SimNode node = new SimWorld(seed).node("a");
+      write(node, "f", 0, "s", true);
 
-    for (int i = 0; i < 50; i++) {
-      int number = i;
-      Outcome<Long> outcome = Outcome.of(done -> order.add(number), cause -> {});
-      if (i % 3 == 2) {
-        node.disk("d").sync(node.loop("l"), file, outcome);
-      } else {
-        node.disk("d").write(node.loop("l"), file, i, bytes("x"), outcome);
-      }
+      inTask(
+          node,
+          folder -> {
+            DiskFile file = folder.open("f");
+            file.writeUncached(1, List.of(bytes("a"), bytes("b")));
+            assertThatThrownBy(() -> file.writeUncached(2, List.of(bytes("c"))))
+                .isInstanceOf(IllegalStateException.class);
+            return 0;
+          });
+      node.cutPower();
+
+      outcomes.add(content(node, "f"));
     }
-    world.run(10_000);
-
-    assertThat(order).hasSize(50).isSorted();
+    assertThat(outcomes).contains("s", "sab");
   }
 
   @Test

@@ -1,0 +1,53 @@
+package barnabas.log.cache;
+
+import barnabas.world.Folder;
+
+/// The sizes of one loop's write cache in one log directory, in bytes.
+///
+/// @param bytesMax the limit on cached bytes; appends wait above it. Responses that are being sent
+///   may hold half as much again
+/// @param pageBytes the unit of memory, a multiple of the block size
+/// @param flushBytes a segment's tail is written once it has this many unwritten bytes
+/// @param pageCacheBytesPerSecond up to this rate, a leader's flushes go through the operating
+///   system's page cache, where they stay long enough for consumers that fall behind
+public record CacheSettings(
+    long bytesMax, int pageBytes, int flushBytes, long pageCacheBytesPerSecond) {
+  public static final CacheSettings DEFAULT = new CacheSettings(128 << 20, 64 << 10, 1 << 20);
+
+  private static final int PAGES_MIN = 8;
+
+  public CacheSettings {
+    if (pageBytes < Folder.BLOCK_BYTES
+        || pageBytes % Folder.BLOCK_BYTES != 0
+        || flushBytes < pageBytes
+        || bytesMax < (long) PAGES_MIN * pageBytes) {
+      throw new IllegalArgumentException(
+          "inconsistent cache sizes: limit %d, page %d, flush %d"
+              .formatted(bytesMax, pageBytes, flushBytes));
+    }
+  }
+
+  /// A cache that uses the page cache only for logs with lagging readers.
+  public CacheSettings(long bytesMax, int pageBytes, int flushBytes) {
+    this(bytesMax, pageBytes, flushBytes, 0);
+  }
+
+  /// The same with another limit.
+  public CacheSettings withBytesMax(long bytes) {
+    return new CacheSettings(
+        Math.max(bytes, (long) PAGES_MIN * pageBytes),
+        pageBytes,
+        flushBytes,
+        pageCacheBytesPerSecond);
+  }
+
+  /// The same with another rate.
+  public CacheSettings withPageCacheRate(long bytesPerSecond) {
+    return new CacheSettings(bytesMax, pageBytes, flushBytes, bytesPerSecond);
+  }
+
+  /// The smallest write that bypasses the page cache. For less, O_DIRECT saves no CPU time.
+  int uncachedBytesMin() {
+    return flushBytes / 4;
+  }
+}

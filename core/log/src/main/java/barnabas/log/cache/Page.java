@@ -1,0 +1,29 @@
+package barnabas.log.cache;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// A block-aligned piece of direct memory from a [PagePool]. Its counts are owned by the pool's
+/// loop. Other threads may access ranges that were handed to them, by absolute index only.
+public final class Page {
+  private final ByteBuffer bytes;
+
+  /// The contiguous memory that the page is a part of; null if it was allocated alone.
+  final PagePool.@Nullable Slab slab;
+
+  /// The number of tails and journal writers that store bytes in it.
+  int owners;
+
+  /// The number of responses and disk tasks that read from it.
+  int readers;
+
+  Page(ByteBuffer bytes, PagePool.@Nullable Slab slab) {
+    this.bytes = bytes;
+    this.slab = slab;
+  }
+
+  /// The whole page. Its position and limit must not be changed.
+  public ByteBuffer bytes() {
+    return bytes;
+  }
+}

@@ -1,0 +1,350 @@
+package barnabas.log.cache;
+
+import barnabas.world.DiskFile;
+import barnabas.world.Folder;
+import barnabas.world.Invariant;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The newest bytes of one open segment, in the [WriteCache]. Owned by the cache's loop.
+///
+/// Its positions in the segment are ordered: start ≤ flushed ≤ end, and synced ≤ flushed. Bytes
+/// from *start* on are in memory, and bytes before *flushed* are in the file. At most one flush is
+/// in progress, so the file never has a hole.
+public final class SegmentTail {
+  private final WriteCache cache;
+  private final DiskFile file;
+  private final Owner owner;
+  private final List<Extent> extents = new ArrayList<>(0);
+  private final List<Waiter> waiters = new ArrayList<>(0);
+
+  private int start;
+  private int synced;
+  private int flushed;
+  private int end;
+
+  /// The offset after the last append that is wholly synced, flushed or cached.
+  private long syncedOffset;
+
+  private long flushedOffset;
+  private long endOffset;
+
+  /// The positions up to which a flush or a sync was requested.
+  private int flushWanted;
+
+  private int syncWanted;
+
+  /// The position up to which a request was urgent.
+  private int urgentEnd;
+
+  private int lastFlushBytes;
+  private boolean flushing;
+  private boolean closed;
+
+  /// @param position the size of the file, which is synced
+  /// @param offset the offset after the file's last record
+  public SegmentTail(WriteCache cache, DiskFile file, int position, long offset, Owner owner) {
+    this.cache = cache;
+    this.file = file;
+    this.owner = owner;
+    this.start = position;
+    this.synced = position;
+    this.flushed = position;
+    this.end = position;
+    this.syncedOffset = offset;
+    this.flushedOffset = offset;
+    this.endOffset = offset;
+  }
+
+  /// The log that a tail belongs to.
+  public interface Owner {
+    /// Whether the log was read recently. If not, flushed bytes leave the cache at once.
+    boolean hasReaders();
+
+    /// Whether the log's files were read recently. If so, flushes go through the page cache.
+    boolean hasLaggingReaders();
+
+    /// Whether the log's newest records came from a leader, so that consumers rarely read them
+    /// here.
+    boolean isFollowing();
+
+    /// A flush has completed.
+    void flushed();
+
+    /// A flush found the disk full even without its reserve. It is retried until it succeeds.
+    void stalled();
+  }
+
+  /// How soon a flush is needed.
+  public enum Priority {
+    /// A client waits for it.
+    URGENT,
+
+    /// It takes its turn with the other background flushes.
+    BACKGROUND
+  }
+
+  /// Copies batches to the end of the segment. The cache must have admitted them.
+  ///
+  /// @param nextOffset the offset after their last record
+  public void append(int position, ByteBuffer batches, long nextOffset) {
+    Invariant.check(!closed, "a closed tail must not grow", this);
+    Invariant.equal(position, end, "appends must be contiguous", this);
+    Invariant.ordered(endOffset + 1, nextOffset, "an append must raise the offset", this);
+    cache.dirtied(this, batches.remaining());
+    for (int from = batches.position(); from < batches.limit(); ) {
+      Extent last = extentWithSpace(batches.limit() - from);
+      int count = Math.min(batches.limit() - from, last.capacity - last.length);
+      last.page.bytes().put(last.index + last.length, batches, from, count);
+      last.length += count;
+      end += count;
+      from += count;
+    }
+    endOffset = nextOffset;
+    schedule();
+  }
+
+  /// Requests that all bytes so far are written to the file.
+  public void flush(Priority priority) {
+    flushWanted = end;
+    if (priority == Priority.URGENT && flushed < end) {
+      urgentEnd = end;
+    }
+    schedule();
+  }
+
+  /// Requests that all bytes so far are written and synced.
+  public void sync(Priority priority) {
+    syncWanted = end;
+    if (priority == Priority.URGENT) {
+      urgentEnd = end;
+    }
+    schedule();
+  }
+
+  /// Flushes urgently, then runs `task`; also if the tail is closed first. Possibly before this
+  /// call returns.
+  public void flush(Runnable task) {
+    flush(Priority.URGENT);
+    await(new Waiter(end, false, task));
+  }
+
+  /// Syncs in the background, then runs `task`; also if the tail is closed first. Possibly before
+  /// this call returns.
+  public void sync(Runnable task) {
+    sync(Priority.BACKGROUND);
+    await(new Waiter(end, true, task));
+  }
+
+  /// The first position that is in memory.
+  public int start() {
+    return start;
+  }
+
+  /// The number of the segment's bytes that are in its file.
+  public int flushedBytes() {
+    return flushed;
+  }
+
+  /// Records before this offset are in the file. It may lag behind [#flushedBytes].
+  public long flushedOffset() {
+    return flushedOffset;
+  }
+
+  /// Records before this offset are synced in the file.
+  public long syncedOffset() {
+    return syncedOffset;
+  }
+
+  public boolean isFlushed() {
+    return flushed == end;
+  }
+
+  public boolean isSynced() {
+    return synced == end;
+  }
+
+  /// Pins the cached bytes from one position to a later one.
+  public PinnedRange pin(int from, int to) {
+    Invariant.ordered(start, from, "pinned bytes must be cached", this);
+    Invariant.ordered(from, to, "a pinned range must not be negative", this);
+    Invariant.ordered(to, end, "pinned bytes must have been appended", this);
+    List<Extent> holding =
+        from == to ? List.of() : extents.subList(indexOf(from), indexOf(to - 1) + 1);
+    return new PinnedRange(cache.pool(), holding, from, to);
+  }
+
+  /// Drops all bytes, flushed or not. A flush that is in progress continues.
+  public void close() {
+    Invariant.check(!closed, "a tail must be closed once", this);
+    closed = true;
+    cache.closed(this, end - flushed);
+    dropBefore(end);
+    notifyWaiters();
+  }
+
+  /// Whether a client waits for the next flush.
+  boolean isUrgent() {
+    return isDue() && (syncWanted > synced ? synced : flushed) < urgentEnd;
+  }
+
+  /// Whether a flush should begin.
+  boolean isDue() {
+    return isIdle()
+        && (syncWanted > synced
+            || flushWanted > flushed
+            || end - flushed >= cache.settings().flushBytes());
+  }
+
+  /// Whether a flush may begin.
+  boolean isIdle() {
+    return !flushing && !closed;
+  }
+
+  /// Begins a flush. A full tail that nobody waits for keeps its last, partial block, so that the
+  /// next write is aligned too. Such a write is synced if it goes to the page cache, where dirty
+  /// pages would add up to a sync that delays the journal.
+  Flush beginFlush() {
+    Invariant.check(isDue(), "a flush must be due", this);
+    flushing = true;
+    boolean syncs = syncWanted > synced;
+    boolean whole = syncs || flushWanted > flushed;
+    int to = whole ? end : end & -Folder.BLOCK_BYTES;
+    boolean uncached = to - flushed >= cache.settings().uncachedBytesMin() && !wantsPageCache();
+    return new Flush(
+        this,
+        file.slice(flushed, to - flushed),
+        pin(flushed, to),
+        to == end ? endOffset : flushedOffset,
+        uncached,
+        syncs || !(whole || uncached));
+  }
+
+  /// Ends a flush that has succeeded.
+  void flushed(Flush flush) {
+    Invariant.check(flushing, "a flush must end once", this);
+    flushing = false;
+    if (closed) {
+      return;
+    }
+    Invariant.equal(flush.position(), flushed, "a flush must continue the file", this);
+    lastFlushBytes = flush.size();
+    flushed += flush.size();
+    flushedOffset = flush.endOffset();
+    if (flush.syncs()) {
+      synced = flushed;
+      syncedOffset = flushedOffset;
+    }
+    cache.flushed(this, flush.size());
+    keepOrDropFlushed(flush.position());
+    schedule();
+    owner.flushed();
+    notifyWaiters();
+  }
+
+  void stalled() {
+    if (!closed) {
+      owner.stalled();
+    }
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /// Drops the extents that end at or before a position and are flushed.
+  void evict(int position) {
+    dropBefore(Math.min(position, flushed));
+  }
+
+  private boolean wantsPageCache() {
+    return owner.hasLaggingReaders() || (!owner.isFollowing() && cache.isWrittenSlowly());
+  }
+
+  private void schedule() {
+    if (isDue()) {
+      cache.flusher().schedule(this);
+    }
+  }
+
+  /// Extents grow with the tail, so that a slow partition takes little memory.
+  private Extent extentWithSpace(int bytes) {
+    if (extents.isEmpty() || extents.getLast().length == extents.getLast().capacity) {
+      int expected = Math.max(bytes, Math.max(end - start, lastFlushBytes));
+      extents.add(cache.allocate(this, end, expected));
+    }
+    return extents.getLast();
+  }
+
+  private void keepOrDropFlushed(int from) {
+    if (!owner.hasReaders()) {
+      dropBefore(flushed);
+    } else if (from < flushed) {
+      for (int i = indexOf(from); i < extents.size() && extents.get(i).end() <= flushed; i++) {
+        cache.evictLater(extents.get(i));
+      }
+    }
+  }
+
+  private void dropBefore(int position) {
+    int count = 0;
+    while (count < extents.size() && extents.get(count).end() <= position) {
+      start = extents.get(count).end();
+      cache.free(extents.get(count++));
+    }
+    extents.subList(0, count).clear();
+  }
+
+  /// The index of the extent that holds a cached position.
+  private int indexOf(int position) {
+    int low = 0;
+    int high = extents.size() - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (extents.get(middle).position <= position) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
+  }
+
+  private void await(Waiter waiter) {
+    if (isOver(waiter)) {
+      waiter.task.run();
+    } else {
+      waiters.add(waiter);
+    }
+  }
+
+  private void notifyWaiters() {
+    for (Waiter next = takeOver(); next != null; next = takeOver()) {
+      next.task.run();
+    }
+  }
+
+  private @Nullable Waiter takeOver() {
+    for (int i = 0; i < waiters.size(); i++) {
+      if (isOver(waiters.get(i))) {
+        return waiters.remove(i);
+      }
+    }
+    return null;
+  }
+
+  private boolean isOver(Waiter waiter) {
+    return closed || (waiter.synced ? synced : flushed) >= waiter.position;
+  }
+
+  @Override
+  public String toString() {
+    return "%s: start %d, synced %d, flushed %d, end %d"
+        .formatted(file.path(), start, synced, flushed, end);
+  }
+
+  /// A task that waits until the bytes before a position are flushed or synced.
+  private record Waiter(int position, boolean synced, Runnable task) {}
+}

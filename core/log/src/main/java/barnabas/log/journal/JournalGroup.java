@@ -1,0 +1,141 @@
+package barnabas.log.journal;
+
+import barnabas.log.journal.FrameBuffer.Frame;
+import barnabas.world.Folder;
+import barnabas.world.Invariant;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/// Assembles the frames of several loops into the buffers of one direct write. Owned by the
+/// journal's loop, and by its disk task during the write.
+///
+/// The whole blocks of a long run of frames are written from the pages of the loop that encoded
+/// them. A padding frame before the run makes those blocks coincide with the group's. Only the ends
+/// of such a run, and short runs, are copied.
+final class JournalGroup {
+  /// A run is long from this fraction of the largest group on.
+  private static final int LONG_RUNS_PER_GROUP = 32;
+
+  private final ByteBuffer copies;
+  private final int longRunBytes;
+  private final CRC32C crc = new CRC32C();
+  private final List<ByteBuffer> parts = new ArrayList<>();
+
+  /// Where the copied bytes begin that are in no part yet.
+  private int copiedFrom;
+
+  private int length;
+  private int frameCount;
+  private int mask;
+
+  JournalGroup(int bytesMax) {
+    this.copies = Folder.alignedBuffer(bytesMax);
+    this.longRunBytes = Math.max(2 * Folder.BLOCK_BYTES, bytesMax / LONG_RUNS_PER_GROUP);
+  }
+
+  /// Empties the group.
+  void begin(int newMask) {
+    parts.clear();
+    copies.clear().position(JournalFormat.GROUP_HEAD_BYTES);
+    copiedFrom = 0;
+    length = JournalFormat.GROUP_HEAD_BYTES;
+    frameCount = 0;
+    mask = newMask;
+  }
+
+  boolean isEmpty() {
+    return frameCount == 0;
+  }
+
+  /// The bytes of its header and frames.
+  int length() {
+    return length;
+  }
+
+  /// Adds as many of one loop's consecutive frames as fit.
+  ///
+  /// @param bytesMax the limit on the group's length
+  /// @return their number
+  int add(List<Frame> frames, int bytesMax) {
+    int padding = paddingBefore(frames.getFirst());
+    int count = fitting(frames, bytesMax - length - padding);
+    boolean inPlace = bytesOf(frames, count) >= longRunBytes;
+    if (!inPlace) {
+      count = fitting(frames, bytesMax - length);
+    } else if (padding > 0) {
+      JournalFormat.putPadding(crc, copies, padding, mask);
+      length += padding;
+      frameCount++;
+    }
+    if (count > 0) {
+      frames.subList(0, count).forEach(frame -> frame.mask(mask));
+      for (ByteBuffer slice : frames.getFirst().run(bytesOf(frames, count))) {
+        add(slice, inPlace);
+      }
+      frameCount += count;
+    }
+    return count;
+  }
+
+  /// Completes the group, and returns its buffers: whole, aligned blocks.
+  List<ByteBuffer> seal(long runId, long number, long position) {
+    while (copies.position() % Folder.BLOCK_BYTES != 0) {
+      copies.putLong(0);
+    }
+    endCopies();
+    JournalFormat.putGroupHead(
+        crc, copies, new JournalFormat.GroupHeader(runId, number, position, length, frameCount));
+    return parts;
+  }
+
+  /// The size of the padding frame that aligns a frame in the group as it is in its page, or 0.
+  private int paddingBefore(Frame frame) {
+    int gap = Math.floorMod(frame.index() - length, Folder.BLOCK_BYTES);
+    return gap == 0 || gap >= JournalFormat.FRAME_HEAD_BYTES ? gap : gap + Folder.BLOCK_BYTES;
+  }
+
+  private static int fitting(List<Frame> frames, int bytesMax) {
+    int count = 0;
+    int left = bytesMax;
+    while (count < frames.size() && frames.get(count).bytes() <= left) {
+      left -= frames.get(count++).bytes();
+    }
+    return count;
+  }
+
+  private static int bytesOf(List<Frame> frames, int count) {
+    int bytes = 0;
+    for (int i = 0; i < count; i++) {
+      bytes += frames.get(i).bytes();
+    }
+    return bytes;
+  }
+
+  private void add(ByteBuffer slice, boolean inPlace) {
+    int size = slice.remaining();
+    int head = inPlace ? Math.min(size, Math.floorMod(-length, Folder.BLOCK_BYTES)) : size;
+    int blocks = (size - head) & -Folder.BLOCK_BYTES;
+    copy(slice, 0, head);
+    if (blocks > 0) {
+      endCopies();
+      parts.add(blocks == size ? slice : slice.slice(head, blocks));
+    }
+    copy(slice, head + blocks, size - head - blocks);
+    length += size;
+  }
+
+  private void copy(ByteBuffer source, int from, int count) {
+    copies.put(copies.position(), source, from, count).position(copies.position() + count);
+  }
+
+  private void endCopies() {
+    int end = copies.position();
+    Invariant.equal(end % Folder.BLOCK_BYTES, 0, "a part must be whole blocks", "a journal group");
+    if (end > copiedFrom) {
+      parts.add(copies.slice(copiedFrom, end - copiedFrom));
+      copiedFrom = end;
+    }
+  }
+}

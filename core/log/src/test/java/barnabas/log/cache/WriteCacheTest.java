@@ -1,0 +1,254 @@
+package barnabas.log.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.log.PartitionLog;
+import barnabas.log.ReadResult;
+import barnabas.log.directory.LogWorld;
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogId;
+import barnabas.sim.ports.DiskFaults;
+import barnabas.sim.ports.DiskFaults.Fault;
+import barnabas.sim.ports.DiskFaults.Kind;
+import barnabas.sim.ports.DiskFaults.Operation;
+import barnabas.sim.ports.SimTuning;
+import barnabas.wire.Payload;
+import barnabas.world.FileSlice;
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Tests when appended bytes reach their segment, and what holds while they are only in memory.
+final class WriteCacheTest {
+  private static final int CACHE_BYTES = 256 << 10;
+  private static final int FLUSH_BYTES = 32 << 10;
+  private static final String SEGMENT = LogFiles.segment(LogWorld.LOG, 0);
+
+  private final LogWorld w = new LogWorld(1, SimTuning.CALM);
+  private final List<Operation> segmentOperations = new ArrayList<>();
+
+  WriteCacheTest() {
+    w.cache = new CacheSettings(CACHE_BYTES, 16 << 10, FLUSH_BYTES);
+    w.start();
+    w.create(LogWorld.LOG);
+    w.appendSynced("first");
+    w.medium().faults(this::watch);
+  }
+
+  @Test
+  void aSmallAppendIsAcknowledgedAndReadWithoutItsSegment() {
+    w.appendSynced("second");
+
+    assertThat(w.records(0, 1_000)).containsExactly("0=first", "1=second");
+    assertThat(segmentOperations).isEmpty();
+    w.restart();
+    assertThat(w.records(0, 1_000)).containsExactly("0=first", "1=second");
+  }
+
+  @Test
+  void aSegmentIsWrittenInLargeAlignedPiecesWithoutSyncs() {
+    appendAll(100, 3_000);
+
+    assertThat(segmentOperations)
+        .hasSizeBetween(8, 9)
+        .allMatch(write -> write.kind() == Kind.WRITE && write.length() >= FLUSH_BYTES)
+        .allMatch(write -> (write.position() | write.length()) % Folder.BLOCK_BYTES == 0);
+  }
+
+  /// Full tails that go to the page cache are synced at once, and direct writes are not.
+  @Test
+  void thePageCacheIsUsedUpToARate() {
+    w.cache = w.cache.withPageCacheRate(100_000);
+    w.restart();
+
+    appendAll(100, 3_000);
+    assertThat(segmentOperations.getLast().kind()).isEqualTo(Kind.SYNC);
+    w.world.runFor(2_000);
+    segmentOperations.clear();
+    appendAll(20, 3_000);
+
+    assertThat(segmentOperations).isNotEmpty().allMatch(write -> write.kind() == Kind.WRITE);
+  }
+
+  @Test
+  void aLargeAppendIsWrittenOnce() throws IOException {
+    long journalBytes = journalBytes();
+
+    w.appendSynced(LogWorld.value(1, 100_000));
+
+    assertThat(journalBytes()).isEqualTo(journalBytes);
+    assertThat(segmentOperations)
+        .extracting(Operation::kind)
+        .containsExactly(Kind.WRITE, Kind.SYNC);
+    assertThat(w.medium().size(SEGMENT)).isEqualTo(w.log.sizeBytes());
+  }
+
+  @Test
+  void aSmallAppendIsNotAcknowledgedBeforeAnEarlierLargeOne() {
+    w.medium().faults(op -> op.kind() == Kind.SYNC ? new DiskFaults.Hangs() : Fault.NONE);
+
+    w.append(LogWorld.value(1, 100_000));
+    w.append("small");
+    w.world.runFor(1_000);
+
+    assertThat(w.log.writtenOffset()).isEqualTo(3);
+    assertThat(w.log.safeOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void flushedBytesStayForReadersForAWhile() {
+    w.records(0, 1_000);
+    appendAll(30, 3_000);
+
+    assertThat(take(1).parts()).hasSizeGreaterThan(1).noneMatch(FileSlice.class::isInstance);
+    w.checkpoint();
+    w.world.runFor(20_000);
+    assertThat(take(1)).isInstanceOf(FileSlice.class);
+  }
+
+  @Test
+  void aReadThatBeginsInTheFileContinuesInMemory() {
+    appendAll(15, 3_000);
+
+    Payload payload = take(0);
+
+    assertThat(payload.parts().getFirst()).isInstanceOf(FileSlice.class);
+    assertThat(payload.parts().getLast()).isInstanceOf(Payload.Memory.class);
+    assertThat(LogWorld.records(LogWorld.bytes(payload))).hasSize(16);
+  }
+
+  @Test
+  void appendsWaitWhileTheCacheIsFull() {
+    w.medium().faults(op -> isSegmentWrite(op) ? new DiskFaults.Slow(5_000_000_000L) : Fault.NONE);
+
+    for (int i = 1; i <= 150; i++) {
+      w.append(LogWorld.value(i, 3_000));
+    }
+    w.world.runFor(1_000);
+
+    assertThat(w.log.writtenOffset()).isBetween(50L, CACHE_BYTES / 3_000L);
+    w.until(() -> w.log.syncedOffset() == 151);
+    assertThat(w.records(0, 50_000)).hasSize(151);
+  }
+
+  @Test
+  void manySlowPartitionsShareTheCache() {
+    List<PartitionLog> logs = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      w.create(new LogId(LogWorld.LOG.topicId(), 100 + i));
+      logs.add(w.log);
+      w.appendSynced("small");
+    }
+    assertThat(segmentOperations).noneMatch(WriteCacheTest::isSegmentWrite);
+
+    for (PartitionLog log : logs) {
+      w.log = log;
+      w.appendSynced(LogWorld.value(1, 3_000));
+    }
+
+    assertThat(segmentOperations).anyMatch(WriteCacheTest::isSegmentWrite);
+    for (PartitionLog log : logs) {
+      w.log = log;
+      assertThat(w.records(0, 10_000)).containsExactly("0=small", "1=" + LogWorld.value(1, 3_000));
+    }
+  }
+
+  @Test
+  void clientsThatDoNotReadTheirResponsesPinBoundedMemory() {
+    List<Payload> unsent = new ArrayList<>();
+    for (int i = 1; i <= 200; i++) {
+      w.appendSynced(LogWorld.value(i, 3_000));
+      unsent.add(take(i));
+    }
+
+    assertThat(unsent.getFirst().parts()).noneMatch(FileSlice.class::isInstance);
+    assertThat(unsent.subList(CACHE_BYTES / 2 / 3_000, 200)).allMatch(FileSlice.class::isInstance);
+    for (int i = 1; i <= 200; i++) {
+      Payload payload = unsent.get(i - 1);
+      String expected = i + "=" + LogWorld.value(i, 3_000);
+      w.onLoop(
+          () -> assertThat(LogWorld.records(LogWorld.bytes(payload))).containsExactly(expected));
+    }
+    w.appendSynced("after");
+    assertThat(take(201).parts()).noneMatch(FileSlice.class::isInstance);
+  }
+
+  @Test
+  void aFullDiskRefusesNewRecordsAndKeepsTheAcknowledgedOnes() {
+    w.fillDisk();
+
+    while (w.heard.stream().noneMatch(event -> event.startsWith("undone"))) {
+      w.append(LogWorld.value(1, 3_000));
+      w.world.runFor(100);
+    }
+    long acknowledged = w.log.safeOffset();
+    w.restart();
+
+    assertThat(acknowledged).isGreaterThan(1);
+    assertThat(w.records(0, 10_000)).hasSize((int) acknowledged);
+  }
+
+  @Test
+  void aStartOnAFullDiskReplaysTheJournalIntoTheReserve() {
+    appendAll(8, 3_000);
+    w.fillDisk();
+
+    w.restart();
+
+    assertThat(w.records(0, 10_000)).hasSize(9);
+  }
+
+  @Test
+  void recordsStayReadableIfEvenTheReserveIsTakenByOthers() throws IOException {
+    w.medium().capacity(0);
+    w.appendSynced("second");
+
+    w.checkpoint();
+    w.append("refused");
+    w.until(() -> !w.log.acceptsAppends());
+
+    assertThat(w.records(0, 1_000)).containsExactly("0=first", "1=second");
+    assertThat(w.medium().size(SEGMENT)).isZero();
+    w.medium().capacity(1L << 40);
+    w.until(() -> w.log.acceptsAppends());
+    assertThat(w.appendSynced("third")).isEqualTo(2);
+    assertThat(w.heard).contains("undone 2").doesNotContain("failed");
+  }
+
+  @Test
+  void aCleanStopLeavesNoReserve() {
+    assertThat(w.medium().exists(LogFiles.RESERVE)).isTrue();
+
+    w.stop();
+
+    assertThat(w.medium().exists(LogFiles.RESERVE)).isFalse();
+  }
+
+  private void appendAll(int count, int valueBytes) {
+    for (int i = 1; i <= count; i++) {
+      w.appendSynced(LogWorld.value(i, valueBytes));
+    }
+    w.world.runFor(100);
+  }
+
+  private Payload take(long offset) {
+    return ((ReadResult.Batches) w.read(offset, 1 << 20, Long.MAX_VALUE, true)).payload();
+  }
+
+  private long journalBytes() {
+    return w.node.meter().value("journal_bytes", "directory", "d0");
+  }
+
+  private Fault watch(Operation operation) {
+    if (operation.path().endsWith(".log")) {
+      segmentOperations.add(operation);
+    }
+    return Fault.NONE;
+  }
+
+  private static boolean isSegmentWrite(Operation operation) {
+    return operation.kind() == Kind.WRITE && operation.path().endsWith(".log");
+  }
+}

@@ -1,0 +1,84 @@
+package barnabas.host.disk;
+
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Writes lists of buffers to a file with few system calls. Java's gathering write has no position
+/// argument, so only one thread at a time may use these methods on a channel.
+final class GatherWrites {
+  private GatherWrites() {}
+
+  /// @return the number of bytes
+  static long write(FileChannel channel, long position, List<ByteBuffer> sources)
+      throws IOException {
+    long size = sizeOf(sources);
+    for (long written = 0; written < size; ) {
+      written += writeOnce(channel, position + written, sources);
+    }
+    return size;
+  }
+
+  /// Writes the whole blocks that are aligned in memory through `direct`, and the rest through
+  /// `cached`, in the order of the file.
+  static void writeUncached(
+      FileChannel cached, FileChannel direct, long position, List<ByteBuffer> sources)
+      throws IOException {
+    long at = position;
+    for (Run run : runs(position, sources)) {
+      long written = run.aligned ? writeOnce(direct, at, run.buffers) : 0;
+      // After a short direct write the disk is full. An ordinary write says so, wherever it begins.
+      at += written + write(cached, at + written, run.buffers);
+    }
+  }
+
+  private static long writeOnce(FileChannel channel, long position, List<ByteBuffer> sources)
+      throws IOException {
+    return sources.size() == 1
+        ? channel.write(sources.getFirst(), position)
+        : channel.position(position).write(sources.toArray(new ByteBuffer[0]));
+  }
+
+  private static List<Run> runs(long position, List<ByteBuffer> sources) {
+    List<Run> runs = new ArrayList<>();
+    long at = position;
+    for (ByteBuffer source : sources) {
+      int from = source.position();
+      int size = source.remaining();
+      boolean congruent =
+          source.isDirect()
+              && source.alignmentOffset(from, Folder.BLOCK_BYTES) == at % Folder.BLOCK_BYTES;
+      int head = congruent ? Math.min(size, Math.floorMod(-at, Folder.BLOCK_BYTES)) : size;
+      int blocks = (size - head) & -Folder.BLOCK_BYTES;
+      add(runs, source, from, head, false);
+      add(runs, source, from + head, blocks, true);
+      add(runs, source, from + head + blocks, size - head - blocks, false);
+      at += size;
+    }
+    return runs;
+  }
+
+  private static void add(List<Run> runs, ByteBuffer source, int from, int size, boolean aligned) {
+    if (size == 0) {
+      return;
+    }
+    if (runs.isEmpty() || runs.getLast().aligned != aligned) {
+      runs.add(new Run(aligned, new ArrayList<>()));
+    }
+    runs.getLast().buffers.add(size == source.remaining() ? source : source.slice(from, size));
+  }
+
+  private static long sizeOf(List<ByteBuffer> buffers) {
+    long size = 0;
+    for (ByteBuffer buffer : buffers) {
+      size += buffer.remaining();
+    }
+    return size;
+  }
+
+  /// Consecutive buffers that are all fit for a direct write, or all not.
+  private record Run(boolean aligned, List<ByteBuffer> buffers) {}
+}

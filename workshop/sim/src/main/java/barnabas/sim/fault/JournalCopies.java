@@ -1,0 +1,66 @@
+package barnabas.sim.fault;
+
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogId;
+import barnabas.sim.ports.SimMedium;
+import barnabas.wire.Uuid;
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+
+/// Finds the groups of a journal that hold the only copy of a batch, by the layout in
+/// docs/format/journal.md. Corruption there loses records, like corruption of a segment.
+final class JournalCopies {
+  private static final int GROUP_MAGIC = 0x424A_4752;
+  private static final int HEADER_BYTES = 64;
+
+  private JournalCopies() {}
+
+  /// The indexes of the ring's blocks that belong to such groups.
+  ///
+  /// @param ring the ring without its headers
+  static BitSet soleBlocks(SimMedium medium, ByteBuffer ring) {
+    int size = ring.remaining();
+    ByteBuffer twice = ByteBuffer.allocate(2 * size).put(ring.duplicate()).put(ring.duplicate());
+    BitSet blocks = new BitSet();
+    for (int at = 0; at < size; at += Folder.BLOCK_BYTES) {
+      if (twice.getInt(at) == GROUP_MAGIC) {
+        int length = Math.clamp(twice.getInt(at + 32), HEADER_BYTES, size);
+        if (hasSoleCopy(medium, twice.slice(at, length))) {
+          for (int part = 0; part < length; part += Folder.BLOCK_BYTES) {
+            blocks.set((at + part) % size / Folder.BLOCK_BYTES);
+          }
+        }
+      }
+    }
+    return blocks;
+  }
+
+  private static boolean hasSoleCopy(SimMedium medium, ByteBuffer group) {
+    for (int at = HEADER_BYTES; at + HEADER_BYTES <= group.limit(); ) {
+      int length = group.getInt(at + 60);
+      long base = group.getLong(at + 32);
+      if (length < 0 || length > group.limit() || base < 0) {
+        return false;
+      }
+      LogId log =
+          new LogId(new Uuid(group.getLong(at + 8), group.getLong(at + 16)), group.getInt(at + 56));
+      if (length > 0
+          && endsBefore(medium, LogFiles.segment(log, base), group.getLong(at + 40) + length)) {
+        return true;
+      }
+      at += HEADER_BYTES + Math.ceilDiv(length, Long.BYTES) * Long.BYTES;
+    }
+    return false;
+  }
+
+  private static boolean endsBefore(SimMedium medium, String path, long position) {
+    try {
+      return medium.exists(path) && medium.size(path) < position;
+    } catch (IOException cause) {
+      throw new UncheckedIOException(cause);
+    }
+  }
+}
