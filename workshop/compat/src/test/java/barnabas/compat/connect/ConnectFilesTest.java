@@ -141,8 +141,17 @@ public class ConnectFilesTest {
     Scenarios.await(
         "no lag", () -> get(metrics()).contains("connect_lag_records{connector=\"out\"} 0"));
 
-    assertThat(cli.run("consume lines --isolation-level read_committed").lines()).hasSize(4);
+    assertThat(cli.run("consume lines --isolation-level read_committed").lines())
+        .as(this::storedRecords)
+        .hasSize(4);
     assertThat(get(metrics())).contains("barnabas_connect_worker_restarts_total 1");
+  }
+
+  /// Shows whether a duplicate comes from a source offset that is missing, aborted or ignored.
+  private String storedRecords() {
+    String topics = "consume lines barnabas-connect-offsets --json --isolation-level ";
+    return "all:%n%s%ncommitted:%n%s"
+        .formatted(cli.run(topics + "read_uncommitted"), cli.run(topics + "read_committed"));
   }
 
   private void theLargestRecordBecomesADeadLetterToo() {
