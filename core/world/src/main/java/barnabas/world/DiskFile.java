@@ -31,6 +31,17 @@ public interface DiskFile extends ReadableFile {
     write(position, sources);
   }
 
+  /// Like [#writeUncached(long, List)], for a buffer that may be on the heap. It costs a copy.
+  default void copyUncached(long position, ByteBuffer source) throws IOException {
+    writeUncached(position, List.of(source));
+  }
+
+  /// Like [#read], for a scan of much data: a large range that is not in the page cache is read
+  /// past it.
+  default int readUncached(long position, ByteBuffer target) throws IOException {
+    return read(position, target);
+  }
+
   /// Grows the file to `size` bytes of undefined content, which take their space on the disk.
   default void allocate(long size) throws IOException {
     resize(size);

@@ -21,19 +21,19 @@ final class DirectAccess {
   /// A channel for the caller to close, or null if the file can't be reached this way.
   ///
   /// @param key the result of [#keyOf] when the file was opened
-  static @Nullable FileChannel reopen(Path name, @Nullable Object key) {
+  static @Nullable FileChannel reopen(Path name, @Nullable Object key, StandardOpenOption mode) {
     if (key == null) {
       return null;
     }
     try {
       FileChannel direct =
-          FileChannel.open(name, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
+          FileChannel.open(name, mode, ExtendedOpenOption.DIRECT);
       if (key.equals(keyOf(name))) {
         return direct;
       }
       direct.close();
     } catch (IOException | UnsupportedOperationException e) {
-      LOG.debug("{} is written through the page cache: {}", name, e.toString());
+      LOG.debug("{} is accessed through the page cache: {}", name, e.toString());
     }
     return null;
   }

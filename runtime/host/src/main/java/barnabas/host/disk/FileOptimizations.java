@@ -3,7 +3,6 @@ package barnabas.host.disk;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// File operations that the standalone broker optimizes with native calls. The defaults work on
@@ -19,8 +18,13 @@ public interface FileOptimizations {
   /// See [Folder#discard].
   default void discard(ByteBuffer buffer) {}
 
-  /// See [Folder#delete].
-  default void delete(Path path) throws IOException {
-    Files.delete(path);
+  /// Runs an operation that takes the name `path` from its file, if there is one.
+  default void unlink(Path path, Unlink operation) throws IOException {
+    operation.run();
+  }
+
+  /// A deletion, or a rename that replaces a file.
+  interface Unlink {
+    void run() throws IOException;
   }
 }

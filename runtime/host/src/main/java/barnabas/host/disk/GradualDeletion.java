@@ -3,7 +3,6 @@ package barnabas.host.disk;
 import barnabas.host.os.OpenFiles;
 import barnabas.world.Disk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -39,16 +38,17 @@ record GradualDeletion(Executor background) {
   /// The log closes a segment at about the time at which it deletes it.
   private static final long READERS_NANOS = 200_000_000;
 
-  void delete(Path path) throws IOException {
+  /// See [FileOptimizations#unlink].
+  void unlink(Path path, FileOptimizations.Unlink operation) throws IOException {
     long cuts = path.toFile().length() / HeldFile.CUT_BYTES;
     Path folder = Objects.requireNonNull(path.getParent());
     HeldFile file = cuts > 1 && hasFreeSpace(folder) ? hold(path) : null;
     if (file == null) {
-      Files.delete(path);
+      operation.run();
       return;
     }
     try {
-      Files.delete(path);
+      operation.run();
       // Else a power cut could bring the name back, with a part of the bytes.
       HostFolder.syncFolder(folder);
     } catch (IOException e) {

@@ -55,6 +55,7 @@ public final class HostDisk implements Disk {
   private final Closeable lock;
   private final HostLoop journal;
   private final HostFolder folder;
+  private final TransferBuffer transferBuffer;
   private final PageCacheEstimate.Clock clock;
   private final ThreadGroup group;
   private final ThreadPoolExecutor threads;
@@ -79,6 +80,7 @@ public final class HostDisk implements Disk {
     this.lock = lock;
     this.journal = journal;
     this.folder = new HostFolder(this, directory, means);
+    this.transferBuffer = new TransferBuffer(folder);
     this.clock = new PageCacheEstimate.Clock(PageCache.trustedBytes());
     this.group = new ThreadGroup("disk " + directory.getFileName());
     ThreadFactory factory = named(group);
@@ -275,6 +277,10 @@ public final class HostDisk implements Disk {
   /// Whether O_DIRECT has been seen to work here.
   boolean hasDirectIo() {
     return folder.hasDirectIo();
+  }
+
+  TransferBuffer transferBuffer() {
+    return transferBuffer;
   }
 
   void execute(Runnable piece) {

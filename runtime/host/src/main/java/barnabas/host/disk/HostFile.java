@@ -1,5 +1,6 @@
 package barnabas.host.disk;
 
+import java.nio.file.StandardOpenOption;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.SendableFile;
 import barnabas.world.Loop;
@@ -25,6 +26,9 @@ final class HostFile implements LeasedFile, SendableFile {
   /// The JDK reads into the heap through direct memory of the same size. It keeps a small piece for
   /// the next read, and gets a large one from the system each time.
   private static final int HEAP_PIECE_BYTES = 128 << 10;
+
+  /// Less is not worth a copy and a second descriptor.
+  private static final int UNCACHED_BYTES_MIN = 64 << 10;
 
   private final HostDisk disk;
   private final String path;
@@ -103,8 +107,7 @@ final class HostFile implements LeasedFile, SendableFile {
 
   @Override
   public void writeUncached(long position, List<ByteBuffer> sources) throws IOException {
-    FileChannel direct =
-        disk.hasDirectIo() ? DirectAccess.reopen(Path.of(disk.path(), path), key) : null;
+    FileChannel direct = reopenDirect(StandardOpenOption.WRITE);
     if (direct == null) {
       write(position, sources);
       return;
@@ -115,6 +118,30 @@ final class HostFile implements LeasedFile, SendableFile {
     } finally {
       changed();
     }
+  }
+
+  @Override
+  public void copyUncached(long position, ByteBuffer source) throws IOException {
+    if (source.remaining() < UNCACHED_BYTES_MIN) {
+      write(position, source);
+    } else {
+      disk.transferBuffer().write(this, position, source);
+    }
+  }
+
+  @Override
+  public int readUncached(long position, ByteBuffer target) throws IOException {
+    int size = target.remaining();
+    boolean cached = size < UNCACHED_BYTES_MIN || isWarm(position, size);
+    try (FileChannel direct = cached ? null : reopenDirect(StandardOpenOption.READ)) {
+      return direct == null
+          ? read(position, target)
+          : disk.transferBuffer().read(direct, position, target);
+    }
+  }
+
+  private @Nullable FileChannel reopenDirect(StandardOpenOption mode) {
+    return disk.hasDirectIo() ? DirectAccess.reopen(Path.of(disk.path(), path), key, mode) : null;
   }
 
   @Override

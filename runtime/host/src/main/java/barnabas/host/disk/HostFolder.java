@@ -130,12 +130,15 @@ final class HostFolder implements Folder {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    Files.move(resolve(from), resolve(to), StandardCopyOption.ATOMIC_MOVE);
+    Path source = resolve(from);
+    Path target = resolve(to);
+    means.unlink(target, () -> Files.move(source, target, StandardCopyOption.ATOMIC_MOVE));
   }
 
   @Override
   public void delete(String path) throws IOException {
-    means.delete(resolve(path));
+    Path file = resolve(path);
+    means.unlink(file, () -> Files.delete(file));
   }
 
   @Override

@@ -20,8 +20,8 @@ public final class NativeFileOptimizations implements FileOptimizations {
   }
 
   @Override
-  public void delete(Path path) throws IOException {
-    deletion.delete(path);
+  public void unlink(Path path, Unlink operation) throws IOException {
+    deletion.unlink(path, operation);
   }
 
   private static void onOwnThread(Runnable work) {

@@ -1,5 +1,7 @@
 package barnabas.host.disk;
 
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import java.nio.file.StandardCopyOption;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -47,7 +49,7 @@ final class GradualDeletionTest {
         assertThat(file.transferTo(end - size, size, sender)).isEqualTo(size);
       }
 
-      deletion.delete(segment);
+      delete();
 
       assertThat(receiver.getInputStream().readNBytes(size))
           .isEqualTo(Arrays.copyOfRange(bytes, end - size, end));
@@ -62,7 +64,7 @@ final class GradualDeletionTest {
   @Test
   void aReaderKeepsTheWholeFile() throws IOException {
     try (InputStream reader = Files.newInputStream(segment)) {
-      deletion.delete(segment);
+      delete();
       assertThat(segment).doesNotExist();
       assertThat(reader.readAllBytes()).isEqualTo(bytes);
     }
@@ -71,7 +73,7 @@ final class GradualDeletionTest {
   @Test
   void aHardLinkKeepsTheWholeFile() throws IOException {
     Path backup = Files.createLink(segment.resolveSibling("backup"), segment);
-    deletion.delete(segment);
+    delete();
     assertThat(Files.readAllBytes(backup)).isEqualTo(bytes);
   }
 
@@ -84,5 +86,31 @@ final class GradualDeletionTest {
       held.cutTo(1);
       assertThat(Files.size(held.path())).isEqualTo(HeldFile.CUT_BYTES);
     }
+  }
+
+  @Test
+  void theSuccessorOfAReplacedFileStaysWhole() throws IOException {
+    Path successor = Files.write(segment.resolveSibling("successor"), bytes);
+
+    deletion.unlink(segment, () -> Files.move(successor, segment, StandardCopyOption.ATOMIC_MOVE));
+
+    assertThat(Files.readAllBytes(segment)).isEqualTo(bytes);
+  }
+
+  @Test
+  void aFileStaysWholeIfItsReplacementFails() throws IOException {
+    Path missing = segment.resolveSibling("missing");
+
+    assertThatIOException()
+        .isThrownBy(
+            () ->
+                deletion.unlink(
+                    segment, () -> Files.move(missing, segment, StandardCopyOption.ATOMIC_MOVE)));
+
+    assertThat(Files.readAllBytes(segment)).isEqualTo(bytes);
+  }
+
+  private void delete() throws IOException {
+    deletion.unlink(segment, () -> Files.delete(segment));
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Writes that bypass the page cache leave the same file as others.
+/// Writes and reads that bypass the page cache have the same results as others.
 class UncachedWritesTest {
   @TempDir Path folder;
   private final byte[] expected = new byte[4 << 20];
@@ -64,6 +64,36 @@ class UncachedWritesTest {
     file.read(0, read);
     assertThat(Arrays.mismatch(read.array(), expected)).isEqualTo(-1);
     assertThat(file.size()).isEqualTo(expected.length);
+  }
+
+  @Test
+  void heapBuffersOfAnySizeAndAlignmentAreCopiedAndReadBack() throws IOException {
+    int[] ends = {100, 1 << 20, 1_200_001, 3_900_000, expected.length - 1};
+    int from = 0;
+    for (int end : ends) {
+      file.copyUncached(from, ByteBuffer.wrap(expected, from, end - from));
+      from = end;
+    }
+
+    for (int start : new int[] {0, 4_095, 1 << 20, 3_000_001, from}) {
+      var read = ByteBuffer.allocate(expected.length);
+      assertThat(file.readUncached(start, read)).isEqualTo(from - start);
+      assertThat(read.flip().mismatch(ByteBuffer.wrap(expected, start, from - start)))
+          .isEqualTo(-1);
+    }
+    assertThat(((HostFile) file).isWarm(2_000_000, 1)).isEqualTo(!hasDirectIo);
+  }
+
+  @Test
+  void aReadPastTheCacheIsNotFromAnotherFileThatHasTakenTheName() throws IOException {
+    write(0, expected.length);
+    Files.delete(folder.resolve("data/log"));
+    Files.write(folder.resolve("data/log"), new byte[expected.length]);
+
+    var read = ByteBuffer.allocate(expected.length);
+    file.readUncached(0, read);
+
+    assertThat(Arrays.mismatch(read.array(), expected)).isEqualTo(-1);
   }
 
   @Test
