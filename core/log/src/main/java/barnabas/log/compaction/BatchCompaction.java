@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Decides for each batch whether compaction keeps, rewrites or drops it. For use inside a disk
 /// task.
@@ -64,6 +65,25 @@ final class BatchCompaction {
     boolean never = nowMs > Long.MAX_VALUE - deleteRetentionMs;
     this.horizonMs = never ? Long.MAX_VALUE : nowMs + deleteRetentionMs;
     this.remembered = remembered;
+  }
+
+  /// Drops the batches from the cursor on that need not be read, and moves the cursor past them.
+  ///
+  /// @return null if the next batch must be read
+  BatchRuns.@Nullable Run skip(BatchCursor cursor) {
+    BatchRuns.Run run = keys.runAt(cursor);
+    if (run == null || hasRemembered(run)) {
+      return null;
+    }
+    recordsSeen += run.recordCount();
+    cursor.skip(run);
+    return run;
+  }
+
+  private boolean hasRemembered(BatchRuns.Run run) {
+    int found = Arrays.binarySearch(remembered, run.baseOffset());
+    int next = found < 0 ? -found - 1 : found;
+    return next < remembered.length && remembered[next] < run.nextOffset();
   }
 
   /// Prepares for a batch.

@@ -27,7 +27,7 @@ final class BatchCursor {
     this.file = file;
     this.extent = facts;
     this.epochs = epochs;
-    this.window = new FileWindow(file, facts.size());
+    this.window = FileWindow.uncached(file, facts.size());
     this.offset = facts.baseOffset();
   }
 
@@ -55,6 +55,12 @@ final class BatchCursor {
     return batch;
   }
 
+  /// Moves past batches that an earlier cursor has checked, without reading them.
+  void skip(BatchRuns.Run run) {
+    position += run.bytes();
+    offset = run.nextOffset();
+  }
+
   private boolean follows(BatchHeader batch) {
     int epoch = epochs.epochAt(batch.baseOffset());
     return batch.baseOffset() == offset
@@ -75,6 +81,15 @@ final class BatchCursor {
   /// The file that it iterates over.
   DiskFile file() {
     return file;
+  }
+
+  SegmentExtent extent() {
+    return extent;
+  }
+
+  /// The base offset of the next batch.
+  long offset() {
+    return offset;
   }
 
   /// Bytes walked over so far.

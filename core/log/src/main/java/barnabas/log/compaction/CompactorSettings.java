@@ -18,7 +18,7 @@ public record CompactorSettings(
 
   /// Kafka's defaults.
   public static final CompactorSettings DEFAULT =
-      new CompactorSettings(true, 15_000, 128 << 20, 0.9, Double.MAX_VALUE, 1 << 20);
+      new CompactorSettings(true, 15_000, 128 << 20, 0.9, Double.MAX_VALUE, 4 << 20);
 
   public CompactorSettings {
     if (backoffMs < 0 || mapLoad <= 0 || mapLoad > 1 || bytesPerSecond <= 0 || pieceBytes < 1) {

@@ -32,17 +32,18 @@ public final class DiskThrottle {
 
   /// Records the end of a chunk, and the bytes that it transferred.
   public void moved(long bytes) {
-    long nowNanos = loop.nanos();
-    long tookNanos = nowNanos - beganNanos;
-    long byRate =
-        Math.max(nextNanos, nowNanos - NANOS_PER_SECOND)
-            + (long) (bytes / bytesPerSecond * NANOS_PER_SECOND);
+    long tookNanos = loop.nanos() - beganNanos;
+    long byTime =
+        Math.max(nextNanos, beganNanos - NANOS_PER_MS) + tookNanos + tookNanos / WORK_PER_PAUSE;
+    movedWithoutPause(bytes);
+    nextNanos = Math.max(nextNanos, byTime);
+  }
+
+  /// Like [#moved], for a chunk that only the byte rate limits.
+  void movedWithoutPause(long bytes) {
     nextNanos =
-        Math.max(
-            byRate,
-            Math.max(nextNanos, beganNanos - NANOS_PER_MS)
-                + tookNanos
-                + tookNanos / WORK_PER_PAUSE);
+        Math.max(nextNanos, loop.nanos() - NANOS_PER_SECOND)
+            + (long) (bytes / bytesPerSecond * NANOS_PER_SECOND);
   }
 
   /// How long to pause now, possibly 0; call again afterwards. A remainder below a millisecond is

@@ -15,17 +15,23 @@ import org.jspecify.annotations.Nullable;
 /// Aborted records and control records supersede nothing.
 final class KeyScan implements Superseded {
 
+  private static final int RUNS_PER_PIECE = 16;
+
   private final CompactorSettings settings;
   private final long from;
   private final long to;
   private final KeyHash hash = new KeyHash();
+  private final BatchRuns runs;
+  private boolean onlySupersededRuns;
   private @Nullable OffsetMap map;
   private long mappedTo;
   private boolean full;
 
   /// @param from records before it are compacted already
   /// @param to the end of the range to compact
-  KeyScan(CompactorSettings settings, long from, long to) {
+  /// @param bytes the size of the segments in that range
+  KeyScan(CompactorSettings settings, long from, long to, long bytes) {
+    this.runs = new BatchRuns(settings.pieceBytes() / RUNS_PER_PIECE, bytes);
     this.settings = settings;
     this.from = from;
     this.to = to;
@@ -55,6 +61,9 @@ final class KeyScan implements Superseded {
         } catch (MalformedBatchException | UnusableCodecException unreadable) {
           throw cursor.unreadable(unreadable);
         }
+      }
+      if (batch.baseOffset() >= from && !full) {
+        runs.add(cursor, batch);
       }
     }
     return full;
@@ -98,6 +107,15 @@ final class KeyScan implements Superseded {
   }
 
   @Override
+  public BatchRuns.@Nullable Run runAt(BatchCursor cursor) {
+    if (!onlySupersededRuns) {
+      map().forEachOffset(runs::retain);
+      onlySupersededRuns = true;
+    }
+    return runs.at(cursor);
+  }
+
+  @Override
   public void prepare(BatchHeader batch) {}
 
   @Override
@@ -111,8 +129,7 @@ final class KeyScan implements Superseded {
     map = null;
   }
 
-  /// The latest offset of each key. Created on first use, inside a task: clearing that much memory
-  /// takes a while.
+  /// The latest offset of each key.
   private OffsetMap map() {
     OffsetMap made = map;
     if (made == null) {

@@ -51,7 +51,8 @@ final class KeySearch {
     this.holder = holder;
     this.aborted = aborted;
     this.found = found;
-    this.scan = new KeyScan(settings, scope.from(), scope.to());
+    long dirtyBytes = segments.list().stream().filter(this::isDirty).mapToLong(Segment::size).sum();
+    this.scan = new KeyScan(settings, scope.from(), scope.to(), dirtyBytes);
   }
 
   /// Keeps segments readable.
@@ -88,7 +89,8 @@ final class KeySearch {
         folder -> scan.scan(folder, cursor, aborted, settings.pieceBytes()),
         over -> {
           bytesScanned += cursor.position() - before;
-          ended(cursor.position() - before, over, over ? this::scanNext : () -> scan(cursor));
+          tasks.read(cursor.position() - before);
+          ended(over, over ? this::scanNext : () -> scan(cursor));
         });
   }
 
@@ -124,11 +126,10 @@ final class KeySearch {
     int before = cursor.position();
     tasks.piece(
         folder -> into.divide(folder, cursor, aborted, settings.pieceBytes()),
-        over ->
-            ended(
-                cursor.position() - before,
-                over,
-                over ? () -> divideNext(into) : () -> divide(into, cursor)));
+        over -> {
+          tasks.moved(cursor.position() - before);
+          ended(over, over ? () -> divideNext(into) : () -> divide(into, cursor));
+        });
   }
 
   private void settle(KeyPartitions divided) {
@@ -145,8 +146,7 @@ final class KeySearch {
                 }));
   }
 
-  private void ended(long bytes, boolean over, Runnable then) {
-    tasks.moved(bytes);
+  private void ended(boolean over, Runnable then) {
     if (over) {
       holder.release();
     }

@@ -51,6 +51,11 @@ public final class LogCompaction {
   private long heldOffset = Long.MAX_VALUE;
 
   private final List<Runnable> afterPass = new ArrayList<>(0);
+
+  /// Whether a checkpoint was requested for the next pass. It is requested once, so that a busy log
+  /// gets its pass.
+  private boolean checkpointRequested;
+
   private boolean suspended;
   private boolean learning;
   private @Nullable CompactionPass underWay;
@@ -116,6 +121,11 @@ public final class LogCompaction {
         scope.overdueMs > 0
             || scope.dirtyRatio > settings.dirtyRatioMin()
             || tombstonesMayGo(known) && scope.to >= Math.max(scope.from, known.compactedTo());
+    if (due && !checkpointRequested && endsAtCheckpoint(scope)) {
+      checkpointRequested = true;
+      environment.directory().compactSoon();
+      return null;
+    }
     if (!due || !log.isReplicated()) {
       remembered = null;
       return due ? scope : null;
@@ -124,6 +134,16 @@ public final class LogCompaction {
       remembered = ProducerBatches.of(log);
     }
     return remembered.areCommitted(log) ? scope : null;
+  }
+
+  /// Whether a checkpoint would add closed segments to a pass. Without them, it would copy records
+  /// that they supersede.
+  private boolean endsAtCheckpoint(Scope scope) {
+    return scope.to < segments.active().baseOffset() && scope.to >= checkpointedBase();
+  }
+
+  private long checkpointedBase() {
+    return log.internals().snapshots().checkpointed().point().segmentBase();
   }
 
   private boolean tombstonesMayGo(CompactedFile.Content known) {
@@ -166,7 +186,7 @@ public final class LogCompaction {
     return segment != segments.active()
         && segment.nextOffset() <= log.internals().sweptStableOffset()
         && (remembered == null || segment.nextOffset() <= remembered.logEnd())
-        && segment.baseOffset() < log.internals().snapshots().checkpointed().point().segmentBase();
+        && segment.baseOffset() < checkpointedBase();
   }
 
   private boolean isYoung(Segment segment, CompactionConfig settings) {
@@ -238,6 +258,7 @@ public final class LogCompaction {
     log.internals().snapshots().forgetAbortedBefore(compactedTo);
     ProducerBatches kept = remembered != null ? remembered : ProducerBatches.of(log);
     remembered = null;
+    checkpointRequested = false;
     underWay =
         new CompactionPass(
             log,

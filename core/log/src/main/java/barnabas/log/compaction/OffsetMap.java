@@ -1,5 +1,7 @@
 package barnabas.log.compaction;
 
+import java.util.function.LongConsumer;
+
 /// Maps each key to its latest offset in bounded memory: an open-addressing hash table of [KeyHash]
 /// and offset. Owned by the current pass, and passed between its loop and its disk tasks.
 final class OffsetMap {
@@ -11,11 +13,23 @@ final class OffsetMap {
   private static final int SLOTS_MAX = (Integer.MAX_VALUE - 8) / SLOT_LONGS;
   private static final int SLOTS_MIN = 2;
 
-  /// High and low half of a hash, and the offset plus 1, which is 0 in a free slot.
-  private final long[] slots;
+  /// The table begins small, because a lookup in a large one misses the CPU's caches.
+  private static final int FIRST_SLOTS = 1 << 10;
 
-  private final int slotCount;
+  /// The load at which a table grows, if it may.
+  private static final double GROWTH_LOAD = 0.75;
+
+  /// The last growth is by this factor or more, so that the old table adds little to the limit
+  /// while it is copied.
+  private static final int LAST_GROWTH = 4;
+
+  private final int slotsMax;
   private final int keysMax;
+
+  /// High and low half of a hash, and the offset plus 1, which is 0 in a free slot.
+  private long[] slots = {};
+
+  private int slotCount;
   private int keys;
 
   /// @param bytesMax the memory limit
@@ -23,9 +37,9 @@ final class OffsetMap {
   /// @param wanted the maximum number of keys
   OffsetMap(long bytesMax, double load, long wanted) {
     long needed = Math.clamp((long) (wanted / load) + 1, SLOTS_MIN, SLOTS_MAX);
-    slotCount = (int) Math.max(SLOTS_MIN, Math.min(needed, bytesMax / SLOT_BYTES));
-    keysMax = Math.clamp((long) (slotCount * load), 1, slotCount - 1);
-    slots = new long[slotCount * SLOT_LONGS];
+    slotsMax = (int) Math.max(SLOTS_MIN, Math.min(needed, bytesMax / SLOT_BYTES));
+    keysMax = Math.clamp((long) (slotsMax * load), 1, slotsMax - 1);
+    grow(FIRST_SLOTS);
   }
 
   /// Stores the latest offset of the key with this hash.
@@ -42,6 +56,9 @@ final class OffsetMap {
       slots[slot + 1] = low;
     }
     slots[slot + 2] = offset + 1;
+    if (slotCount < slotsMax && keys > slotCount * GROWTH_LOAD) {
+      grow(2 * slotCount);
+    }
     return true;
   }
 
@@ -50,12 +67,32 @@ final class OffsetMap {
     return slots[slotOf(high, low) + 2] - 1;
   }
 
+  /// Passes the latest offset of each key to `action`, in no order.
+  void forEachOffset(LongConsumer action) {
+    for (int at = 0; at < slots.length; at += SLOT_LONGS) {
+      if (slots[at + 2] != 0) {
+        action.accept(slots[at + 2] - 1);
+      }
+    }
+  }
+
   int keys() {
     return keys;
   }
 
+  private void grow(int wantedSlots) {
+    long[] old = slots;
+    slotCount = wantedSlots > slotsMax / LAST_GROWTH ? slotsMax : wantedSlots;
+    slots = new long[slotCount * SLOT_LONGS];
+    for (int at = 0; at < old.length; at += SLOT_LONGS) {
+      if (old[at + 2] != 0) {
+        System.arraycopy(old, at, slots, slotOf(old[at], old[at + 1]), SLOT_LONGS);
+      }
+    }
+  }
+
   private int slotOf(long high, long low) {
-    int slot = (int) Long.remainderUnsigned(low, slotCount);
+    int slot = (int) Math.unsignedMultiplyHigh(low, slotCount);
     while (true) {
       int at = slot * SLOT_LONGS;
       boolean ends = slots[at + 2] == 0 || slots[at] == high && slots[at + 1] == low;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// interruption leaves the log unchanged.
 final class SegmentCopy {
 
-  private static final int PIECE_BYTES = 256 << 10;
+  private static final int PIECE_BYTES = 1 << 20;
 
   /// The sync interval in bytes, so that the disk never has much to flush at once.
   private static final int SYNC_BYTES = 4 << 20;
@@ -99,6 +99,12 @@ final class SegmentCopy {
           reading = left.removeFirst().cursor();
           cursor = reading;
         }
+        BatchRuns.Run skipped = compaction.skip(reading);
+        if (skipped != null) {
+          change(folder);
+          gone(folder, skipped);
+          continue;
+        }
         int before = reading.position();
         copy(folder, reading);
         int read = reading.position() - before;
@@ -124,7 +130,13 @@ final class SegmentCopy {
     compaction.prepare(batch);
     try {
       switch (compaction.of(batch, reading::recordBytes, aborted.has(folder, batch))) {
-        case RetainedRecords.Whole.GOES -> gone(folder, batch);
+        case RetainedRecords.Whole.GOES -> {
+          if (!BatchFilter.isPlaceholder(batch)) {
+            change(folder);
+          }
+          int position = reading.position() - batch.sizeInBytes();
+          gone(folder, BatchRuns.Run.of(reading.extent(), position, batch));
+        }
         case RetainedRecords.Whole.STAYS -> {
           fillGap(folder);
           if (changed) {
@@ -143,20 +155,19 @@ final class SegmentCopy {
     }
   }
 
-  private void gone(Folder folder, BatchHeader batch) throws IOException {
-    if (goneFrom >= 0 && goneEpoch != batch.partitionLeaderEpoch()) {
+  private void gone(Folder folder, BatchRuns.Run run) throws IOException {
+    if (goneFrom >= 0 && goneEpoch != run.leaderEpoch()) {
       fillGap(folder);
     }
-    if (!BatchFilter.isPlaceholder(batch) || goneFrom >= 0) {
+    if (goneFrom >= 0) {
       change(folder);
+    } else {
+      goneFrom = run.baseOffset();
+      goneEpoch = run.leaderEpoch();
+      goneMaxTimestamp = run.maxTimestamp();
     }
-    if (goneFrom < 0) {
-      goneFrom = batch.baseOffset();
-      goneEpoch = batch.partitionLeaderEpoch();
-      goneMaxTimestamp = batch.maxTimestamp();
-    }
-    goneTo = batch.lastOffset();
-    goneMaxTimestamp = Math.max(goneMaxTimestamp, batch.maxTimestamp());
+    goneTo = run.nextOffset() - 1;
+    goneMaxTimestamp = Math.max(goneMaxTimestamp, run.maxTimestamp());
   }
 
   /// Called at the first difference: writes the unchanged prefix to the new segment.
@@ -169,7 +180,7 @@ final class SegmentCopy {
     byte[] piece = new byte[Math.min(PIECE_BYTES, same)];
     for (int at = 0; reading != null && at < same; at += piece.length) {
       int count = Math.min(piece.length, same - at);
-      if (reading.file().read(at, ByteBuffer.wrap(piece, 0, count)) < count) {
+      if (reading.file().readUncached(at, ByteBuffer.wrap(piece, 0, count)) < count) {
         throw new SegmentDamaged("segment " + base + " is shorter than expected");
       }
       target(folder).write(piece, 0, count);

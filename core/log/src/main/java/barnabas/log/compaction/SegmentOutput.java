@@ -5,13 +5,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/// A buffered output stream to a new segment file. Passed between a pass's loop and its disk tasks.
+/// An output stream to a new segment file, which is written in aligned pieces past the page cache.
+/// Passed between a pass's loop and its disk tasks.
 final class SegmentOutput extends OutputStream {
 
-  private static final int GATHERED_BYTES = 256 << 10;
+  private static final int GATHERED_BYTES_MIN = 16 << 10;
+  private static final int GATHERED_BYTES_MAX = 1 << 20;
 
   private final DiskFile file;
-  private final ByteBuffer gathered = ByteBuffer.allocate(GATHERED_BYTES);
+  private ByteBuffer gathered = ByteBuffer.allocate(GATHERED_BYTES_MIN);
   private int written;
   private int synced;
 
@@ -36,8 +38,10 @@ final class SegmentOutput extends OutputStream {
     }
     int left = count;
     while (left > 0) {
-      if (!gathered.hasRemaining()) {
+      if (gathered.position() == GATHERED_BYTES_MAX) {
         flush();
+      } else if (!gathered.hasRemaining()) {
+        gathered = ByteBuffer.allocate(GATHERED_BYTES_MAX).put(gathered.flip());
       }
       int piece = Math.min(left, gathered.remaining());
       gathered.put(source, from + count - left, piece);
@@ -47,19 +51,19 @@ final class SegmentOutput extends OutputStream {
 
   /// Writes over bytes that were written before.
   void overwrite(int position, ByteBuffer bytes) throws IOException {
-    if (position >= written) {
-      gathered.put(position - written, bytes, bytes.position(), bytes.remaining());
-    } else {
-      flush();
-      file.write(position, bytes);
+    int inFile = Math.clamp(written - position, 0, bytes.remaining());
+    if (inFile > 0) {
+      file.write(position, bytes.slice(bytes.position(), inFile));
     }
+    int index = Math.max(0, position - written);
+    gathered.put(index, bytes, bytes.position() + inFile, bytes.remaining() - inFile);
   }
 
   @Override
   public void flush() throws IOException {
     gathered.flip();
     int count = gathered.remaining();
-    file.write(written, gathered);
+    file.copyUncached(written, gathered);
     written += count;
     gathered.clear();
   }

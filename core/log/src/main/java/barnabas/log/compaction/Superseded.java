@@ -3,6 +3,7 @@ package barnabas.log.compaction;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordReader;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// Determines whether a record has a later record with the same key. For use inside the tasks of
 /// one compaction pass, which must query in offset order.
@@ -13,6 +14,12 @@ interface Superseded {
 
   /// The number of keys examined.
   long keys();
+
+  /// The batches from the cursor on that are known to have only superseded or aborted records; null
+  /// if there are none.
+  default BatchRuns.@Nullable Run runAt(BatchCursor cursor) {
+    return null;
+  }
 
   /// Prepares for the records of a batch.
   void prepare(BatchHeader batch) throws IOException;

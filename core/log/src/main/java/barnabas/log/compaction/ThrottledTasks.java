@@ -65,6 +65,12 @@ final class ThrottledTasks {
     pace.moved(bytes);
   }
 
+  /// Counts the bytes of a chunk that only read. Reads do not lengthen the journal's syncs, so they
+  /// get no pause of their own.
+  void read(long bytes) {
+    pace.movedWithoutPause(bytes);
+  }
+
   /// Continues once the throttle allows it.
   void rested(Runnable then) {
     if (isVoid.getAsBoolean()) {

@@ -3,6 +3,7 @@ package barnabas.log.file;
 import barnabas.record.BatchHeader;
 import barnabas.record.ByteInput;
 import barnabas.record.RecordBatches;
+import barnabas.world.DiskFile;
 import barnabas.world.ReadableFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class FileWindow {
 
   private static final int WINDOW_BYTES = 256 << 10;
+
+  /// Larger, because nothing reads ahead.
+  private static final int UNCACHED_WINDOW_BYTES = 1 << 20;
 
   /// Batches up to this size are held in the window whole, growing it if necessary. Topics accept
   /// larger ones only if `max.message.bytes` is raised.
@@ -43,10 +47,21 @@ public final class FileWindow {
 
   /// @param size bytes of the file that count
   public FileWindow(ReadableFile file, int size) {
+    this(file, size, WINDOW_BYTES);
+  }
+
+  private FileWindow(ReadableFile file, int size, int windowBytes) {
     this.file = file;
     this.size = size;
-    int capacity = Math.clamp(size, BatchHeader.HEADER_BYTES, WINDOW_BYTES);
+    int capacity = Math.clamp(size, BatchHeader.HEADER_BYTES, windowBytes);
     this.window = ByteBuffer.allocate(capacity).limit(0);
+  }
+
+  /// A window that reads large pieces past the page cache.
+  ///
+  /// @param size bytes of the file that count
+  public static FileWindow uncached(DiskFile file, int size) {
+    return new FileWindow(new UncachedReads(file), size, UNCACHED_WINDOW_BYTES);
   }
 
   /// The batch at `position` if it is complete and its CRC matches, otherwise null. Valid until the
@@ -160,13 +175,18 @@ public final class FileWindow {
     boolean there = position >= windowStart && position + bytes <= windowStart + window.limit();
     if (!there) {
       soundPiece = -1;
-      if (window.capacity() < bytes) {
-        window = ByteBuffer.allocate(Math.min(size, WHOLE_BYTES_MAX));
-      }
-      window.clear().limit(Math.min(window.capacity(), size - position));
+      boolean overlaps = position >= windowStart && position < windowStart + window.limit();
+      window.position(overlaps ? (int) (position - windowStart) : window.limit());
+      window =
+          window.capacity() < bytes
+              ? ByteBuffer.allocate(Math.min(size, WHOLE_BYTES_MAX)).put(window)
+              : window.compact();
+      int kept = window.position();
       windowStart = position;
-      int read = file.read(position, window);
-      window.position(0).limit(read);
+      ByteBuffer rest = window.slice(kept, Math.min(window.capacity(), size - position) - kept);
+      window.flip();
+      int read = kept + file.read(position + kept, rest);
+      window.limit(read);
       if (read < bytes) {
         throw new IOException(
             file.path()
@@ -177,6 +197,18 @@ public final class FileWindow {
       }
     }
     return (int) (position - windowStart);
+  }
+
+  private record UncachedReads(DiskFile file) implements ReadableFile {
+    @Override
+    public String path() {
+      return file.path();
+    }
+
+    @Override
+    public int read(long position, ByteBuffer target) throws IOException {
+      return file.readUncached(position, target);
+    }
   }
 
   /// The bytes of a batch that is larger than the window.

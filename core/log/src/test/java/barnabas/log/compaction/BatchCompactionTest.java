@@ -124,7 +124,7 @@ final class BatchCompactionTest {
   }
 
   private static KeyScan scan(RecordBatch... batches) {
-    KeyScan scan = new KeyScan(CompactorSettings.DEFAULT, 0, 100);
+    KeyScan scan = new KeyScan(CompactorSettings.DEFAULT, 0, 100, 0);
     for (RecordBatch batch : batches) {
       scan.add(batch, bytesOf(batch));
     }

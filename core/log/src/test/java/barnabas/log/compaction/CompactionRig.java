@@ -82,6 +82,8 @@ final class CompactionRig {
 
   long everywhere = Long.MAX_VALUE;
 
+  long checkpointMs = 30;
+
   private int written;
 
   /// While the log is being truncated, no more than this counts as acknowledged.
@@ -152,7 +154,7 @@ final class CompactionRig {
                     node.disk(DISK),
                     journalLoop(),
                     new LogDirectorySettings(
-                        30,
+                        checkpointMs,
                         10_000,
                         0,
                         0,

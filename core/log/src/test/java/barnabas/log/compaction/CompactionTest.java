@@ -236,6 +236,20 @@ final class CompactionTest {
   }
 
   @Test
+  void aPassCoversTheSegmentsThatWereClosedSinceTheLastCheckpoint() {
+    CompactionRig rig = calm(CompactionConfig.ON);
+    rig.checkpointMs = 3_600_000;
+    assertThat(rig.start()).isTrue();
+    append(rig, 100);
+
+    assertThat(rig.rest(1_000)).isTrue();
+
+    assertThat(rig.passes()).isOne();
+    assertThat(rig.registry.compactionOf(rig.log.id()).compactedTo())
+        .isEqualTo(rig.log.internals().segments().active().baseOffset());
+  }
+
+  @Test
   void nothingIsCompactedBelowTheDirtyRatio() {
     CompactionRig rig = calm(CompactionConfig.ON.withDirtyRatioMin(1));
     assertThat(rig.start()).isTrue();

@@ -45,6 +45,18 @@ final class DiskThrottleTest {
     assertThat(rest()).isEqualTo(2_000);
   }
 
+  @Test
+  void aPieceWithoutAPauseOfItsOwnStillKeepsTheRate() {
+    pace.begins();
+    world.runFor(400);
+    pace.movedWithoutPause(0);
+    assertThat(rest()).isZero();
+
+    pace.movedWithoutPause(3_000);
+
+    assertThat(rest()).isEqualTo(2_600);
+  }
+
   private void piece(long ms, long bytes) {
     pace.begins();
     world.runFor(ms);

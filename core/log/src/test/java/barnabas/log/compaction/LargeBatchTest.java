@@ -142,7 +142,7 @@ final class LargeBatchTest {
     EpochHistory epochs = new EpochHistory(List.of());
     DiskFile file = folder.open(LogFiles.segment(LogWorld.LOG, 0));
     SegmentExtent facts = new SegmentExtent(0, (int) file.size(), end);
-    KeyScan keys = new KeyScan(CompactorSettings.DEFAULT, 0, end);
+    KeyScan keys = new KeyScan(CompactorSettings.DEFAULT, 0, end, facts.size());
     assertThat(
             keys.scan(
                 folder, new BatchCursor(file, facts, epochs), noneAborted(), Integer.MAX_VALUE))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,23 @@ final class OffsetMapTest {
     assertThat(put(map, "k3", 99)).isTrue();
     assertThat(latest(map, "k3")).isEqualTo(99);
     assertThat(latest(map, "k" + taken)).isEqualTo(-1);
+  }
+
+  @Test
+  void aMapGrowsUpToItsLimitAndLosesNoKey() {
+    OffsetMap map = new OffsetMap(20_000 * OffsetMap.SLOT_BYTES, 0.9, 1_000_000);
+    int taken = 0;
+    while (put(map, "k" + taken, taken)) {
+      taken++;
+    }
+
+    assertThat(taken).isEqualTo(18_000);
+    for (int i = 0; i < taken; i++) {
+      assertThat(latest(map, "k" + i)).isEqualTo(i);
+    }
+    BitSet offsets = new BitSet();
+    map.forEachOffset(offset -> offsets.set((int) offset));
+    assertThat(offsets.nextClearBit(0)).isEqualTo(taken).isEqualTo(offsets.length());
   }
 
   private static boolean put(OffsetMap map, String key, long offset) {

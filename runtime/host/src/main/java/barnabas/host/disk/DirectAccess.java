@@ -26,8 +26,7 @@ final class DirectAccess {
       return null;
     }
     try {
-      FileChannel direct =
-          FileChannel.open(name, mode, ExtendedOpenOption.DIRECT);
+      FileChannel direct = FileChannel.open(name, mode, ExtendedOpenOption.DIRECT);
       if (key.equals(keyOf(name))) {
         return direct;
       }

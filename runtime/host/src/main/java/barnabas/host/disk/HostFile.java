@@ -1,6 +1,5 @@
 package barnabas.host.disk;
 
-import java.nio.file.StandardOpenOption;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.SendableFile;
 import barnabas.world.Loop;
@@ -11,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -81,6 +81,9 @@ public final class Safeguards {
               "keep producer state when compacting",
               leavesOut("log.compaction.BatchCompaction", "left", "binarySearch", -1)),
           late(
+              "read a run with a latest record when compacting",
+              gives("log.compaction.BatchRuns", "retain", null)),
+          late(
               "sync compacted segments' names before the swap",
               leavesOut("log.file.SegmentSwap", "run", "sync", null),
               leavesOut("log.file.SegmentSwap", "finish", "sync", null)),
