@@ -20,29 +20,36 @@ final class HugePages {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
   private static final long PAGE_BYTES = 2 << 20;
+
+  /// The largest ordinary page of any processor.
+  private static final long SMALL_PAGE_BYTES = 64 << 10;
+
   private static final int MADV_DONTNEED = 4;
   private static final int MADV_HUGEPAGE = 14;
 
   private HugePages() {}
 
   /// A direct buffer, aligned to a block, that lives as long as the process. It is ordinary memory
-  /// where the system has no huge pages. The first call takes some tens of milliseconds.
+  /// if it is smaller than a huge page, or if the system has none. The first call takes some tens
+  /// of milliseconds.
   @SuppressWarnings("restricted")
   static ByteBuffer buffer(int bytes) {
     if (!"Linux".equals(System.getProperty("os.name"))) {
       return Folder.alignedBuffer(bytes);
     }
-    long size = Math.ceilDiv(bytes, PAGE_BYTES) * PAGE_BYTES;
+    boolean huge = bytes >= PAGE_BYTES;
+    long alignment = huge ? PAGE_BYTES : SMALL_PAGE_BYTES;
+    long size = Math.ceilDiv(bytes, alignment) * alignment;
     try {
       // Not by an Arena, which touches the memory before the kernel has the advice.
       MethodHandle allocate =
           CLibrary.link("aligned_alloc", FunctionDescriptor.of(ADDRESS, JAVA_LONG, JAVA_LONG));
 
-      var memory = (MemorySegment) allocate.invokeExact(PAGE_BYTES, size);
+      var memory = (MemorySegment) allocate.invokeExact(alignment, size);
       if (memory.address() == 0) {
         return Folder.alignedBuffer(bytes);
       }
-      if ((int) madvise().invokeExact(memory, size, MADV_HUGEPAGE) != 0) {
+      if (huge && (int) madvise().invokeExact(memory, size, MADV_HUGEPAGE) != 0) {
         LOG.debug("the kernel has no transparent huge pages");
       }
       return memory.reinterpret(bytes).fill((byte) 0).asByteBuffer();
@@ -57,7 +64,7 @@ final class HugePages {
     MemorySegment memory = MemorySegment.ofBuffer(buffer);
     // The advice applies to whole pages, which an ordinary buffer may share with other data.
     if (!"Linux".equals(System.getProperty("os.name"))
-        || (memory.address() | memory.byteSize()) % PAGE_BYTES != 0) {
+        || (memory.address() | memory.byteSize()) % SMALL_PAGE_BYTES != 0) {
       return;
     }
     try {

@@ -29,6 +29,19 @@ final class HugePagesTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void aBufferBeginsWhereAHugePageDoes() {
-    assertThat(HugePages.buffer(1 << 20).alignmentOffset(0, PAGE_BYTES)).isZero();
+    assertThat(HugePages.buffer(PAGE_BYTES).alignmentOffset(0, PAGE_BYTES)).isZero();
+  }
+
+  /// Memory that Linux has taken back reads as zeros.
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aBufferOfAnySlabSizeIsReturnedToTheSystem() {
+    for (int bytes : new int[] {128 << 10, PAGE_BYTES}) {
+      ByteBuffer buffer = HugePages.buffer(bytes).put(0, (byte) 1).put(bytes - 1, (byte) 1);
+
+      HugePages.discard(buffer);
+
+      assertThat(buffer).isEqualTo(ByteBuffer.allocate(bytes));
+    }
   }
 }
