@@ -9,6 +9,7 @@ import barnabas.record.RecordBatches;
 import barnabas.world.Countdown;
 import barnabas.world.Invariant;
 import barnabas.world.Loop;
+import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -167,9 +168,19 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     unsynced.forEach(tail -> tail.sync(Priority.BACKGROUND));
   }
 
-  /// Runs `task` once the readable records are in their files; possibly before this call returns.
-  void flush(Runnable task) {
-    Countdown left = new Countdown(unsynced.size(), task);
+  /// Runs `task` once the readable records are in their files, or fails `outcome` if the disk has
+  /// no space for them; possibly before this call returns.
+  void flush(Runnable task, Outcome<?> outcome) {
+    Countdown left =
+        new Countdown(
+            unsynced.size(),
+            () -> {
+              if (!state.isClosed() && unsynced.stream().anyMatch(SegmentTail::isStalled)) {
+                outcome.failed(new ResourceExhaustion.DiskFull(environment.disk().path()));
+              } else {
+                task.run();
+              }
+            });
     List.copyOf(unsynced).forEach(tail -> tail.flush(left::arrived));
   }
 

@@ -39,6 +39,10 @@ final class LogAppends {
     if (refusal != null) {
       return new AppendResult.Refused(refusal);
     }
+    if (environment.cache().isBlocked()) {
+      String reason = "the disk of " + environment.disk().path() + " makes no progress";
+      return new AppendResult.Refused(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, reason));
+    }
     int size = batches.remaining();
     if (size > state.settings().segmentBytes()) {
       String reason = size + " bytes exceed the segment size of " + state.settings().segmentBytes();

@@ -353,7 +353,7 @@ final class LogChanges {
 
   /// Resumes from the state recovered after a cut.
   void adopt(RecoveredLog recovered) {
-    segments.list().forEach(segments::close);
+    segments.list().forEach(segments::discard);
     segments.replace(recovered.segments());
     state.replace(recovered, environment.loop().nanos());
     snapshots.restart(recovered.checkpoint());

@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Set;
 
 /// The resources shared by one loop's logs in one directory: the disk, the journal writer, the
-/// write cache, the
-///
-/// open-file limit, the clock and the directory listener. Owned by that loop.
+/// write cache, the open-file limit, the clock and the directory listener. Owned by that loop.
 ///
 /// Each log has its own view, which is redirected when the log moves to another directory.
 public final class LogEnvironment {

@@ -3,6 +3,7 @@ package barnabas.log;
 import barnabas.log.cache.PinnedRange;
 import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.BlockCheck;
+import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
 import barnabas.log.producer.AbortedPageDamaged;
 import barnabas.wire.ErrorCode;
@@ -10,6 +11,7 @@ import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
 import barnabas.world.ReadableFile;
+import barnabas.world.ResourceExhaustion.DiskFull;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -97,15 +99,15 @@ final class LogReader {
     int from = range.position();
     int to = from + range.size();
     boolean cached = tail != null && to > tail.start() && environment.cache().mayPin();
-    state
-        .reads()
-        .record(environment.loop().nanos(), tail == null || !cached || from < tail.start());
+    state.reads().record(environment.loop().nanos(), tail == null || from < tail.start());
     if (tail != null && cached) {
       List<Payload> parts = tail.pin(Math.max(from, tail.start()), to).payloads();
       if (from < tail.start()) {
         parts.addFirst(segment.file().slice(from, tail.start() - from));
       }
       result.accept(new ReadResult.Batches(Payload.of(parts), range.nextOffset()));
+    } else if (tail != null && to > tail.flushedBytes() && tail.isStalled()) {
+      result.accept(refused(new DiskFull(environment.disk().path())));
     } else if (tail != null && to > tail.flushedBytes()) {
       var flushed =
           new ReadPlan.Request(
@@ -117,6 +119,8 @@ final class LogReader {
     }
   }
 
+  /// Blocks that are verified are read only for their batches' positions, from the cache if
+  /// possible. Other blocks are read from the file, since a good cached copy says nothing about it.
   private void check(
       Segment segment,
       int from,
@@ -124,13 +128,16 @@ final class LogReader {
       ReadPlan.Request wanted,
       Consumer<ReadResult> result,
       int rounds) {
-    List<BlockCheck.Block> blocks = BlockCheck.Block.from(segment.blocks().table(), from, to + 1);
+    BlockTable table = segment.blocks().table();
+    List<BlockCheck.Block> blocks = BlockCheck.Block.from(table, from, to + 1);
+    boolean verified = blocks.stream().allMatch(block -> table.verified(block.index()));
     SegmentTail tail = segment.tail();
     int end = blocks.getLast().end();
+    int cachedFrom = tail == null ? end : verified ? tail.start() : tail.flushedBytes();
     PinnedRange cached =
-        tail == null || end <= tail.start()
+        tail == null || end <= cachedFrom
             ? null
-            : tail.pin(Math.max(tail.start(), blocks.getFirst().position()), end);
+            : tail.pin(Math.max(cachedFrom, blocks.getFirst().position()), end);
     ReadableFile bytes = cached == null ? segment.file() : cached.after(segment.file());
     Runnable unpin = cached == null ? () -> {} : cached::release;
     BlockCheck check = new BlockCheck(bytes, state.id(), segment.baseOffset(), segments.epochs());
@@ -141,7 +148,9 @@ final class LogReader {
         Outcome.of(
             found -> {
               unpin.run();
-              if (segment.isOpen()) {
+              boolean doubted =
+                  verified && !blocks.stream().allMatch(block -> table.verified(block.index()));
+              if (segment.isOpen() && !doubted) {
                 found.forEach(block -> block.damages().forEach(this::report));
                 found.reversed().forEach(segment::found);
               }

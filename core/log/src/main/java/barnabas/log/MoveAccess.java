@@ -126,7 +126,8 @@ public final class MoveAccess {
     if (exclusive) {
       environment.disk().run(environment.loop(), lane, nextPieces(bytesMax, planner), outcome);
     } else {
-      queue.flush(() -> segments.runByName(lane, () -> nextPieces(bytesMax, planner), outcome));
+      queue.flush(
+          () -> segments.runByName(lane, () -> nextPieces(bytesMax, planner), outcome), outcome);
     }
   }
 
@@ -287,7 +288,7 @@ public final class MoveAccess {
   /// Switches the paused log to the copy, in the directory of `target`.
   public void adopt(RecoveredLog copy, LogEnvironment target) {
     requireExclusive();
-    segments.list().forEach(segments::close);
+    segments.list().forEach(segments::discard);
     environment.moveTo(target);
     changes.adopt(copy);
   }

@@ -264,7 +264,8 @@ public final class PartitionLog {
                 },
                 Outcome.of(found -> outcome.done(located(found)), outcome::failed));
           }
-        });
+        },
+        outcome);
   }
 
   private Found located(TimestampSearch.Hit hit) {

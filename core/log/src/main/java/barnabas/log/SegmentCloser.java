@@ -52,7 +52,7 @@ final class SegmentCloser implements OpenSegmentFiles.Owner {
       roller.forget(old);
       queue.forget(old);
       snapshots.forget(old);
-      segments.close(old);
+      segments.discard(old);
       bases.add(old.baseOffset());
     }
     if (!bases.isEmpty()) {

@@ -79,7 +79,7 @@ public final class SegmentReplacement {
                 done -> {
                   if (done && segments.hasInOrder(old)) {
                     segments.swap(old, copy).learn(times);
-                    old.forEach(segments::close);
+                    old.forEach(segments::discard);
                   }
                   segments.gate().swapped();
                   closer.deleteBeforeStart();

@@ -1,5 +1,6 @@
 package barnabas.log;
 
+import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
@@ -298,10 +299,18 @@ public final class Segments {
                 loaded -> opened(added, loaded, asking), cause -> notOpened(added, cause, asking)));
   }
 
-  /// Closes a segment's file, if it is open. Its data must be synced or no longer needed.
+  /// Closes the file of a segment that stays in the log, if it is open.
   void close(Segment segment) {
-    if (segment.isOpen()) {
+    SegmentTail tail = segment.tail();
+    Invariant.check(
+        tail == null || tail.isSynced(), "a segment must be synced when it closes", log);
+    discard(segment);
+  }
 
+  /// Closes the file of a segment that is deleted, replaced or offline, and drops its cached bytes.
+  /// The journal may then overwrite its copy of them.
+  void discard(Segment segment) {
+    if (segment.isOpen()) {
       segment.close();
       environment.segmentFiles().closed(segment);
     }
@@ -310,7 +319,7 @@ public final class Segments {
   /// Closes all files, and prevents opening any more.
   void closeAll() {
     closed = true;
-    list().forEach(this::close);
+    list().forEach(this::discard);
   }
 
   /// Replaces adjacent segments with a new one. The caller must close the old ones.

@@ -1,5 +1,6 @@
 package barnabas.broker.session;
 
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -137,7 +138,7 @@ final class FrameReader {
 
   /// Begins with the [#unread] bytes of another reader.
   void beginWith(ByteBuffer unread) {
-    assert chunk == null : "bytes were received before the earlier ones";
+    Invariant.check(chunk == null, "inherited bytes must precede received ones", this);
     if (unread.hasRemaining()) {
       chunk = pool.take(unread.remaining());
       chunk.bytes.put(unread);

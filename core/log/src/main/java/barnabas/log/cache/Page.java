@@ -11,10 +11,10 @@ public final class Page {
   /// The contiguous memory that the page is a part of; null if it was allocated alone.
   final PagePool.@Nullable Slab slab;
 
-  /// The number of tails and journal writers that store bytes in it.
+  /// The number of tails, flushes and journal writers that hold bytes in it.
   int owners;
 
-  /// The number of responses and disk tasks that read from it.
+  /// The number of responses and block checks that read from it.
   int readers;
 
   Page(ByteBuffer bytes, PagePool.@Nullable Slab slab) {

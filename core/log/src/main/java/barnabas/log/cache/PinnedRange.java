@@ -1,6 +1,7 @@
 package barnabas.log.cache;
 
 import barnabas.wire.Payload;
+import barnabas.world.Invariant;
 import barnabas.world.ReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,9 +15,14 @@ public final class PinnedRange {
   private final int position;
   private final List<Page> pages;
   private final List<ByteBuffer> parts;
+  private final boolean ofFlush;
+  private boolean released;
 
   /// @param extents hold the segment's bytes from `position` to `end`
-  PinnedRange(PagePool pool, List<Extent> extents, int position, int end) {
+  /// @param ofFlush a flush holds its pages as an owner, so that the limit on pinned bytes counts
+  ///   only readers
+  PinnedRange(PagePool pool, List<Extent> extents, int position, int end, boolean ofFlush) {
+    this.ofFlush = ofFlush;
     this.pool = pool;
     this.position = position;
     this.pages = new ArrayList<>(extents.size());
@@ -24,7 +30,11 @@ public final class PinnedRange {
     for (Extent extent : extents) {
       int from = Math.max(position, extent.position);
       int length = Math.min(end, extent.end()) - from;
-      pool.pin(extent.page);
+      if (ofFlush) {
+        pool.share(extent.page);
+      } else {
+        pool.pin(extent.page);
+      }
       pages.add(extent.page);
       parts.add(extent.page.bytes().slice(extent.index + from - extent.position, length));
     }
@@ -48,7 +58,9 @@ public final class PinnedRange {
   /// Callable on any loop, once.
   public void release() {
     if (pool.loop().current()) {
-      pages.forEach(pool::unpin);
+      Invariant.check(!released, "a pinned range must be released once", pool);
+      released = true;
+      pages.forEach(ofFlush ? pool::release : pool::unpin);
     } else {
       pool.loop().post(this::release);
     }

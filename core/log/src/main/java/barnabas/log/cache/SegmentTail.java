@@ -41,6 +41,7 @@ public final class SegmentTail {
 
   private int lastFlushBytes;
   private boolean flushing;
+  private boolean stalled;
   private boolean closed;
 
   /// @param position the size of the file, which is synced
@@ -124,8 +125,8 @@ public final class SegmentTail {
     schedule();
   }
 
-  /// Flushes urgently, then runs `task`; also if the tail is closed first. Possibly before this
-  /// call returns.
+  /// Flushes urgently, then runs `task`; also if the tail is closed or [stalled][#isStalled] first.
+  /// Possibly before this call returns.
   public void flush(Runnable task) {
     flush(Priority.URGENT);
     await(new Waiter(end, false, task));
@@ -162,18 +163,27 @@ public final class SegmentTail {
     return flushed == end;
   }
 
+  /// Whether its flush waits for free disk space.
+  public boolean isStalled() {
+    return stalled;
+  }
+
   public boolean isSynced() {
     return synced == end;
   }
 
   /// Pins the cached bytes from one position to a later one.
   public PinnedRange pin(int from, int to) {
+    return pin(from, to, false);
+  }
+
+  private PinnedRange pin(int from, int to, boolean ofFlush) {
     Invariant.ordered(start, from, "pinned bytes must be cached", this);
     Invariant.ordered(from, to, "a pinned range must not be negative", this);
     Invariant.ordered(to, end, "pinned bytes must have been appended", this);
     List<Extent> holding =
         from == to ? List.of() : extents.subList(indexOf(from), indexOf(to - 1) + 1);
-    return new PinnedRange(cache.pool(), holding, from, to);
+    return new PinnedRange(cache.pool(), holding, from, to, ofFlush);
   }
 
   /// Drops all bytes, flushed or not. A flush that is in progress continues.
@@ -216,7 +226,7 @@ public final class SegmentTail {
     return new Flush(
         this,
         file.slice(flushed, to - flushed),
-        pin(flushed, to),
+        pin(flushed, to, true),
         to == end ? endOffset : flushedOffset,
         uncached,
         syncs || !(whole || uncached));
@@ -226,6 +236,7 @@ public final class SegmentTail {
   void flushed(Flush flush) {
     Invariant.check(flushing, "a flush must end once", this);
     flushing = false;
+    stalled = false;
     if (closed) {
       return;
     }
@@ -246,7 +257,9 @@ public final class SegmentTail {
 
   void stalled() {
     if (!closed) {
+      stalled = true;
       owner.stalled();
+      notifyWaiters();
     }
   }
 
@@ -336,7 +349,8 @@ public final class SegmentTail {
   }
 
   private boolean isOver(Waiter waiter) {
-    return closed || (waiter.synced ? synced : flushed) >= waiter.position;
+    return closed
+        || (waiter.synced ? synced >= waiter.position : stalled || flushed >= waiter.position);
   }
 
   @Override

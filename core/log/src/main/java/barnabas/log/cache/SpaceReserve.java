@@ -31,6 +31,9 @@ final class SpaceReserve {
 
   private boolean exhausted;
 
+  /// The share as the lane's tasks know it. Owned by the lane.
+  private long laneShareBytes;
+
   SpaceReserve(Loop loop, Disk disk) {
     this.loop = loop;
     this.disk = disk;
@@ -61,11 +64,11 @@ final class SpaceReserve {
             outcome::failed));
   }
 
-  /// Frees space for a write, and more while the write finds the disk full: another writer may have
-  /// taken it.
+  /// Frees space from this loop's share while a write finds the disk full: another writer may take
+  /// what is freed. The shares of other loops stay, since their appends count on them.
   ///
   /// @param write returns false if the disk is full
-  /// @param outcome receives false if the whole reserve was not enough
+  /// @param outcome receives false if the whole share was not enough
   void spend(int bytes, Disk.Task<Boolean> write, Outcome<Boolean> outcome) {
     long stepBytes = bytes + 2L * Folder.BLOCK_BYTES;
     if (spentBytes == 0) {
@@ -79,10 +82,11 @@ final class SpaceReserve {
         folder -> {
           long total = 0;
           while (true) {
-            long freed = shrink(folder, stepBytes);
-            total += freed;
             boolean written = write.run(folder);
-            if (written || freed == 0) {
+            long freed = written ? 0 : shrink(folder, Math.min(stepBytes, laneShareBytes));
+            laneShareBytes -= freed;
+            total += freed;
+            if (freed == 0) {
               return new Spent(total, written);
             }
           }
@@ -102,7 +106,7 @@ final class SpaceReserve {
             outcome::failed));
   }
 
-  private static long extend(Folder folder, long bytes) throws IOException {
+  private long extend(Folder folder, long bytes) throws IOException {
     DiskFile file = folder.open(LogFiles.RESERVE);
     try {
       long size = file.size();
@@ -112,6 +116,7 @@ final class SpaceReserve {
         file.resize(size);
         throw cause;
       }
+      laneShareBytes += bytes;
       return bytes;
     } finally {
       file.close();

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// the memory, the tails that have been dirty longest are flushed. Flushed bytes stay for readers
 /// until their memory is needed, or for a few seconds.
 public final class WriteCache {
-  private static final long WINDOW_NANOS = 2_000_000_000L;
   private static final long TRIM_MS = 5_000;
   private static final long KEPT_NANOS = 10_000_000_000L;
+  private static final long BLOCKED_NANOS = 20_000_000_000L;
 
   /// The reserve grows by at most this many full tails at a time, unless one append needs more.
   private static final int GROWTH_TAILS_MAX = 4;
@@ -34,6 +34,7 @@ public final class WriteCache {
   private final Loop loop;
   private final CacheSettings settings;
   private final PagePool pool;
+  private final FlushRate rate;
   private final SpaceReserve reserve;
   private final Flusher flusher;
   private final Meter.Counter waits;
@@ -52,11 +53,8 @@ public final class WriteCache {
   private long dirtyBytes;
   private long evictableBytes;
 
-  /// The bytes flushed since `windowNanos`, and the rate in the window before that.
-  private long windowBytes;
-
-  private long windowNanos;
-  private double bytesPerSecond;
+  /// When appends began to wait, or the last of them was admitted.
+  private long progressNanos;
 
   /// The page that small extents are taken from, and how much of it is taken.
   private @Nullable Page shared;
@@ -75,17 +73,18 @@ public final class WriteCache {
       Disk disk,
       CacheSettings settings,
       PagePool pool,
+      FlushRate rate,
       Meter meter,
       Consumer<IOException> failed) {
     this.loop = loop;
     this.settings = settings;
     this.pool = pool;
+    this.rate = rate;
     this.failed = failed;
     this.waits = meter.counter("log_cache_waits", "directory", disk.path());
     this.flushedBytes = meter.counter("log_cache_flushed_bytes", "directory", disk.path());
     this.reserve = new SpaceReserve(loop, disk);
     this.flusher = new Flusher(loop, disk, settings.flushBytes(), reserve, this::victim, failed);
-    this.windowNanos = loop.nanos();
     pool.onRelease(this::resumeSoon);
   }
 
@@ -109,10 +108,19 @@ public final class WriteCache {
       }
       return true;
     }
+    if (waiting.isEmpty()) {
+      progressNanos = loop.nanos();
+    }
     waiting.put(waiter, bytes);
     waits.add(1);
     resumeSoon();
     return false;
+  }
+
+  /// Whether appends have waited long without progress. Further ones must be refused: a request
+  /// that times out leaves its bytes in the queue, where no limit counts them.
+  public boolean isBlocked() {
+    return !waiting.isEmpty() && loop.nanos() - progressNanos >= BLOCKED_NANOS;
   }
 
   /// Removes a waiter that has nothing to append any more.
@@ -140,10 +148,9 @@ public final class WriteCache {
     return flusher;
   }
 
-  /// Whether the page cache would keep this loop's flushes for minutes.
+  /// Whether the page cache would keep the directory's flushes for minutes.
   boolean isWrittenSlowly() {
-    endWindowIfDue();
-    return bytesPerSecond < settings.pageCacheBytesPerSecond();
+    return rate.isSlow(loop.nanos());
   }
 
   /// An extent for a tail that is expected to grow by so many bytes. A whole page is placed so that
@@ -205,8 +212,7 @@ public final class WriteCache {
 
   void flushed(SegmentTail tail, int bytes) {
     flushedBytes.add(bytes);
-    endWindowIfDue();
-    windowBytes += bytes;
+    rate.add(bytes, loop.nanos());
     closed(tail, bytes);
     if (!tail.isFlushed()) {
       dirty.add(tail);
@@ -235,15 +241,6 @@ public final class WriteCache {
       evict(evictable.getFirst());
     }
     return pool.ownedBytes() <= limit && !pool.awaitsSlab();
-  }
-
-  private void endWindowIfDue() {
-    long nanos = loop.nanos() - windowNanos;
-    if (nanos >= WINDOW_NANOS) {
-      bytesPerSecond = windowBytes * 1e9 / nanos;
-      windowBytes = 0;
-      windowNanos += nanos;
-    }
   }
 
   private boolean isShortOfMemory() {
@@ -295,6 +292,7 @@ public final class WriteCache {
         return;
       }
       waiting.remove(first.getKey());
+      progressNanos = loop.nanos();
       resumed = first.getKey();
       first.getKey().resume();
       resumed = null;

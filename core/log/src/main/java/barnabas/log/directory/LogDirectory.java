@@ -1,5 +1,6 @@
 package barnabas.log.directory;
 
+import barnabas.log.cache.FlushRate;
 import barnabas.log.cache.PagePool;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.file.Checkpoint;
@@ -49,6 +50,7 @@ public final class LogDirectory {
   private final Loop loop;
   private final LogDirectorySettings settings;
   private final Journal journal;
+  private final FlushRate flushRate;
   private final Compactor compactor;
   private final boolean clean;
   private final Randomness randomness;
@@ -104,6 +106,7 @@ public final class LogDirectory {
       }
     }
     this.journal = new Journal(from.journal(), disk, loop, settings.journal(), meter);
+    this.flushRate = new FlushRate(settings.cache(), loop.nanos());
     this.compactor =
         new Compactor(
             loop, settings.compactor(), () -> List.copyOf(registries), meter, disk.path());
@@ -195,7 +198,15 @@ public final class LogDirectory {
         () -> {
           LogRegistry registry =
               new LogRegistry(
-                  new Inbox(), owner, disk, writer, pool, new Jitter(seed), meter, settings);
+                  new Inbox(),
+                  owner,
+                  disk,
+                  writer,
+                  pool,
+                  flushRate,
+                  new Jitter(seed),
+                  meter,
+                  settings);
           loop.post(() -> keep(registry));
           made.accept(registry);
         });

@@ -7,6 +7,7 @@ import barnabas.log.LogEnvironment;
 import barnabas.log.LogListener;
 import barnabas.log.LogSettings;
 import barnabas.log.PartitionLog;
+import barnabas.log.cache.FlushRate;
 import barnabas.log.cache.PagePool;
 import barnabas.log.cache.WriteCache;
 import barnabas.log.compaction.CompactionPass;
@@ -65,6 +66,7 @@ public final class LogRegistry {
       Disk disk,
       JournalWriter journal,
       PagePool pool,
+      FlushRate flushRate,
       Randomness randomness,
       Meter meter,
       LogDirectorySettings settings) {
@@ -78,7 +80,7 @@ public final class LogRegistry {
             loop,
             disk,
             journal,
-            new WriteCache(loop, disk, settings.cache(), pool, meter, this::failed),
+            new WriteCache(loop, disk, settings.cache(), pool, flushRate, meter, this::failed),
             randomness,
             settings.filesMax(),
             settings.retentionDelayMs(),

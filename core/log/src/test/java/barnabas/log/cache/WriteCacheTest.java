@@ -2,6 +2,7 @@ package barnabas.log.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.directory.LogWorld;
@@ -15,6 +16,8 @@ import barnabas.sim.ports.SimTuning;
 import barnabas.wire.Payload;
 import barnabas.world.FileSlice;
 import barnabas.world.Folder;
+import barnabas.world.Outcome;
+import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,6 +123,18 @@ final class WriteCacheTest {
   }
 
   @Test
+  void aSuspectedBlockIsCheckedInItsFileThoughItIsCached() throws IOException {
+    w.records(0, 1_000);
+    appendAll(10, 3_000);
+    w.checkpoint();
+    w.medium().flipBit(SEGMENT, 1_000, 2);
+
+    w.onLoop(() -> w.log.suspect(1));
+
+    assertThat(w.read(1, 100, Long.MAX_VALUE, true)).isInstanceOf(ReadResult.Refused.class);
+  }
+
+  @Test
   void appendsWaitWhileTheCacheIsFull() {
     w.medium().faults(op -> isSegmentWrite(op) ? new DiskFaults.Slow(5_000_000_000L) : Fault.NONE);
 
@@ -215,6 +230,59 @@ final class WriteCacheTest {
     w.until(() -> w.log.acceptsAppends());
     assertThat(w.appendSynced("third")).isEqualTo(2);
     assertThat(w.heard).contains("undone 2").doesNotContain("failed");
+  }
+
+  @Test
+  void aFullCacheStaysReadableWhileItsFlushesAreStalled() {
+    w.medium().faults(op -> isSegmentWrite(op) ? new DiskFaults.Slow(1_000_000_000L) : Fault.NONE);
+    appendAll(60, 3_000);
+    w.medium().capacity(0);
+    w.checkpoint();
+
+    assertThat(w.records(0, 10_000)).hasSize(61);
+  }
+
+  @Test
+  void aStalledFlushLeavesTheReserveOfOtherLoops() throws IOException {
+    var other = new SpaceReserve(w.loop(), w.registry.disk());
+    w.onLoop(() -> other.grow(100_000, 0, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.until(() -> other.usableBytes() > 0);
+    w.medium().capacity(0);
+
+    w.checkpoint();
+
+    assertThat(w.medium().size(LogFiles.RESERVE)).isEqualTo(100_000);
+  }
+
+  @Test
+  void aTimestampLookupFailsWhileItsFlushIsStalled() {
+    w.medium().capacity(0);
+    List<IOException> failures = new ArrayList<>();
+
+    w.onLoop(() -> w.log.findTimestamp(0, Long.MAX_VALUE, Outcome.of(_ -> {}, failures::add)));
+    w.until(() -> !failures.isEmpty());
+
+    assertThat(failures).singleElement().isInstanceOf(ResourceExhaustion.DiskFull.class);
+    assertThat(w.heard).doesNotContain("failed");
+  }
+
+  @Test
+  void appendsAreRefusedAfterTheCacheHasBeenBlockedForLong() {
+    w.medium().faults(op -> isSegmentWrite(op) ? new DiskFaults.Slow(60_000_000_000L) : Fault.NONE);
+    for (int i = 1; i <= 150; i++) {
+      w.append(LogWorld.value(i, 3_000));
+    }
+    w.world.runFor(25_000);
+
+    AppendResult late = w.result(LogWorld.batch(151, 0, 0, "late"));
+
+    assertThat(late)
+        .isInstanceOfSatisfying(
+            AppendResult.Refused.class,
+            refused -> assertThat(refused.refusal().reason()).contains("makes no progress"));
+    w.medium().faults(this::watch);
+    w.until(() -> w.log.syncedOffset() == 151);
+    assertThat(w.appendSynced("after")).isEqualTo(151);
   }
 
   @Test
