@@ -6,17 +6,83 @@
 letter=ü
 [ ${#letter} -eq 1 ] || export LC_ALL=C.UTF-8
 
-common_flags=(-XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=error:stderr
+base_flags=(-XX:-UsePerfData -Xlog:disable -Xlog:all=error:stderr
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+common_flags=(-XX:+UseSerialGC "${base_flags[@]}")
 # The optimizing compiler inlines less than usual, which saves more than half of its work. Otherwise it takes half of the CPU
 # in a broker's first minute, and while clients wait for a fail-over of 10,000 partitions.
 # AES-GCM must not wait: only that compiler uses the processor's instructions for it, which are fifty times as fast.
 compiler_flags=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
   -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01')
-# A small young generation leaves the heap to the partitions.
 # Without trimming, the C library keeps the memory that the JIT compiler has freed.
-broker_flags=("${common_flags[@]}" "${compiler_flags[@]}" -Xms48m -Xmx128m -XX:MaxNewSize=20m -XX:MaxDirectMemorySize=512m
+broker_flags=("${base_flags[@]}" "${compiler_flags[@]}" -Xms48m
   -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=60000 -Djdk.nio.maxCachedBufferSize=262144)
+# A start-up cache that is made with these serves both collectors, and any heap below 32 GiB.
+training_flags=("${broker_flags[@]}" -XX:+UseSerialGC -Xmx128m -XX:MaxNewSize=20m)
+# By its own defaults, G1 grows the heap to five times its use to save a little CPU time, and lets garbage fill it. It returns
+# memory after a marking cycle, which an idle broker would never start. Objects that outlive a request live long, so
+# they are not copied again and again. When direct memory is short, the JDK calls System.gc(): that must not stop all threads.
+g1_flags=(-XX:+UseG1GC -XX:MaxGCPauseMillis=10 -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40
+  -XX:G1PeriodicGCInterval=120000 -XX:MaxTenuringThreshold=1 -XX:+ExplicitGCInvokesConcurrent)
+
+# Sets `memory_mib` to the machine's memory, or to the lowest limit of this process's cgroup (v1 or v2) and its
+# ancestors. Uses only builtins: each process that is spawned adds a millisecond or two to every start.
+#   find_memory [FOLDER_WITH_PROC_AND_SYS]
+find_memory() {
+  local root=${1:-} name number controllers group top file
+  # As barnabas.host.os.MemoryLimit assumes where there is no /proc.
+  memory_mib=8192
+  if [ -r "$root/proc/meminfo" ] && read -r name number _ <"$root/proc/meminfo" && [ "$name" = MemTotal: ]; then
+    memory_mib=$((number >> 10))
+  fi
+  [ -r "$root/proc/self/cgroup" ] || return 0
+  while IFS=: read -r _ controllers group; do
+    case ,$controllers, in
+      ,,) top=$root/sys/fs/cgroup ;;
+      *,memory,*) top=$root/sys/fs/cgroup/$controllers ;;
+      *) continue ;;
+    esac
+    # A container may have its own group mounted at the top, and none of the folders below.
+    group=${group%/}/
+    while [[ $group = */* ]]; do
+      group=${group%/*}
+      for file in "$top$group"/memory.{max,high,limit_in_bytes}; do
+        # Without a limit it is the word max or, in version 1, some number near 2^63.
+        if [ -r "$file" ] && read -r number <"$file" && [[ $number && $number != *[!0-9]* ]] &&
+          ((${#number} < 19 && number >> 20 < memory_mib)); then
+          memory_mib=$((number >> 20))
+        fi
+      done
+    done
+  done <"$root/proc/self/cgroup"
+}
+
+# Appends a broker's heap, direct memory and collector to `flags`, for `memory_mib` and the user's options. ADR 22 has
+# the reasons. A small young generation leaves the heap to the partitions, and keeps the resident memory low.
+#   add_sizes OPTIONS
+add_sizes() {
+  local all="$1 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+  local heap=$((memory_mib / 8)) direct=$((memory_mib < 768 ? memory_mib - 256 : memory_mib < 16384 ? 512 : memory_mib / 32))
+  heap=$((heap < 128 ? 128 : heap > 8192 ? 8192 : heap))
+  direct=$((direct < 256 ? 256 : direct > 2048 ? 2048 : direct))
+  flags+=("-Xmx${heap}m" "-XX:MaxNewSize=$((heap < 2560 ? 20 : heap / 128))m")
+  [[ $all = *MaxDirectMemorySize* ]] || flags+=("-XX:MaxDirectMemorySize=${direct}m" "-Dbarnabas.direct.mib=$direct")
+  if [[ $all = *-X* && $all =~ .*(-Xmx|MaxHeapSize=)([0-9]+)([kKmMgGtT]?) ]]; then
+    heap=$((10#${BASH_REMATCH[2]}))
+    case ${BASH_REMATCH[3]} in
+      '') heap=$((heap >> 20)) ;;
+      [kK]) heap=$((heap >> 10)) ;;
+      [gGtT]) heap=$((heap << 10)) ;;
+    esac
+  fi
+  if [[ $all = *-XX:+Use* && $all =~ -XX:\+Use(Serial|G1|Parallel|Z|Shenandoah)GC ]]; then
+    return 0
+  elif [[ $heap -ge 256 && $all != *-XX:-UseG1GC* ]]; then
+    flags+=("${g1_flags[@]}")
+  else
+    flags+=(-XX:+UseSerialGC)
+  fi
+}
 
 # Sorts the jars by byte order in any locale: the start-up cache is valid for one order only.
 class_path() {
@@ -54,7 +120,7 @@ make_cache() {
   local scratch status=0
   scratch=$(mktemp -d)
   : >"$1"
-  record_cache "$lib/broker.aot" "$1" "$java" -XX:AOTCacheOutput="$lib/broker.aot" "${broker_flags[@]}" \
+  record_cache "$lib/broker.aot" "$1" "$java" -XX:AOTCacheOutput="$lib/broker.aot" "${training_flags[@]}" \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining \
     -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" -Dbarnabas.sql="$lib/sql" \
     -cp "$(class_path)" barnabas.tools.TrainingRun "$scratch/data" || status=$?
@@ -73,7 +139,7 @@ make_sql_caches() (
   : >"$1"
   [ ! -e "$lib/broker.aot" ] || cache=(-XX:AOTCache="$lib/broker.aot")
   # Without variables, which may hold the settings of another broker.
-  env -i LC_ALL=C.UTF-8 "$java" "${broker_flags[@]}" ${cache[@]+"${cache[@]}"} -XX:TieredStopAtLevel=1 -cp "$(class_path)" \
+  env -i LC_ALL=C.UTF-8 "$java" "${training_flags[@]}" ${cache[@]+"${cache[@]}"} -XX:TieredStopAtLevel=1 -cp "$(class_path)" \
     barnabas.host.Main --override listeners=PLAINTEXT://127.0.0.1:0 --override log.dirs="$scratch/data" >>"$1" 2>&1 </dev/null &
   broker=$!
   until [ -n "$address" ]; do
@@ -147,9 +213,12 @@ add_options() {
   if [[ $all =~ -Xms([0-9]+)[mM] ]] && [ "${BASH_REMATCH[1]}" -le 128 ]; then fitting=${BASH_REMATCH[0]}; fi
   for flag in "${flags[@]}"; do
     case $flag in
-      -XX:+UseSerialGC | -XX:AOT*) [[ $all =~ $collector ]] && continue ;;
+      -XX:+UseSerialGC) [[ $all =~ $collector ]] && continue ;;
+      -XX:AOT*) [[ $all =~ -XX:\+Use(Parallel|Z|Shenandoah)GC ]] && continue ;;
       -Xmx*) [[ ${all/"$fitting"/} =~ $heap ]] && continue ;;
       -XX:MaxNewSize=*) [[ $all =~ $collector|$heap|-Xmn|New(Size|Ratio) ]] && continue ;;
+      -XX:M??HeapFreeRatio=*) [[ $all = *HeapFreeRatio* ]] && continue ;;
+      -XX:MaxTenuringThreshold=*) [[ $all = *TenuringThreshold* ]] && continue ;;
       -Xms*) [[ $all =~ $small_or_begun ]] && continue ;;
     esac
     kept+=("$flag")
@@ -176,7 +245,7 @@ add_security_options() {
 
 # Replaces this process with the JVM that runs the command.
 launch() {
-  local flags=(-Dbarnabas.command="$command") screens='' stream release launcher=$0
+  local flags=(-Dbarnabas.command="$command") screens='' stream release launcher=$0 memory_mib
   [ -r "$lib/release" ] && read -r release <"$lib/release" && flags+=(-Dbarnabas.release="$release")
   [ -e "$lib/broker.aot" ] && flags+=(-XX:AOTCache="$lib/broker.aot" -XX:AOTMode=auto)
   # Packages have the codecs' native libraries as files, since /tmp may be mounted noexec.
@@ -192,7 +261,9 @@ launch() {
     [[ $launcher = /* ]] || launcher=$PWD/${launcher#./}
     flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher" -Dbarnabas.connect="$lib/connect"
       -Dbarnabas.sql="$lib/sql")
+    find_memory
     # Kafka's users set the heap by the first of these variables.
+    add_sizes "${KAFKA_HEAP_OPTS:-} ${BARNABAS_OPTS:-}"
     add_options "${KAFKA_HEAP_OPTS:-}" "${BARNABAS_OPTS:-}"
     exec "$java" "${flags[@]}" -cp "$(class_path)" barnabas.host.Main "$@"
   fi

@@ -16,7 +16,7 @@ Each case runs against a process of its own; a producer and a consumer must be s
 Required of each: the process survives, nothing is left half done (a client gets a response or is closed), resident memory
 stays below BUDGET_MIB (LARGE_BUDGET_MIB in the last case), and afterwards a record is written and read within SERVED_S.
 
-  usage: endless.py [case...]    all cases if none is named; HEAP=64m for another heap than the launcher's
+  usage: endless.py [case...]    all cases if none is named; HEAP=64m for another heap than 128 MiB
 """
 
 import os

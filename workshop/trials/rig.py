@@ -40,6 +40,8 @@ def percentile(sorted_values, share):
 
 
 COUNTED = "-XX:NativeMemoryTracking=summary"
+# The trials' memory budgets are for the sizes of a machine with 1 GiB. KAFKA_HEAP_OPTS replaces them.
+SMALL_MACHINE = "-Xmx128m -XX:MaxNewSize=20m -XX:MaxDirectMemorySize=512m"
 
 
 def apache(settings, port):
@@ -105,6 +107,7 @@ class Broker:
         if self.files_max:
             command = ["prlimit", f"--nofile={self.files_max}"] + command
         environment = dict(os.environ, BARNABAS_OPTS=f"{os.environ.get('BARNABAS_OPTS', '')} {self.options}")
+        environment.setdefault("KAFKA_HEAP_OPTS", SMALL_MACHINE)
         began = time.monotonic()
         with self.output.open("ab") as output:
             self.process = subprocess.Popen(command, stdout=output, stderr=output, env=environment)

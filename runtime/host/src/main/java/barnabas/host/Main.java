@@ -8,6 +8,7 @@ import barnabas.host.config.ListenerSetting;
 import barnabas.host.config.Membership;
 import barnabas.host.config.QuorumKeys;
 import barnabas.host.config.ServerSettings;
+import barnabas.host.config.Sizes;
 import barnabas.host.config.StartRefused;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
@@ -224,6 +225,8 @@ public final class Main {
             + String.join(", ", listeners)
             + "\n  keeps data  in "
             + String.join(", ", settings.directories().stream().map(Object::toString).toList())
+            + "\n  uses up to  "
+            + Sizes.of(settings).description()
             + metricsLine(server)
             + (membership.cluster().broker()
                 ? whatToTry(listeners.getFirst(), settings.listeners().getFirst())

@@ -3,9 +3,9 @@ package barnabas.host;
 import barnabas.host.config.ClusterRole;
 import barnabas.host.config.GivenSettings;
 import barnabas.host.config.ListenerSetting;
-import barnabas.host.config.NodeConfiguration;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.config.Setting;
+import barnabas.host.config.Sizes;
 import barnabas.host.config.StartRefused;
 import barnabas.host.disk.FolderCheck;
 import barnabas.host.os.MemoryLimit;
@@ -182,7 +182,7 @@ final class StartCheck {
 
   private List<String> folders() throws StartRefused {
     var wanted = new Identity.Wanted(settings.clusterId(), settings.nodeId());
-    long freshBytes = NodeConfiguration.logs(settings, 1).journal().ringBytesMin() + METADATA_BYTES;
+    long freshBytes = Sizes.of(settings).newJournalBytes() + METADATA_BYTES;
     List<String> lines = new ArrayList<>();
     for (Path folder : settings.directories()) {
       try {
@@ -198,15 +198,18 @@ final class StartCheck {
 
   private List<String> limits() {
     long allowedBytes = MemoryLimit.bytes();
+    Sizes sizes = Sizes.of(settings);
     ConnectionLimits connections = settings.connectionLimits();
     return List.of(
         "heap %s; requests and responses %s each; %s"
             .formatted(
-                size(Runtime.getRuntime().maxMemory()),
-                size(NodeConfiguration.requestBytesMax(settings)),
+                size(sizes.heapBytes()),
+                size(sizes.requestBytes()),
                 allowedBytes == Long.MAX_VALUE
                     ? "the system sets no limit"
                     : "the system allows this process " + size(allowedBytes)),
+        "write cache %s; journal %s in each log directory"
+            .formatted(size(sizes.cacheBytes()), size(sizes.journalBytes())),
         "%s partitions, %d connections, %d of them from one address"
             .formatted(
                 settings

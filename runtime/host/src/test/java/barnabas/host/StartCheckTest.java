@@ -59,6 +59,7 @@ class StartCheckTest {
         .containsPattern("\n {2}num.partitions=1 +\\(server.properties, line 3\\)\n")
         .contains("\n  PLAINTEXT at 127.0.0.1:0, advertised as 127.0.0.1:0\n")
         .contains("\n  data: does not exist yet, would be created\n")
+        .containsPattern("\n {2}write cache \\d+ MiB; journal \\d+ MiB in each log directory\n")
         .contains("\n  500 partitions, ")
         .contains("ssl.key.password is set, but no listener has TLS")
         .endsWith("A broker would start with these settings.\n");

@@ -19,7 +19,7 @@ public record CreateAcls(List<Acl> acls) implements Command<CreateAcls.Answer> {
   /// The most ACLs that one request creates or deletes.
   public static final int CHANGES_MAX = 10_000;
 
-  /// The most ACLs of a cluster. They take a quarter of the default heap on every node.
+  /// The most ACLs of a cluster. They take a quarter of the smallest default heap on every node.
   static final int ACLS_MAX = 100_000;
 
   private static final int CHARACTERS_MAX = 100 * ACLS_MAX;

@@ -4,7 +4,6 @@ import barnabas.auth.ListenerSecurity;
 import barnabas.broker.ClusterSettings;
 import barnabas.broker.NodeSettings;
 import barnabas.broker.session.SessionLimits;
-import barnabas.host.os.MemoryLimit;
 import barnabas.host.os.OpenFiles;
 import barnabas.link.DialCredentials;
 import barnabas.log.cache.CacheSettings;
@@ -18,7 +17,6 @@ import barnabas.quorum.QuorumSettings;
 import barnabas.security.ClientSecurity;
 import barnabas.security.ServerSecurity;
 import barnabas.sockets.HostNetwork;
-import barnabas.world.Folder;
 import barnabas.world.Meter;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +24,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Converts [ServerSettings] to [NodeSettings]. It divides process-wide limits among loops and
-/// directories, and derives defaults from the heap size.
+/// directories, and derives defaults from the heap size and the machine's [Sizes].
 public final class NodeConfiguration {
-
-  /// Memory for large requests if `queued.max.request.bytes` is not set.
-  private static final long REQUEST_BYTES_MAX = 128L << 20;
 
   private static final long SCRUB_INTERVAL_MS = 86_400_000;
   private static final double SCRUB_BYTES = 4 << 20;
@@ -40,14 +35,8 @@ public final class NodeConfiguration {
 
   private static final int HEAP_SHARE = 6;
 
-  /// By default, the write cache may take this fraction of the machine's memory, within bounds.
-  private static final int CACHE_SHARE = 128;
-
   /// Segments bypass the page cache at rates that would fill the machine's memory sooner than this.
   private static final int PAGE_CACHE_SECONDS = 180;
-
-  private static final long CACHE_BYTES_MIN = 16L << 20;
-  private static final long CACHE_BYTES_MAX = 2L << 30;
 
   private NodeConfiguration() {}
 
@@ -56,6 +45,7 @@ public final class NodeConfiguration {
       ServerSettings settings, ConfigCatalogue catalogue, int loops, HostNetwork tcp, Meter meter) {
     var configs = new Configs(catalogue, settings.nodeId(), settings.fixed());
     SessionLimits limits = SessionLimits.DEFAULT;
+    Sizes sizes = Sizes.of(settings);
     return new NodeSettings(
         configs,
         settings.clusterId(),
@@ -67,37 +57,28 @@ public final class NodeConfiguration {
             limits.queuedBytesMax(),
             limits.frameTimeoutMs(),
             settings.number("connections.max.idle.ms", limits.idleMsMax())),
-        requestBytesMax(settings),
-        Runtime.getRuntime().maxMemory(),
-        logs(settings, loops),
+        sizes.requestBytes(),
+        sizes.heapBytes(),
+        logs(settings, sizes, loops),
         QuorumSettings.DEFAULT,
         cluster(settings.membership(), tcp, meter),
         settings.initialUsers());
   }
 
-  /// Memory for large requests, over all loops; responses may use the same amount.
-  public static long requestBytesMax(ServerSettings settings) {
-    long asked = settings.number("queued.max.request.bytes", -1);
-    return asked > 0 ? asked : REQUEST_BYTES_MAX;
-  }
-
-  public static LogDirectorySettings logs(ServerSettings settings, int loops) {
+  private static LogDirectorySettings logs(ServerSettings settings, Sizes sizes, int loops) {
     LogDirectorySettings logs = LogDirectorySettings.DEFAULT;
     JournalSettings journal = logs.journal();
-    long leastBytes = 4L * journal.groupBytesMax();
-    long asked = Math.max(leastBytes, settings.number("log.journal.bytes", journal.ringBytesMax()));
-    long ringBytesMax = asked - asked % Folder.BLOCK_BYTES;
     return new LogDirectorySettings(
         logs.checkpointMs(),
         logs.checkpointBytes(),
         settings.number("log.initial.task.delay.ms", logs.retentionDelayMs()),
         settings.number("log.retention.check.interval.ms", logs.retentionIntervalMs()),
         new JournalSettings(
-            Math.min(journal.ringBytesMin(), ringBytesMax),
-            ringBytesMax,
+            sizes.newJournalBytes(),
+            sizes.journalBytes(),
             journal.groupBytesMax(),
             journal.entryBytesMax()),
-        cache(settings, loops),
+        cache(settings, sizes, loops),
         cleaner(settings),
         scrub(settings, loops),
         producers(settings, loops),
@@ -105,15 +86,11 @@ public final class NodeConfiguration {
   }
 
   /// The write cache of one loop of one directory.
-  private static CacheSettings cache(ServerSettings settings, int loops) {
-    long memoryBytes = MemoryLimit.usableBytes();
-    long asked = settings.number("log.cache.bytes", -1);
-    long bytes =
-        asked > 0 ? asked : Math.clamp(memoryBytes / CACHE_SHARE, CACHE_BYTES_MIN, CACHE_BYTES_MAX);
+  private static CacheSettings cache(ServerSettings settings, Sizes sizes, int loops) {
     int shares = loops * settings.directories().size();
     return CacheSettings.DEFAULT
-        .withBytesMax(bytes / shares)
-        .withPageCacheRate(memoryBytes / PAGE_CACHE_SECONDS / shares);
+        .withBytesMax(sizes.cacheBytes() / shares)
+        .withPageCacheRate(sizes.memoryBytes() / PAGE_CACHE_SECONDS / shares);
   }
 
   /// As many as fit into a sixth of the heap, for one loop of one directory.

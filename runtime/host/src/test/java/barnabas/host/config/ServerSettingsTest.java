@@ -256,14 +256,6 @@ class ServerSettingsTest {
   }
 
   @Test
-  void theJournalMayBeAsLargeAsItsKeyAllows() throws StartRefused {
-    ServerSettings settings = settings("log.journal.bytes=" + Long.MAX_VALUE);
-
-    assertThat(NodeConfiguration.logs(settings, 1).journal().ringBytesMax())
-        .isGreaterThan(1L << 62);
-  }
-
-  @Test
   void theLimitOfFilesIsReadAsLinuxWritesIt() {
     String line =
         "Max open files            1024                 524288               files     \n";

@@ -77,10 +77,16 @@ class LauncherTest {
       quoteCharacter = '`',
       textBlock =
           """
-      KAFKA_HEAP_OPTS=                                         | -XX:MaxHeapSize=134217728
+      KAFKA_HEAP_OPTS=-Xmx128m                                 | -XX:+UseSerialGC
+      KAFKA_HEAP_OPTS=-Xmx1G                                   | -XX:+UseG1GC
+      KAFKA_HEAP_OPTS='-Xmx1G -XX:+UseSerialGC'                | -XX:+UseSerialGC
+      KAFKA_HEAP_OPTS='-Xmx1G -XX:-UseG1GC'                    | -XX:+UseSerialGC
+      KAFKA_HEAP_OPTS='-Xmx1G -XX:MinHeapFreeRatio=50'         | -XX:MinHeapFreeRatio=50
+      KAFKA_HEAP_OPTS='-Xmx1G -XX:InitialTenuringThreshold=4'  | -XX:InitialTenuringThreshold=4
+      KAFKA_HEAP_OPTS=-XX:+UseZGC                              | -XX:+UseZGC
       KAFKA_HEAP_OPTS=-Xmx32m                                  | -XX:MaxHeapSize=33554432
-      KAFKA_HEAP_OPTS=-Xms64m                                  | -XX:MaxHeapSize=134217728
-          KAFKA_HEAP_OPTS=-Xms256m                                 | -XX:InitialHeapSize=268435456
+      KAFKA_HEAP_OPTS=-Xms64m                                  | -XX:InitialHeapSize=67108864
+      KAFKA_HEAP_OPTS=-Xms256m                                 | -XX:InitialHeapSize=268435456
       KAFKA_HEAP_OPTS='-XX:MaxRAM=1g -XX:MaxRAMPercentage=50'  | -XX:MaxHeapSize=536870912
       KAFKA_HEAP_OPTS=$'"-Xmx256m -Xms256m"\\r'                | -XX:MaxHeapSize=268435456
       KAFKA_HEAP_OPTS=-Xmx32768k                               | -XX:MaxHeapSize=33554432
@@ -121,6 +127,22 @@ class LauncherTest {
             "--port PORT --override log.dirs=FOLDER",
             "exit code 75",
             "Usage: ./barnabas topics");
+  }
+
+  @Test
+  void aStartPrintsItsSizes() throws Exception {
+    Path script = folder.resolve("script");
+    Files.writeString(
+        script,
+        """
+        export KAFKA_HEAP_OPTS='-Xmx1g -XX:MaxDirectMemorySize=600m'
+        exec 3< <(exec "$1" start --port "$2" --override log.cache.bytes=20971520)
+        trap "kill $!; cat <&3 >/dev/null" EXIT
+        while read -r line <&3 && [[ $line != 'stop '* ]]; do echo "$line"; done
+        """);
+
+    assertThat(run("C", script).output())
+        .contains("uses up to  heap 1024 MiB, write cache 20 MiB, requests 128 MiB, journal ");
   }
 
   @Test

@@ -1,0 +1,101 @@
+package barnabas.host.config;
+
+import barnabas.host.os.MemoryLimit;
+import barnabas.log.journal.JournalSettings;
+import barnabas.world.Folder;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+
+/// The sizes of a node that follow its machine or container, unless they are set. The launcher
+/// chooses the heap and the direct memory; ADR 22 gives the reasons for all.
+///
+/// @param memoryBytes the memory of the machine, or the container's limit
+/// @param requestBytes memory for large requests, over all loops; responses may use as much
+/// @param cacheBytes the write cache, over all loops and directories
+/// @param journalBytes the size up to which each directory's journal grows
+public record Sizes(
+    long memoryBytes, long heapBytes, long requestBytes, long cacheBytes, long journalBytes) {
+
+  /// The launcher's limit on direct memory, in MiB. Not set if the user chose the limit.
+  private static final String DIRECT_PROPERTY = "barnabas.direct.mib";
+
+  private static final long USUAL_DIRECT_BYTES = 512L << 20;
+
+  private static final int CACHE_SHARE = 128;
+  private static final long CACHE_BYTES_MIN = 16L << 20;
+  private static final long CACHE_BYTES_MAX = 2L << 30;
+
+  private static final int JOURNAL_DISK_SHARE = 16;
+
+  /// The sizes for this process.
+  public static Sizes of(ServerSettings settings) {
+    return of(
+        settings,
+        new Machine(
+            MemoryLimit.usableBytes(),
+            Runtime.getRuntime().maxMemory(),
+            Long.getLong(DIRECT_PROPERTY, USUAL_DIRECT_BYTES >> 20) << 20,
+            smallestDiskBytes(settings.directories())));
+  }
+
+  static Sizes of(ServerSettings settings, Machine machine) {
+    long requestBytes = settings.number("queued.max.request.bytes", -1);
+    long cacheBytes = settings.number("log.cache.bytes", -1);
+    return new Sizes(
+        machine.memoryBytes(),
+        machine.heapBytes(),
+        requestBytes > 0 ? requestBytes : requestBytes(machine.directBytes()),
+        cacheBytes > 0
+            ? cacheBytes
+            : Math.clamp(machine.memoryBytes() / CACHE_SHARE, CACHE_BYTES_MIN, CACHE_BYTES_MAX),
+        journalBytes(settings, machine.diskBytes()));
+  }
+
+  /// The size of a new journal.
+  public long newJournalBytes() {
+    return Math.min(JournalSettings.DEFAULT.ringBytesMin(), journalBytes);
+  }
+
+  /// One line for the start's output.
+  public String description() {
+    return "heap %d MiB, write cache %d MiB, requests %d MiB, journal %d MiB"
+        .formatted(heapBytes >> 20, cacheBytes >> 20, requestBytes >> 20, journalBytes >> 20);
+  }
+
+  /// Replication and one request of 100 MiB need the same direct memory on any machine, so a low
+  /// limit leaves a smaller share for the other requests.
+  private static long requestBytes(long directBytes) {
+    return directBytes / (directBytes < USUAL_DIRECT_BYTES ? 8 : 4);
+  }
+
+  private static long journalBytes(ServerSettings settings, long diskBytes) {
+    JournalSettings usual = JournalSettings.DEFAULT;
+    long fitting =
+        Math.clamp(diskBytes / JOURNAL_DISK_SHARE, usual.ringBytesMin(), usual.ringBytesMax());
+    long bytes =
+        Math.max(4L * usual.groupBytesMax(), settings.number("log.journal.bytes", fitting));
+    return bytes - bytes % Folder.BLOCK_BYTES;
+  }
+
+  /// A directory that does not exist yet will be on the file system of its nearest ancestor.
+  ///
+  /// @return `Long.MAX_VALUE` if no file system reports its size
+  static long smallestDiskBytes(List<Path> directories) {
+    long least = Long.MAX_VALUE;
+    for (Path directory : directories) {
+      File existing = new File(directory.toString()).getAbsoluteFile();
+      while (!existing.exists() && existing.getParentFile() != null) {
+        existing = existing.getParentFile();
+      }
+      long bytes = existing.getTotalSpace();
+      least = bytes > 0 ? Math.min(least, bytes) : least;
+    }
+    return least;
+  }
+
+  /// What a process has, in bytes.
+  ///
+  /// @param diskBytes the size of the smallest file system that has a log directory
+  record Machine(long memoryBytes, long heapBytes, long directBytes, long diskBytes) {}
+}

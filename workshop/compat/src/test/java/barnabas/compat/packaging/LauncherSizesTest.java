@@ -1,0 +1,142 @@
+package barnabas.compat.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Tests the sizes that the launcher chooses, on machines that are imitated by files.
+class LauncherSizesTest {
+  private static final long MIB = 1 << 20;
+
+  @TempDir Path root;
+
+  @ParameterizedTest
+  @CsvSource({
+    "256, 128, 256, Serial",
+    "512, 128, 256, Serial",
+    "640, 128, 384, Serial",
+    "1024, 128, 512, Serial",
+    "2048, 256, 512, G1",
+    "24576, 3072, 768, G1",
+    "1048576, 8192, 2048, G1"
+  })
+  void heapDirectMemoryAndCollectorFollowTheMachine(
+      long memoryMib, int heapMib, int directMib, String collector) throws IOException {
+    machine(memoryMib);
+
+    assertThat(flags(""))
+        .contains(
+            "-Xmx" + heapMib + "m",
+            "-XX:MaxDirectMemorySize=" + directMib + "m",
+            "-Dbarnabas.direct.mib=" + directMib)
+        .filteredOn(flag -> flag.startsWith("-XX:+Use"))
+        .containsExactly("-XX:+Use" + collector + "GC");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0::/, memory.max",
+    "0::/system.slice/barnabas.service, system.slice/barnabas.service/memory.high",
+    "0::/system.slice/barnabas.service, system.slice/memory.max",
+    "0::/kubepods/pod:with:colons, kubepods/pod:with:colons/memory.max",
+    "4:memory:/docker/0123, memory/docker/0123/memory.limit_in_bytes",
+    "4:memory:/docker/0123, memory/memory.limit_in_bytes",
+    "'4:cpu,memory:/', 'cpu,memory/memory.limit_in_bytes'"
+  })
+  void theLimitOfACgroupOrItsAncestorCounts(String membership, String file) throws IOException {
+    machine(65_536);
+    write("proc/self/cgroup", "7:pids:/other\n" + membership);
+    write("sys/fs/cgroup/" + file, Long.toString(4_096 * MIB));
+
+    assertThat(flags("")).contains("-Xmx512m");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"max", "9223372036854771712", "137438953472", "''"})
+  void aCgroupWithoutALowerLimitLeavesTheMachinesMemory(String limit) throws IOException {
+    machine(16_384);
+    write("proc/self/cgroup", "0::/");
+    write("sys/fs/cgroup/memory.max", limit);
+
+    assertThat(flags("")).contains("-Xmx2048m");
+  }
+
+  @Test
+  void aSystemWithoutProcCountsAsEightGib() throws IOException {
+    assertThat(flags("")).contains("-Xmx1024m");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "24576, -Xmx200m, Serial",
+    "24576, -Xmx4g -Xmx131072k, Serial",
+    "24576, -XX:MaxHeapSize=134217728, Serial",
+    "1024, -Xmx512M, G1",
+    "1024, -XX:MaxHeapSize=536870912, G1",
+    "24576, -XX:+UseParallelGC, Parallel"
+  })
+  void theCollectorFitsTheUsersOptions(long memoryMib, String options, String collector)
+      throws IOException {
+    machine(memoryMib);
+
+    assertThat(flags(options))
+        .filteredOn(flag -> flag.startsWith("-XX:+Use"))
+        .containsExactly("-XX:+Use" + collector + "GC");
+  }
+
+  @Test
+  void aSmallInitialHeapKeepsTheMaximum() throws IOException {
+    machine(1_024);
+
+    assertThat(flags("-Xms64m")).contains("-Xmx128m", "-Xms64m").doesNotContain("-Xms48m");
+  }
+
+  @Test
+  void requestMemoryDoesNotFollowTheMachineIfTheUserLimitsDirectMemory() throws IOException {
+    machine(65_536);
+
+    assertThat(flags("-XX:MaxDirectMemorySize=600m"))
+        .filteredOn(flag -> flag.contains("irect"))
+        .containsExactly("-XX:MaxDirectMemorySize=600m");
+  }
+
+  private void machine(long memoryMib) throws IOException {
+    write("proc/meminfo", "MemTotal:       " + (memoryMib << 10) + " kB\nMemFree: 1 kB");
+  }
+
+  private void write(String name, String text) throws IOException {
+    Path file = root.resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, text + "\n");
+  }
+
+  private List<String> flags(String options) throws IOException {
+    write(
+        "script",
+        """
+        set -euo pipefail
+        unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+        . "$1"
+        flags=("${broker_flags[@]}")
+        find_memory "$PWD"
+        add_sizes "$2"
+        add_options "$2"
+        printf '%s\\n' "${flags[@]}"
+        """);
+    String launch = BuiltBroker.ROOT.resolve("packaging/launch.sh").toAbsolutePath().toString();
+
+    Program.Ended ended = Program.run(root, "", List.of("bash", "script", launch, options));
+
+    assertThat(ended.code()).as(ended.output()).isZero();
+    return ended.output().lines().toList();
+  }
+}
