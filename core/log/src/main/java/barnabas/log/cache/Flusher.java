@@ -1,5 +1,6 @@
 package barnabas.log.cache;
 
+import barnabas.log.file.Lanes;
 import barnabas.world.Disk;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
@@ -20,9 +21,6 @@ final class Flusher {
   private static final int BACKGROUND_TASKS_MAX = 2;
   private static final int FILES_PER_TASK_MAX = 64;
   private static final long RETRY_MS = 500;
-
-  /// Lanes from here on belong to no log and no other task of a directory.
-  private static final int FIRST_LANE = 0x4000_0000;
 
   private final Loop loop;
   private final Disk disk;
@@ -135,7 +133,7 @@ final class Flusher {
   private void start(List<Flush> flushes, Runnable ended) {
     disk.run(
         loop,
-        FIRST_LANE | (tasks++ & (FIRST_LANE - 1)),
+        Lanes.FIRST_FLUSH | (tasks++ & (Lanes.FIRST_FLUSH - 1)),
         folder -> Flush.performAll(folder, flushes),
         Outcome.of(
             unwritten -> {

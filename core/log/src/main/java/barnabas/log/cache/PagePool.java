@@ -1,5 +1,6 @@
 package barnabas.log.cache;
 
+import barnabas.log.file.Lanes;
 import barnabas.world.Disk;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
@@ -17,8 +18,6 @@ import java.util.List;
 /// Direct writes are twice as fast from physically contiguous memory, which is slow to allocate. So
 /// a busy pool gets *slabs* of it from a disk task, and uses single pages until they arrive.
 public final class PagePool {
-
-  private static final int LANE = -4;
 
   /// The size of a huge page.
   private static final int SLAB_BYTES_MAX = 2 << 20;
@@ -177,7 +176,7 @@ public final class PagePool {
       int bytes = slabPages * pageBytes;
       disk.run(
           loop,
-          LANE,
+          Lanes.MEMORY,
           folder -> folder.contiguousBuffer(bytes),
           Outcome.of(
               memory -> {
@@ -201,7 +200,7 @@ public final class PagePool {
     freeInSlabs.removeIf(page -> page.slab == slab);
     disk.run(
         loop,
-        LANE,
+        Lanes.MEMORY,
         folder -> {
           folder.discard(slab.memory);
           return slab.memory;

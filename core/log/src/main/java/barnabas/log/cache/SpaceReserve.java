@@ -1,5 +1,6 @@
 package barnabas.log.cache;
 
+import barnabas.log.file.Lanes;
 import barnabas.log.file.LogFiles;
 import barnabas.world.Disk;
 import barnabas.world.DiskFile;
@@ -19,8 +20,6 @@ import org.slf4j.LoggerFactory;
 /// cannot take the space that another has just freed for a flush.
 final class SpaceReserve {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReserve.class);
-
-  private static final int LANE = -3;
 
   private final Loop loop;
   private final Disk disk;
@@ -50,7 +49,7 @@ final class SpaceReserve {
     long bytes = Math.max(Math.max(bytesMin, spent), totalBytes - shareBytes);
     disk.run(
         loop,
-        LANE,
+        Lanes.RESERVE,
         folder -> extend(folder, bytes),
         Outcome.of(
             added -> {
@@ -78,7 +77,7 @@ final class SpaceReserve {
     }
     disk.run(
         loop,
-        LANE,
+        Lanes.RESERVE,
         folder -> {
           long total = 0;
           while (true) {

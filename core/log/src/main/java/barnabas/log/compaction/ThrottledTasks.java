@@ -1,6 +1,7 @@
 package barnabas.log.compaction;
 
 import barnabas.log.LogEnvironment;
+import barnabas.log.file.Lanes;
 import barnabas.log.file.LogId;
 import barnabas.world.Disk;
 import barnabas.world.Outcome;
@@ -12,8 +13,6 @@ import java.util.function.Consumer;
 /// shared by all passes of the directory. Short work that must not overlap the log's other tasks
 /// runs in the log's own queue. Owned by the log's loop.
 final class ThrottledTasks {
-
-  private static final int LANE = -2;
 
   private final LogEnvironment environment;
   private final int logLane;
@@ -47,7 +46,7 @@ final class ThrottledTasks {
 
   /// Runs a short task in one piece, without throttling.
   <T> void piece(Disk.Task<T> task, Outcome<T> outcome) {
-    environment.disk().run(environment.loop(), LANE, task, outcome);
+    environment.disk().run(environment.loop(), Lanes.COMPACTION, task, outcome);
   }
 
   /// Runs a task in the log's lane.

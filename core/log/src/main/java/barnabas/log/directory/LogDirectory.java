@@ -4,6 +4,7 @@ import barnabas.log.cache.FlushRate;
 import barnabas.log.cache.PagePool;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.file.Checkpoint;
+import barnabas.log.file.Lanes;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
@@ -37,9 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class LogDirectory {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
-
-  /// The lane of the directory's own tasks: no log's.
-  private static final int LANE = -1;
 
   /// How many of a loop's logs are checkpointed concurrently: few under load, many at shutdown.
   private static final int SNAPSHOTS_UNDER_LOAD = 2;
@@ -127,7 +125,7 @@ public final class LogDirectory {
     long runId = randomness.nextLong();
     disk.run(
         loop,
-        LANE,
+        Lanes.DIRECTORY,
         folder -> new DirectoryRecovery(folder, settings.journal(), runId).run(),
         Outcome.of(
             from -> {
@@ -251,7 +249,7 @@ public final class LogDirectory {
             _ ->
                 disk.run(
                     loop,
-                    LANE,
+                    Lanes.DIRECTORY,
                     folder -> {
                       LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
                       Checkpoint.markClean(folder);
@@ -320,7 +318,7 @@ public final class LogDirectory {
     }
     disk.run(
         loop,
-        LANE,
+        Lanes.DIRECTORY,
         folder -> needed && LogTasks.storeCheckpoint(folder, entries),
         Outcome.of(
             stored -> {

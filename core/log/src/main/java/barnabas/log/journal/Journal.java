@@ -1,6 +1,7 @@
 package barnabas.log.journal;
 
 import barnabas.log.cache.PagePool;
+import barnabas.log.file.Lanes;
 import barnabas.world.Disk;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
@@ -25,9 +26,6 @@ import org.slf4j.LoggerFactory;
 /// and takes its directory offline.
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
-
-  /// The lane of the journal's tasks: no partition's.
-  private static final int LANE = Integer.MIN_VALUE;
 
   private static final long GROWTH_PAUSE_MS = 5;
 
@@ -127,9 +125,9 @@ public final class Journal {
           Outcome.of(_ -> groupWritten(startNanos), cause -> fail("journal write failed", cause));
       inCall = true;
       if (ring.groupBytes() <= SHORT_BYTES) {
-        disk.runSoon(loop, LANE, group, outcome);
+        disk.runSoon(loop, Lanes.JOURNAL, group, outcome);
       } else {
-        disk.run(loop, LANE, group, outcome);
+        disk.run(loop, Lanes.JOURNAL, group, outcome);
       }
       inCall = false;
     }
@@ -207,7 +205,7 @@ public final class Journal {
   private void writeHead(JournalHeader head, Runnable then) {
     disk.run(
         loop,
-        LANE,
+        Lanes.JOURNAL,
         folder -> {
           ring.writeHead(head);
           return head;
@@ -241,7 +239,7 @@ public final class Journal {
     }
     disk.run(
         loop,
-        LANE,
+        Lanes.JOURNAL,
         folder -> JournalRing.zeroFill(ring.file(), filledBytes, toBytes),
         Outcome.of(
             count -> {

@@ -8,6 +8,7 @@ import barnabas.log.ReadResult;
 import barnabas.log.RepairAccess;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
+import barnabas.log.file.Lanes;
 import barnabas.log.file.LogId;
 import barnabas.log.file.RepairSwap;
 import barnabas.wire.Payload;
@@ -36,9 +37,6 @@ import org.slf4j.LoggerFactory;
 /// that offset, the log's whole prefix is fetched from one donor.
 public final class LogRepair {
   private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
-
-  /// The lane of all repairs of a directory.
-  private static final int LANE = -3;
 
   private static final int PIECE_BYTES = 1 << 20;
   private static final String CHANGED = "the log changed during the repair";
@@ -308,7 +306,7 @@ public final class LogRepair {
   }
 
   private <T> void run(Disk.Task<T> task, Outcome<T> outcome) {
-    site.run(LANE, task, outcome);
+    site.run(Lanes.REPAIR, task, outcome);
   }
 
   /// The prefix of the log that has to come from one donor.
