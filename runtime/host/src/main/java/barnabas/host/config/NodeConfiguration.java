@@ -87,10 +87,10 @@ public final class NodeConfiguration {
 
   /// The write cache of one loop of one directory.
   private static CacheSettings cache(ServerSettings settings, Sizes sizes, int loops) {
-    int shares = loops * settings.directories().size();
+    int directories = settings.directories().size();
     return CacheSettings.DEFAULT
-        .withBytesMax(sizes.cacheBytes() / shares)
-        .withPageCacheRate(sizes.memoryBytes() / PAGE_CACHE_SECONDS / shares);
+        .withBytesMax(sizes.cacheBytes() / loops / directories)
+        .withPageCacheRate(sizes.memoryBytes() / PAGE_CACHE_SECONDS / directories);
   }
 
   /// As many as fit into a sixth of the heap, for one loop of one directory.
