@@ -1,10 +1,14 @@
 package barnabas.log.cache;
 
+import barnabas.world.Loop;
+
 /// Measures how fast all loops flush to one log directory, to decide whether the page cache would
-/// keep their flushes for long. Thread-safe; it is used about once per flush.
+/// keep their flushes for long. Owned by the directory's loop; each cache uses a [Reporter].
 public final class FlushRate {
   private static final long WINDOW_NANOS = 2_000_000_000L;
+  private static final long REPORT_NANOS = 100_000_000L;
 
+  private final Loop loop;
   private final long slowBytesPerSecond;
 
   /// The bytes flushed since `windowNanos`, and the rate in the window before that.
@@ -13,28 +17,57 @@ public final class FlushRate {
   private long windowNanos;
   private double bytesPerSecond;
 
-  public FlushRate(CacheSettings settings, long nowNanos) {
+  public FlushRate(Loop loop, CacheSettings settings) {
+    this.loop = loop;
     this.slowBytesPerSecond = settings.pageCacheBytesPerSecond();
-    this.windowNanos = nowNanos;
+    this.windowNanos = loop.nanos();
   }
 
-  synchronized void add(int bytes, long nowNanos) {
-    endWindowIfDue(nowNanos);
+  /// Callable on any loop.
+  Reporter reporter(Loop owner) {
+    return new Reporter(owner);
+  }
+
+  /// @return whether the rate is below [CacheSettings#pageCacheBytesPerSecond]
+  private boolean count(long bytes) {
     windowBytes += bytes;
-  }
-
-  /// Whether the rate is below [CacheSettings#pageCacheBytesPerSecond].
-  synchronized boolean isSlow(long nowNanos) {
-    endWindowIfDue(nowNanos);
-    return bytesPerSecond < slowBytesPerSecond;
-  }
-
-  private void endWindowIfDue(long nowNanos) {
-    long nanos = nowNanos - windowNanos;
+    long nanos = loop.nanos() - windowNanos;
     if (nanos >= WINDOW_NANOS) {
       bytesPerSecond = windowBytes * 1e9 / nanos;
       windowBytes = 0;
-      windowNanos = nowNanos;
+      windowNanos += nanos;
+    }
+    return bytesPerSecond < slowBytesPerSecond;
+  }
+
+  /// Reports one loop's flushes, and keeps the last response. Owned by that loop.
+  final class Reporter {
+    private final Loop owner;
+    private long unreportedBytes;
+    private long reportedNanos;
+    private boolean slow = slowBytesPerSecond > 0;
+
+    private Reporter(Loop owner) {
+      this.owner = owner;
+      this.reportedNanos = owner.nanos();
+    }
+
+    void add(int flushedBytes) {
+      unreportedBytes += flushedBytes;
+      if (slowBytesPerSecond > 0 && owner.nanos() - reportedNanos >= REPORT_NANOS) {
+        long bytes = unreportedBytes;
+        unreportedBytes = 0;
+        reportedNanos = owner.nanos();
+        loop.post(
+            () -> {
+              boolean response = count(bytes);
+              owner.post(() -> slow = response);
+            });
+      }
+    }
+
+    boolean isSlow() {
+      return slow;
     }
   }
 }

@@ -34,7 +34,7 @@ public final class WriteCache {
   private final Loop loop;
   private final CacheSettings settings;
   private final PagePool pool;
-  private final FlushRate rate;
+  private final FlushRate.Reporter rate;
   private final SpaceReserve reserve;
   private final Flusher flusher;
   private final Meter.Counter waits;
@@ -79,7 +79,7 @@ public final class WriteCache {
     this.loop = loop;
     this.settings = settings;
     this.pool = pool;
-    this.rate = rate;
+    this.rate = rate.reporter(loop);
     this.failed = failed;
     this.waits = meter.counter("log_cache_waits", "directory", disk.path());
     this.flushedBytes = meter.counter("log_cache_flushed_bytes", "directory", disk.path());
@@ -150,7 +150,7 @@ public final class WriteCache {
 
   /// Whether the page cache would keep the directory's flushes for minutes.
   boolean isWrittenSlowly() {
-    return rate.isSlow(loop.nanos());
+    return rate.isSlow();
   }
 
   /// An extent for a tail that is expected to grow by so many bytes. A whole page is placed so that
@@ -212,7 +212,7 @@ public final class WriteCache {
 
   void flushed(SegmentTail tail, int bytes) {
     flushedBytes.add(bytes);
-    rate.add(bytes, loop.nanos());
+    rate.add(bytes);
     closed(tail, bytes);
     if (!tail.isFlushed()) {
       dirty.add(tail);

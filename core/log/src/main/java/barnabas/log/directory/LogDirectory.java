@@ -104,7 +104,7 @@ public final class LogDirectory {
       }
     }
     this.journal = new Journal(from.journal(), disk, loop, settings.journal(), meter);
-    this.flushRate = new FlushRate(settings.cache(), loop.nanos());
+    this.flushRate = new FlushRate(loop, settings.cache());
     this.compactor =
         new Compactor(
             loop, settings.compactor(), () -> List.copyOf(registries), meter, disk.path());

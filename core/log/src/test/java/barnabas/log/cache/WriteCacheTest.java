@@ -69,8 +69,9 @@ final class WriteCacheTest {
     appendAll(100, 3_000);
     assertThat(segmentOperations.getLast().kind()).isEqualTo(Kind.SYNC);
     w.world.runFor(2_000);
+    appendAll(12, 3_000);
     segmentOperations.clear();
-    appendAll(20, 3_000);
+    appendAll(12, 3_000);
 
     assertThat(segmentOperations).isNotEmpty().allMatch(write -> write.kind() == Kind.WRITE);
   }
