@@ -24,10 +24,15 @@ public interface Disk {
   /// @param lane any number, such as a hash of the partition
   <T> void run(Loop owner, int lane, Task<T> task, Outcome<T> outcome);
 
-  /// Like [#run], for a short latency-critical write such as the journal's. It may run on the
-  /// owner's thread right after the current loop iteration.
-  default <T> void runSoon(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+  /// Like [#run], for a latency-critical write. It does not queue behind the tasks of [#run].
+  default <T> void runUrgently(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
     run(owner, lane, task, outcome);
+  }
+
+  /// Like [#runUrgently], for a short write. It may run on the owner's thread right after the
+  /// current loop iteration.
+  default <T> void runSoon(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    runUrgently(owner, lane, task, outcome);
   }
 
   /// Like [#run], for tasks that may come by the thousand, such as creating a topic's folders.

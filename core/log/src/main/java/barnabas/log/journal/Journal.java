@@ -127,7 +127,7 @@ public final class Journal {
       if (ring.groupBytes() <= SHORT_BYTES) {
         disk.runSoon(loop, Lanes.JOURNAL, group, outcome);
       } else {
-        disk.run(loop, Lanes.JOURNAL, group, outcome);
+        disk.runUrgently(loop, Lanes.JOURNAL, group, outcome);
       }
       inCall = false;
     }

@@ -63,6 +63,10 @@ public final class HostDisk implements Disk {
   /// For the metadata log: a vote must not queue behind the syncs of a thousand partitions.
   private final ThreadPoolExecutor urgent;
 
+  /// For the journal of a loop that serves sockets. One thread keeps its processor caches warm,
+  /// while the others would take turns.
+  private final ThreadPoolExecutor journalWrites;
+
   /// For [#runInBulk]. A replica whose appends wait for seconds considers its disk hung.
   private final ThreadPoolExecutor bulk;
 
@@ -86,6 +90,7 @@ public final class HostDisk implements Disk {
     ThreadFactory factory = named(group);
     this.threads = pool(THREADS, factory);
     this.urgent = pool(1, factory);
+    this.journalWrites = pool(1, factory);
     this.bulk = pool(BULK_THREADS, factory);
     this.space = space(directory);
     this.spaceNanos = System.nanoTime();
@@ -135,7 +140,7 @@ public final class HostDisk implements Disk {
   ///
   /// @return whether all work finished in time; if not, the lock is held until the process exits
   public boolean close(long timeoutMs) {
-    List<ThreadPoolExecutor> pools = List.of(threads, urgent, bulk);
+    List<ThreadPoolExecutor> pools = List.of(threads, urgent, journalWrites, bulk);
     pools.forEach(ThreadPoolExecutor::shutdown);
     try {
       for (ThreadPoolExecutor pool : pools) {
@@ -169,17 +174,24 @@ public final class HostDisk implements Disk {
   }
 
   @Override
-  public <T> void runSoon(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+  public <T> void runUrgently(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
     if (owner != journal) {
       runOn(urgent, owner, lane, task, outcome);
-      return;
-    }
-    if (journal.blocking()) {
+    } else if (journal.blocking()) {
       run(owner, lane, task, outcome);
+    } else {
+      runOn(journalWrites, owner, lane, task, outcome);
+    }
+  }
+
+  @Override
+  public <T> void runSoon(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    if (owner != journal || journal.blocking()) {
+      runUrgently(owner, lane, task, outcome);
       return;
     }
     if (slow) {
-      run(owner, lane, timed(task), outcome);
+      runUrgently(owner, lane, timed(task), outcome);
       return;
     }
     Lane numbered = enterLane(lane);
