@@ -5,6 +5,11 @@
 # If the locale is not UTF-8, bash counts two characters here.
 letter=ü
 [ ${#letter} -eq 1 ] || export LC_ALL=C.UTF-8
+# Java reports a full disk only by the C library's message, which must not be translated.
+case $OSTYPE/${LANGUAGE:-}${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in
+  */ | */C | */C.* | */POSIX | */en*) ;;
+  linux*) export LC_ALL=C.UTF-8 LANGUAGE= ;;
+esac
 
 base_flags=(-XX:-UsePerfData -Xlog:disable -Xlog:all=error:stderr
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
