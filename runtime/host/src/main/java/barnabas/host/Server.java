@@ -18,6 +18,7 @@ import barnabas.host.http.HttpGuard;
 import barnabas.host.logging.Loggers;
 import barnabas.host.metrics.MetricsEndpoint;
 import barnabas.host.os.HostMeter;
+import barnabas.host.os.MemoryLimit;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.image.Configs;
 import barnabas.quorum.NodeFailure;
@@ -54,6 +55,8 @@ import org.slf4j.LoggerFactory;
 public final class Server {
 
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
+
+  private static final long MEMORY_BYTES_PER_LOOP = 128L << 20;
 
   private static final long STOP_TIMEOUT_MS = 30_000;
   private static final long DISK_TIMEOUT_MS = 5_000;
@@ -408,9 +411,10 @@ public final class Server {
   }
 
   /// One loop per core, minus one core that is left to the journal, the directories' threads and
-  /// the JVM's own.
+  /// the JVM's own. A small container without a CPU limit gets fewer, since each loop has buffers.
   private static int loopCount() {
-    return Math.max(1, cores() - 1);
+    return Math.clamp(
+        MemoryLimit.usableBytes() / MEMORY_BYTES_PER_LOOP, 1, Math.max(1, cores() - 1));
   }
 
   private static int cores() {
