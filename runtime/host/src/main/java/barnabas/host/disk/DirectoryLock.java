@@ -1,5 +1,7 @@
 package barnabas.host.disk;
 
+import barnabas.log.file.LogFiles;
+import barnabas.world.ResourceExhaustion;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,14 +50,27 @@ public final class DirectoryLock {
             StandardOpenOption.READ,
             StandardOpenOption.WRITE);
     try {
-      channel.truncate(0);
-      byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII);
-      channel.write(ByteBuffer.wrap(pid), 0);
+      try {
+        writePid(channel);
+      } catch (IOException e) {
+        // The last process may have left a reserve on a full disk.
+        if (!ResourceExhaustion.causedBy(e)
+            || !Files.deleteIfExists(directory.resolve(LogFiles.RESERVE))) {
+          throw e;
+        }
+        writePid(channel);
+      }
       return channel;
     } catch (IOException e) {
       channel.close();
       throw e;
     }
+  }
+
+  private static void writePid(FileChannel channel) throws IOException {
+    channel.truncate(0);
+    byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII);
+    channel.write(ByteBuffer.wrap(pid), 0);
   }
 
   /// Keeps writers out of a directory until the lock is closed. Changes nothing in it.
