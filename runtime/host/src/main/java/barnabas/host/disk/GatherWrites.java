@@ -7,11 +7,29 @@ import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes lists of buffers to a file with few system calls. Java's gathering write has no position
-/// argument, so only one thread at a time may use these methods on a channel.
+/// Writes lists of buffers to a file with few system calls.
+///
+/// Java's gathering write uses the channel's position, and holds its lock while it blocks. A loop
+/// needs that lock for `transferTo`, so a channel that loops send from gets only positional writes.
 final class GatherWrites {
   private GatherWrites() {}
 
+  /// Writes to a channel that loops may send from, with one system call for each buffer.
+  ///
+  /// @return the number of bytes
+  static long writeEach(FileChannel channel, long position, List<ByteBuffer> sources)
+      throws IOException {
+    long at = position;
+    for (ByteBuffer source : sources) {
+      while (source.hasRemaining()) {
+        at += channel.write(source, at);
+      }
+    }
+    return at - position;
+  }
+
+  /// Writes to a channel that only this thread uses meanwhile.
+  ///
   /// @return the number of bytes
   static long write(FileChannel channel, long position, List<ByteBuffer> sources)
       throws IOException {
@@ -31,7 +49,7 @@ final class GatherWrites {
     for (Run run : runs(position, sources)) {
       long written = run.aligned ? writeOnce(direct, at, run.buffers) : 0;
       // After a short direct write the disk is full. An ordinary write says so, wherever it begins.
-      at += written + write(cached, at + written, run.buffers);
+      at += written + writeEach(cached, at + written, run.buffers);
     }
   }
 

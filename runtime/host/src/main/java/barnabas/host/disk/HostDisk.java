@@ -282,8 +282,8 @@ public final class HostDisk implements Disk {
     T run() throws IOException;
   }
 
-  HostFile file(String path, FileChannel channel) {
-    return new HostFile(this, path, channel, new PageCacheEstimate(clock));
+  HostFile file(String path, FileChannel channel, boolean durable) {
+    return new HostFile(this, path, channel, durable, new PageCacheEstimate(clock));
   }
 
   /// Whether O_DIRECT has been seen to work here.

@@ -34,6 +34,7 @@ final class HostFile implements LeasedFile, SendableFile {
   private final String path;
   private final @Nullable Object key;
   private final FileChannel channel;
+  private final boolean durable;
   private final PageCacheEstimate cacheEstimate;
   private final AtomicInteger leases = new AtomicInteger(1);
 
@@ -49,7 +50,14 @@ final class HostFile implements LeasedFile, SendableFile {
 
   private @Nullable IOException syncFailure;
 
-  HostFile(HostDisk disk, String path, FileChannel channel, PageCacheEstimate cacheEstimate) {
+  /// @param durable whether each write is synced; loops send nothing from such a file
+  HostFile(
+      HostDisk disk,
+      String path,
+      FileChannel channel,
+      boolean durable,
+      PageCacheEstimate cacheEstimate) {
+    this.durable = durable;
     this.disk = disk;
     this.path = path;
     this.key = DirectAccess.keyOf(Path.of(disk.path(), path));
@@ -99,7 +107,11 @@ final class HostFile implements LeasedFile, SendableFile {
   @Override
   public void write(long position, List<ByteBuffer> sources) throws IOException {
     try {
-      cacheEstimate.written(position, (int) GatherWrites.write(channel, position, sources));
+      long size =
+          durable
+              ? GatherWrites.write(channel, position, sources)
+              : GatherWrites.writeEach(channel, position, sources);
+      cacheEstimate.written(position, (int) size);
     } finally {
       changed();
     }
@@ -170,13 +182,21 @@ final class HostFile implements LeasedFile, SendableFile {
     long before = channel.size();
     try {
       if (size < before) {
-        channel.truncate(size);
+        truncate(size);
         cacheEstimate.cut(size);
       } else if (size > before) {
         channel.write(ByteBuffer.wrap(new byte[1]), size - 1);
       }
     } finally {
       changed();
+    }
+  }
+
+  /// Through a second channel if possible, because this holds the channel's position lock; see
+  /// [GatherWrites].
+  private void truncate(long size) throws IOException {
+    try (FileChannel second = reopenDirect(StandardOpenOption.WRITE)) {
+      (second == null ? channel : second).truncate(size);
     }
   }
 

@@ -62,12 +62,12 @@ final class HostFolder implements Folder {
 
   @Override
   public DiskFile open(String path) throws IOException {
-    return disk.file(path, FileChannel.open(resolve(path), READ_WRITE_CREATE));
+    return disk.file(path, FileChannel.open(resolve(path), READ_WRITE_CREATE), false);
   }
 
   @Override
   public DiskFile openDurable(String path) throws IOException {
-    return disk.file(path, openPastCache(resolve(path)));
+    return disk.file(path, openPastCache(resolve(path)), true);
   }
 
   /// Some file systems (tmpfs, some network ones) lack O_DIRECT, and some need larger blocks. A

@@ -11,7 +11,10 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +33,7 @@ class HostFileTest {
   @BeforeEach
   void open(@TempDir Path folder) throws IOException {
     disk = HostDisk.open(folder.resolve("data"), loop);
-    file = disk.file("segment", channel);
+    file = disk.file("segment", channel, false);
   }
 
   @AfterEach
@@ -53,6 +56,21 @@ class HostFileTest {
 
     assertThat(syncs()).isFalse();
     assertThat(first.get(10, TimeUnit.SECONDS)).isFalse();
+  }
+
+  /// Java holds a lock during a write at the channel's position, and `transferTo` needs that lock.
+  @Test
+  void aFileThatLoopsSendFromIsWrittenWithoutItsChannelsPosition(@TempDir Path folder)
+      throws IOException {
+    Path path = Files.createFile(folder.resolve("sent"));
+    try (FileChannel real = FileChannel.open(path, StandardOpenOption.WRITE)) {
+      HostFile sent = disk.file("sent", real, false);
+
+      sent.write(1, List.of(ByteBuffer.wrap(new byte[] {1}), ByteBuffer.wrap(new byte[] {2})));
+
+      assertThat(real.position()).isZero();
+    }
+    assertThat(path).hasBinaryContent(new byte[] {0, 1, 2});
   }
 
   private boolean syncs() {
