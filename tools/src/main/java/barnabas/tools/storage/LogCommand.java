@@ -97,6 +97,7 @@ public record LogCommand(Terminal terminal) {
         if (!inspection.stoppedCleanly()) {
           terminal.println(
               "its last broker did not stop cleanly: the next start may repair the log ends");
+          terminal.println("the newest records may be only in the journal, and were not checked");
         }
       }
       // A torn tail is expected after a kill, but is damage after a clean stop.

@@ -169,7 +169,10 @@ class LogCommandTest {
             log
                 + " segment 0: 10 bytes at the end are not a valid batch: the next start truncates them")
         .anyMatch(line -> line.contains("entries of its block file are damaged"))
-        .contains("its last broker did not stop cleanly: the next start may repair the log ends");
+        .contains("its last broker did not stop cleanly: the next start may repair the log ends")
+        .contains("the newest records may be only in the journal, and were not checked");
+    assertThat(run("dump", log).err()).contains("may be only in the journal, and are not shown");
+    assertThat(run("list").err()).contains("may be only in the journal, and are not shown");
   }
 
   @Test

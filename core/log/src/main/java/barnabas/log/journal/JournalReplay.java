@@ -91,8 +91,9 @@ public final class JournalReplay {
       throw new IOException(
           "both headers of "
               + JournalFormat.FILE
-              + " are damaged, so it cannot be replayed (without this file, the logs are"
-              + " recovered from their own files only)");
+              + " are damaged, so it cannot be replayed (after a kill or a power cut it has the only"
+              + " copy of the newest records here: removing it loses them, unless other replicas"
+              + " have them)");
     }
     return head;
   }
