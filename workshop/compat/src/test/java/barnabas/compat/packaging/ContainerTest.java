@@ -75,7 +75,11 @@ class ContainerTest {
     assertThat(broker.exitValue()).as(said()).isZero();
     assertThat(said())
         .contains("WARN", "zookeeper.connect", "background.threads", "stopped")
-        .doesNotContain("jmx", "heap");
+        .doesNotContain("jmx");
+    assertThat(said().lines().filter(line -> line.contains("heap")))
+        .singleElement()
+        .asString()
+        .containsPattern("uses up to +heap 1024 MiB");
     assertThat(health()).isNotZero();
   }
 
