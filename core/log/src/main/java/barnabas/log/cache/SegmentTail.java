@@ -78,7 +78,7 @@ public final class SegmentTail {
     void stalled();
   }
 
-  /// How soon a flush is needed.
+  /// The priority of a flush.
   public enum Priority {
     /// A client waits for it.
     URGENT,

@@ -94,7 +94,7 @@ public record Sizes(
     return least;
   }
 
-  /// What a process has, in bytes.
+  /// The process's memory limits and disk size, in bytes.
   ///
   /// @param diskBytes the size of the smallest file system that has a log directory
   record Machine(long memoryBytes, long heapBytes, long directBytes, long diskBytes) {}

@@ -97,7 +97,7 @@ final class HostFile implements LeasedFile, SendableFile {
   public void write(long position, ByteBuffer source) throws IOException {
     int size = source.remaining();
     try {
-      writeAll(position, source);
+      GatherWrites.writeEach(channel, position, List.of(source));
     } finally {
       changed();
     }
@@ -160,21 +160,13 @@ final class HostFile implements LeasedFile, SendableFile {
   public void allocate(long size) throws IOException {
     try {
       for (long at = channel.size(); at < size; ) {
-        at =
-            writeAll(at, Filler.BYTES.slice(0, (int) Math.min(Filler.BYTES.capacity(), size - at)));
+        ByteBuffer piece =
+            Filler.BYTES.slice(0, (int) Math.min(Filler.BYTES.capacity(), size - at));
+        at += GatherWrites.writeEach(channel, at, List.of(piece));
       }
     } finally {
       changed();
     }
-  }
-
-  /// @return the position after the bytes
-  private long writeAll(long position, ByteBuffer source) throws IOException {
-    long at = position;
-    while (source.hasRemaining()) {
-      at += channel.write(source, at);
-    }
-    return at;
   }
 
   @Override
