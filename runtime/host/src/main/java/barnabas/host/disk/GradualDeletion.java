@@ -84,11 +84,13 @@ record GradualDeletion(Executor background) {
       if (file.hasName() || !awaitReaders(file)) {
         return;
       }
-      for (long left = cuts; left >= 0 && hasFreeSpace(file.path()); left--) {
+      for (long left = cuts; left >= 0 && hasFreeSpace(file.path()); ) {
         long beganNanos = System.nanoTime();
         file.cutTo(left);
         long restNanos = RESTS_PER_CUT * (System.nanoTime() - beganNanos);
+        long freeBytes = HostDisk.space(file.path()).freeBytes();
         LockSupport.parkNanos(Math.clamp(restNanos, REST_NANOS_MIN, REST_NANOS_MAX));
+        left -= cutsAfter(freeBytes - HostDisk.space(file.path()).freeBytes());
       }
     } catch (IOException e) {
       LOG.info(
@@ -98,6 +100,12 @@ record GradualDeletion(Executor background) {
     } finally {
       DESCRIPTORS.release();
     }
+  }
+
+  /// The size of the next step, in cuts. It frees more than was written during the rest before it;
+  /// otherwise deleted files would accumulate on a busy disk.
+  static long cutsAfter(long writtenBytes) {
+    return Math.max(1, 2 * writtenBytes / HeldFile.CUT_BYTES);
   }
 
   /// @return whether all have closed it

@@ -57,6 +57,15 @@ final class GradualDeletionTest {
   }
 
   @Test
+  void aStepFreesAtLeastWhatWasWrittenBeforeIt() {
+    for (long written = -HeldFile.CUT_BYTES; written < 100 << 20; written += 100_000) {
+      assertThat(GradualDeletion.cutsAfter(written) * HeldFile.CUT_BYTES)
+          .isGreaterThanOrEqualTo(Math.max(written, HeldFile.CUT_BYTES));
+    }
+    assertThat(GradualDeletion.cutsAfter(0)).isOne();
+  }
+
+  @Test
   void otherFileSystemsThanTheKnownOnesAreLeftAlone() throws IOException {
     assertThat(HeldFile.canBeCut(Path.of("/proc/version"))).isFalse();
   }
