@@ -1,5 +1,6 @@
 package barnabas.bench;
 
+import barnabas.bench.bare.BareServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,8 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
   static final String BARNABAS = "Barnabas";
   static final String BEFORE = "Barnabas before";
   static final String RELAXED = "Barnabas, relaxed";
+  static final String BARE = "bare server";
+  static final String BARE_CACHED = "bare server, page cache";
 
   /// The names in the tables, by the names on the command line.
   static final Map<String, String> NAMES =
@@ -31,7 +34,11 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
           "before",
           BEFORE,
           "relaxed",
-          RELAXED);
+          RELAXED,
+          "bare",
+          BARE,
+          "bare-cached",
+          BARE_CACHED);
 
   /// The JVM options of `kafka-server-start.sh`.
   private static final List<String> KAFKA_FLAGS =
@@ -53,6 +60,9 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
       String name, Options options, Path folder, @Nullable Tls tls, List<String> moreSettings)
       throws IOException {
     int port = options.portOf(name);
+    if (name.startsWith("bare")) {
+      return bare(name.equals("bare-cached"), options, port, folder);
+    }
     List<String> plain =
         name.startsWith("kafka")
             ? loneKafka(port, folder)
@@ -88,6 +98,22 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
     var start = new ArrayList<>(List.of(launcher, "start"));
     settings.forEach(setting -> start.addAll(List.of("--override", setting)));
     return new Contender(name, isSynced, List.of(), start);
+  }
+
+  private static Contender bare(boolean cached, Options options, int port, Path folder)
+      throws IOException {
+    List<String> start =
+        List.of(
+            options.jdk().resolve("bin/java").toString(),
+            "-XX:+UseSerialGC",
+            "-cp",
+            System.getProperty("java.class.path"),
+            BareServer.class.getName(),
+            String.valueOf(port),
+            folder.resolve("data").toString(),
+            String.valueOf(Retention.ofThisMachine().bytes()),
+            String.valueOf(cached));
+    return new Contender(cached ? BARE_CACHED : BARE, true, List.of(), start);
   }
 
   /// Apache Kafka with its defaults: acknowledged records are in the page cache. Only deleted files

@@ -153,6 +153,7 @@ final class Packages {
           "barnabas.chaos.fault",
           "barnabas.chaos.scenario",
           "barnabas.chaos",
+          "barnabas.bench.bare",
           "barnabas.bench.load",
           "barnabas.bench",
           "barnabas.bench.embedded");
