@@ -12,8 +12,8 @@ public interface DiskFile extends ReadableFile {
   /// Writes all remaining bytes of `source`.
   void write(long position, ByteBuffer source) throws IOException;
 
-  /// Writes several buffers one after the other, as one request to the device. Only one thread at a
-  /// time may do so.
+  /// Writes several buffers one after the other. A [durable][Folder#openDurable] file sends them to
+  /// the device in one request, and only one thread at a time may write to it this way.
   default void write(long position, List<ByteBuffer> sources) throws IOException {
     long at = position;
     for (ByteBuffer source : sources) {
