@@ -36,7 +36,7 @@ public final class NodeConfiguration {
   private static final int HEAP_SHARE = 6;
 
   /// Segments bypass the page cache at rates that would fill the machine's memory sooner than this.
-  private static final int PAGE_CACHE_SECONDS = 180;
+  private static final int PAGE_CACHE_SECONDS = 600;
 
   private NodeConfiguration() {}
 
