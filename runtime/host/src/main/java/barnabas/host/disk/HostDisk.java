@@ -17,10 +17,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +46,7 @@ public final class HostDisk implements Disk {
   private static final int THREAD_IDLE_SECONDS = 90;
 
   private static final int INLINE_READ_BYTES_MAX = 256 << 10;
-  private static final long SPACE_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long SPACE_PERIOD_MS = 1_000;
 
   /// For a write this slow, two wake-ups cost less than a stalled loop.
   private static final long SLOW_NANOS = 1_000_000;
@@ -72,9 +72,10 @@ public final class HostDisk implements Disk {
 
   private final Map<Integer, Lane> lanes = new HashMap<>();
 
-  private final AtomicBoolean spaceAsked = new AtomicBoolean();
+  /// Refreshes `space`, which a loop must not ask the file system for.
+  private final ScheduledThreadPoolExecutor spaceChecks;
+
   private volatile Space space;
-  private volatile long spaceNanos;
 
   /// Whether the last task of [#runSoon] took longer than [#SLOW_NANOS].
   private volatile boolean slow;
@@ -93,7 +94,13 @@ public final class HostDisk implements Disk {
     this.journalWrites = pool(1, factory);
     this.bulk = pool(BULK_THREADS, factory);
     this.space = space(directory);
-    this.spaceNanos = System.nanoTime();
+    this.spaceChecks = new ScheduledThreadPoolExecutor(1, factory);
+    var _ =
+        spaceChecks.scheduleWithFixedDelay(
+            () -> space = space(directory),
+            SPACE_PERIOD_MS,
+            SPACE_PERIOD_MS,
+            TimeUnit.MILLISECONDS);
   }
 
   /// Its threads start on demand, and exit when idle.
@@ -140,7 +147,7 @@ public final class HostDisk implements Disk {
   ///
   /// @return whether all work finished in time; if not, the lock is held until the process exits
   public boolean close(long timeoutMs) {
-    List<ThreadPoolExecutor> pools = List.of(threads, urgent, journalWrites, bulk);
+    List<ThreadPoolExecutor> pools = List.of(threads, urgent, journalWrites, bulk, spaceChecks);
     pools.forEach(ThreadPoolExecutor::shutdown);
     try {
       for (ThreadPoolExecutor pool : pools) {
@@ -256,16 +263,7 @@ public final class HostDisk implements Disk {
 
   @Override
   public Space space() {
-    if (System.nanoTime() - spaceNanos > SPACE_AGE_NANOS && spaceAsked.compareAndSet(false, true)) {
-      execute(this::askForSpace);
-    }
     return space;
-  }
-
-  private void askForSpace() {
-    space = space(directory);
-    spaceNanos = System.nanoTime();
-    spaceAsked.set(false);
   }
 
   /// The space of the file system that holds a path; both values are 0 if it reports none, as with
