@@ -206,7 +206,7 @@ final class StartCheck {
                 size(sizes.heapBytes()),
                 size(sizes.requestBytes()),
                 allowedBytes == Long.MAX_VALUE
-                    ? "the system sets no limit"
+                    ? "the system sets no limit on memory"
                     : "the system allows this process " + size(allowedBytes)),
         "write cache %s; journal %s in each log directory"
             .formatted(size(sizes.cacheBytes()), size(sizes.journalBytes())),

@@ -74,6 +74,7 @@ public record ServerSettings(
     SortedMap<String, String> given = settings.values();
     GroupTimeoutCheck.check(given, catalogue);
     List<Path> directories = DataFolders.of(settings, catalogue, warnings);
+    Sizes.check(given, directories, warnings);
     InitialControllers.addStored(given, directories.getFirst());
     SortedMap<String, String> fixed = withoutSecrets(given, catalogue);
     int nodeId = nodeId(given, catalogue);

@@ -6,6 +6,7 @@ import barnabas.world.Folder;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /// The sizes of a node that follow its machine or container, unless they are set. The launcher
 /// chooses the heap and the direct memory; ADR 22 gives the reasons for all.
@@ -22,6 +23,10 @@ public record Sizes(
 
   private static final long USUAL_DIRECT_BYTES = 512L << 20;
 
+  private static final String CACHE_KEY = "log.cache.bytes";
+  private static final String JOURNAL_KEY = "log.journal.bytes";
+
+  private static final long SET_CACHE_BYTES_MIN = 1L << 20;
   private static final int CACHE_SHARE = 128;
   private static final long CACHE_BYTES_MIN = 16L << 20;
   private static final long CACHE_BYTES_MAX = 2L << 30;
@@ -41,7 +46,7 @@ public record Sizes(
 
   static Sizes of(ServerSettings settings, Machine machine) {
     long requestBytes = settings.number("queued.max.request.bytes", -1);
-    long cacheBytes = settings.number("log.cache.bytes", -1);
+    long cacheBytes = settings.number(CACHE_KEY, -1);
     return new Sizes(
         machine.memoryBytes(),
         machine.heapBytes(),
@@ -50,6 +55,25 @@ public record Sizes(
             ? cacheBytes
             : Math.clamp(machine.memoryBytes() / CACHE_SHARE, CACHE_BYTES_MIN, CACHE_BYTES_MAX),
         journalBytes(settings, machine.diskBytes()));
+  }
+
+  /// Compares the sizes that are set with the machine.
+  ///
+  /// @throws StartRefused if the write cache is too small to be meant, or larger than the memory
+  static void check(Map<String, String> given, List<Path> directories, List<String> warnings)
+      throws StartRefused {
+    long cacheBytes = Long.parseLong(given.getOrDefault(CACHE_KEY, "-1").strip());
+    if (cacheBytes >= 0
+        && (cacheBytes < SET_CACHE_BYTES_MIN || cacheBytes > MemoryLimit.usableBytes())) {
+      throw StartRefused.of(
+          CACHE_KEY,
+          "%s is %d; it must be -1, or from %d bytes to the memory of %d bytes"
+              .formatted(CACHE_KEY, cacheBytes, SET_CACHE_BYTES_MIN, MemoryLimit.usableBytes()));
+    }
+    String journal = given.get(JOURNAL_KEY);
+    if (journal != null && Long.parseLong(journal.strip()) > smallestDiskBytes(directories)) {
+      warnings.add(JOURNAL_KEY + " is larger than the disk, so the journal may fill the disk");
+    }
   }
 
   /// The size of a new journal.
@@ -73,8 +97,7 @@ public record Sizes(
     JournalSettings usual = JournalSettings.DEFAULT;
     long fitting =
         Math.clamp(diskBytes / JOURNAL_DISK_SHARE, usual.ringBytesMin(), usual.ringBytesMax());
-    long bytes =
-        Math.max(4L * usual.groupBytesMax(), settings.number("log.journal.bytes", fitting));
+    long bytes = Math.max(4L * usual.groupBytesMax(), settings.number(JOURNAL_KEY, fitting));
     return bytes - bytes % Folder.BLOCK_BYTES;
   }
 

@@ -1,11 +1,13 @@
 package barnabas.host.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import barnabas.metadata.config.ConfigCatalogue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the defaults that follow the machine, and that settings replace them.
 class SizesTest {
@@ -72,6 +75,24 @@ class SizesTest {
     Sizes sizes = sizes(SMALL, Map.of("log.journal.bytes", Long.toString(Long.MAX_VALUE)));
 
     assertThat(sizes.journalBytes()).isGreaterThan(1L << 62);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "64", "1048575", "9000000000000000"})
+  void aWriteCacheThatIsTinyOrLargerThanTheMemoryIsRefused(String bytes) {
+    assertThatExceptionOfType(StartRefused.class)
+        .isThrownBy(() -> sizes(SMALL, Map.of("log.cache.bytes", bytes)))
+        .withMessageContaining("log.cache.bytes is " + bytes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1048576, 0", "9000000000000000, 1"})
+  void aJournalThatIsLargerThanTheDiskGetsAWarning(String bytes, int count) throws StartRefused {
+    List<String> warnings = new ArrayList<>();
+
+    Sizes.check(Map.of("log.journal.bytes", bytes), List.of(folder), warnings);
+
+    assertThat(warnings).hasSize(count);
   }
 
   @Test
