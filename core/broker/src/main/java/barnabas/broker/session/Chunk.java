@@ -43,7 +43,7 @@ public final class Chunk {
   }
 
   int freeBytes() {
-    return bytes.capacity() - bytes.position();
+    return bytes.remaining();
   }
 
   /// Marks it as the one that may go beyond the pool's budget.

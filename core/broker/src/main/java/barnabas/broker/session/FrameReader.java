@@ -207,6 +207,8 @@ final class FrameReader {
       }
     }
     Chunk larger = pool.take(bytes);
+    // The start of the next frame would keep the chunk taken while that frame waits for memory.
+    larger.bytes.limit(Math.min(needed, larger.bytes.capacity()));
     larger.favour(favoured);
     if (favoured) {
       current.favour(false);
