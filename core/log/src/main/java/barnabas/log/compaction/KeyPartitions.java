@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// [SupersededOffsets] reads while the log is copied. Passed between the pass's loop and its disk
 /// tasks.
 ///
+/// There are at most 64 partitions. One that does not fit is read once for each piece that does, so
+/// the reads grow quadratically beyond 64 times the map's capacity.
+///
 /// Both files are unlinked as soon as they are open, so a crash leaves nothing behind.
 final class KeyPartitions {
 
