@@ -18,7 +18,8 @@ public final class Safeguards {
       List.of(
           late(
               "acknowledge after the sync, not after the write",
-              gives("log.LogSettings", "synced", 0)),
+              gives("log.LogSettings", "synced", 0),
+              leavesOut("log.AppendQueue", "flushRelaxed", "syncNow", null)),
           late(
               "sync recovered data before serving it",
               leavesOut("log.recovery.LogRecovery", "*", "sync", null),
