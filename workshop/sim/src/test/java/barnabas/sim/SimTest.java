@@ -87,6 +87,11 @@ final class SimTest {
   }
 
   @Test
+  void aResponseToAClosingConnectionIsReleasedOnce() {
+    assertThat(Run.play(ScenarioGenerator.generate(1095704264L), Build.SOUND, 0).passed()).isTrue();
+  }
+
+  @Test
   void theSameSeedGivesTheSameTrace() {
     for (long seed : oneOfEachKind(100)) {
       RunResult first = Run.play(ScenarioGenerator.generate(seed), Build.SOUND, 0);

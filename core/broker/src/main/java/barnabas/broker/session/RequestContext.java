@@ -458,6 +458,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
       session.mute(throttleMs);
     }
     if (session.isClosing()) {
+      response = List.of();
       releaseAll(payloads);
     } else {
       session.answered(responseBytes);
