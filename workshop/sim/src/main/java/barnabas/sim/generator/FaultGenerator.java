@@ -74,11 +74,12 @@ final class FaultGenerator extends EventGenerator {
         b -> new Event.Isolate(b, direction(), someMs()),
         b -> new Event.ResetConnections(b),
         b -> new Event.ForgetConnections(b),
-        b -> new Event.PauseClient(b, client(b), 500 + random.nextInt(40_000)),
-        b -> new Event.ReadSlowly(b, client(b), 1 + random.nextInt(500), pauseMs(), someMs()),
+        b -> new Event.PauseClient(b, client(b).name(), 500 + random.nextInt(40_000)),
+        b ->
+            new Event.ReadSlowly(b, client(b).name(), 1 + random.nextInt(500), pauseMs(), someMs()),
         b -> new Event.JumpClock(b, jumpMs()),
         b -> new Event.StrobeClock(b, jumpMs(), 10 + random.nextInt(2_000), 1 + random.nextInt(30)),
-        b -> new Event.JumpClientClock(b, client(b), clientJumpMs()));
+        this::jumpClientClock);
   }
 
   /// Only where there is more than one disk.
@@ -141,31 +142,39 @@ final class FaultGenerator extends EventGenerator {
     int brokers = script.brokers().size();
     return brokers > 1 && random.chance(20)
         ? "b" + (broker + 1 + random.nextInt(brokers - 1)) % brokers
-        : client(broker);
+        : client(broker).name();
   }
 
-  private String client(int broker) {
-    List<String> names = new ArrayList<>();
-    names.add("a" + broker);
+  /// Names the client's own broker, whose retention goes by the client's timestamps.
+  private Event.Fault jumpClientClock(int broker) {
+    Client client = client(broker);
+    return new Event.JumpClientClock(client.broker(), client.name(), clientJumpMs());
+  }
+
+  /// The admin client of this broker, or any other client.
+  private Client client(int broker) {
+    List<Client> clients = new ArrayList<>();
+    clients.add(new Client("a" + broker, broker));
     for (int i = 0; i < script.writers().size(); i++) {
-      names.add("w" + i);
+      clients.add(new Client("w" + i, script.writers().get(i).broker()));
     }
     for (int i = 0; i < script.readers().size(); i++) {
-      names.add("r" + i);
+      clients.add(new Client("r" + i, script.readers().get(i).broker()));
     }
     for (int i = 0; i < script.groups().size(); i++) {
-      names.add("g" + i + "m" + random.nextInt(4));
+      clients.add(new Client("g" + i + "m" + random.nextInt(4), script.groups().get(i).broker()));
     }
     for (int i = 0; i < script.repeaters().size(); i++) {
-      names.add("d" + i);
+      clients.add(new Client("d" + i, script.repeaters().get(i).broker()));
     }
     for (int i = 0; i < script.transactors().size(); i++) {
-      names.add("x" + i);
+      clients.add(new Client("x" + i, script.transactors().get(i).broker()));
     }
     for (Scenario.Pipeline pipeline : script.pipelines()) {
-      names.add(pipeline.group().name() + "m" + random.nextInt(3));
+      Scenario.Group group = pipeline.group();
+      clients.add(new Client(group.name() + "m" + random.nextInt(3), group.broker()));
     }
-    return anyOf(names);
+    return anyOf(clients);
   }
 
   private long downMs() {
@@ -175,4 +184,6 @@ final class FaultGenerator extends EventGenerator {
   private long someMs() {
     return 500L + random.nextInt(40_000);
   }
+
+  private record Client(String name, int broker) {}
 }
