@@ -3,6 +3,7 @@ package barnabas.sim.mutant;
 import static barnabas.sim.mutant.Mutation.callsInstead;
 import static barnabas.sim.mutant.Mutation.does;
 import static barnabas.sim.mutant.Mutation.gives;
+import static barnabas.sim.mutant.Mutation.leavesOut;
 import static barnabas.sim.mutant.Safeguard.late;
 import static barnabas.sim.mutant.Safeguard.soon;
 
@@ -57,6 +58,9 @@ final class ClusterSafeguards {
           late(
               "truncate where epochs diverge",
               gives("replica.common.LogComparison", "diverges", 0)),
+          late(
+              "skip journal entries voided by a truncation",
+              leavesOut("log.recovery.DirectoryRecovery", "known", "journalFloor", 0)),
           late(
               "never truncate by high watermark",
               does("replica.follower.Follower", "start", "resume", "truncateToHighWatermark")),

@@ -33,9 +33,6 @@ public final class Safeguards {
               "replay the journal at startup",
               gives("log.recovery.DirectoryRecovery", "replay", null)),
           late(
-              "skip journal entries voided by a truncation",
-              leavesOut("log.recovery.DirectoryRecovery", "known", "journalFloor", 0)),
-          late(
               "verify checksums after a crash",
               gives("log.journal.JournalFormat", "payloadIsValid", 1),
               gives("log.file.FileWindow", "crcIsValid", 1)),
@@ -66,6 +63,9 @@ public final class Safeguards {
               "flush the write cache before a truncation",
               leavesOut("log.AppendQueue", "notifyIfIdle", "flush", null),
               leavesOut("log.AppendQueue", "notifyIfIdle", "allMatch", 1)),
+          late(
+              "reserve disk space before the acknowledgement",
+              gives("log.cache.SpaceReserve", "usableBytes", Long.MAX_VALUE / 2)),
           late(
               "keep a cached page until its readers have finished",
               gives("log.cache.PagePool", "pin", null),
