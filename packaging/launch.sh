@@ -67,9 +67,9 @@ find_memory() {
 #   add_sizes OPTIONS
 add_sizes() {
   local all="$1 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
-  local heap=$((memory_mib / 8)) direct=$((memory_mib < 768 ? memory_mib - 256 : memory_mib < 16384 ? 512 : memory_mib / 32))
+  local heap=$((memory_mib / 8)) direct=$((memory_mib < 800 ? memory_mib - 288 : memory_mib < 16384 ? 512 : memory_mib / 32))
   heap=$((heap < 128 ? 128 : heap > 8192 ? 8192 : heap))
-  direct=$((direct < 256 ? 256 : direct > 2048 ? 2048 : direct))
+  direct=$((direct < 224 ? 224 : direct > 2048 ? 2048 : direct))
   flags+=("-Xmx${heap}m" "-XX:MaxNewSize=$((heap < 2560 ? 20 : heap / 128))m")
   [[ $all = *MaxDirectMemorySize* ]] || flags+=("-XX:MaxDirectMemorySize=${direct}m" "-Dbarnabas.direct.mib=$direct")
   if [[ $all = *-X* && $all =~ .*(-Xmx|MaxHeapSize=)([0-9]+)([kKmMgGtT]?) ]]; then
@@ -266,6 +266,8 @@ launch() {
     [[ $launcher = /* ]] || launcher=$PWD/${launcher#./}
     flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher" -Dbarnabas.connect="$lib/connect"
       -Dbarnabas.sql="$lib/sql")
+    # glibc would keep freed direct buffers in its arenas, where no limit of the JVM counts them.
+    export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-4} MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-65536}
     find_memory
     # Kafka's users set the heap by the first of these variables.
     add_sizes "${KAFKA_HEAP_OPTS:-} ${BARNABAS_OPTS:-}"

@@ -60,7 +60,7 @@ final class FrameReader {
   /// bytes must arrive first.
   ///
   /// @param bare whether it is a SASL token, which has no header and may be empty
-  /// @throws MalformedFrameException if the length is invalid
+  /// @throws MalformedFrameException if the length is invalid, or there is no memory for it
   @Nullable ByteBuffer next(boolean bare) {
     Chunk current = chunk;
     if (current == null || waiting) {
@@ -188,10 +188,13 @@ final class FrameReader {
     }
   }
 
-  /// Moves the frame to a chunk that is larger by a factor, or as large as the frame if that is
-  /// less.
+  /// Moves the frame to a larger chunk. The steps are counted back from the frame's size, so that
+  /// the last two chunks, which exist at the same time, are as small as possible.
   private void grow(Chunk current, int available, int needed) {
-    int bytes = Math.min(needed, Math.max(GROWTH * available, trustedBytes()));
+    int bytes = needed;
+    while (bytes > Math.max((long) GROWTH * available, trustedBytes())) {
+      bytes = Math.ceilDiv(bytes, GROWTH);
+    }
     if (promisedBytes > 0) {
       bytes = promisedBytes;
       promisedBytes = 0;
@@ -206,7 +209,7 @@ final class FrameReader {
         }
       }
     }
-    Chunk larger = pool.take(bytes);
+    Chunk larger = takeOrRefuse(bytes, current, needed);
     // The start of the next frame would keep the chunk taken while that frame waits for memory.
     larger.bytes.limit(Math.min(needed, larger.bytes.capacity()));
     larger.favour(favoured);
@@ -214,6 +217,18 @@ final class FrameReader {
       current.favour(false);
     }
     moveTo(larger, current, available);
+  }
+
+  /// Each loop may exceed its budget by one frame, and together they can exceed the JVM's limit.
+  private Chunk takeOrRefuse(int bytes, Chunk current, int needed) {
+    try {
+      return pool.take(bytes);
+    } catch (OutOfMemoryError exhausted) {
+      if (favoured && !current.isFavoured()) {
+        pool.favoursNobody();
+      }
+      throw MalformedFrameException.ofMemory(needed - LENGTH_BYTES, exhausted);
+    }
   }
 
   /// The memory that this connection may get at once, because it has sent a complete frame of that

@@ -3,7 +3,7 @@ package barnabas.broker.session;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// A frame or request header that violates the protocol. The connection is closed.
+/// A frame or request header that violates the protocol or a limit. The connection is closed.
 public final class MalformedFrameException extends RuntimeException {
 
   /// A handshake, and the first byte of the version.
@@ -11,6 +11,16 @@ public final class MalformedFrameException extends RuntimeException {
 
   public MalformedFrameException(String message) {
     super(message);
+  }
+
+  /// For a frame that the process has too little direct memory for.
+  static MalformedFrameException ofMemory(int length, OutOfMemoryError cause) {
+    var refusal =
+        new MalformedFrameException(
+            "the request has %d bytes, more than is free of -XX:MaxDirectMemorySize"
+                .formatted(length));
+    refusal.initCause(cause);
+    return refusal;
   }
 
   /// For a length that no frame may have: the first bytes of another protocol, often.

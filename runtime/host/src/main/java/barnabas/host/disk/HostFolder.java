@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,11 @@ final class HostFolder implements Folder {
 
   /// Fewer files are synced one after the other: threads would take longer to begin.
   private static final int SYNCS_AT_ONCE_MIN = 8;
+
+  /// Each sync in progress occupies a platform thread and its stack.
+  private static final int SYNCS_AT_ONCE_MAX = 64;
+
+  private final Semaphore syncPermits = new Semaphore(SYNCS_AT_ONCE_MAX);
 
   private final HostDisk disk;
   private final Path root;
@@ -165,7 +171,12 @@ final class HostFolder implements Folder {
         syncs.add(
             threads.submit(
                 () -> {
-                  file.sync();
+                  syncPermits.acquire();
+                  try {
+                    file.sync();
+                  } finally {
+                    syncPermits.release();
+                  }
                   return null;
                 }));
       }

@@ -21,9 +21,9 @@ class LauncherSizesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "256, 128, 256, Serial",
-    "512, 128, 256, Serial",
-    "640, 128, 384, Serial",
+    "256, 128, 224, Serial",
+    "512, 128, 224, Serial",
+    "640, 128, 352, Serial",
     "1024, 128, 512, Serial",
     "2048, 256, 512, G1",
     "24576, 3072, 768, G1",

@@ -146,6 +146,24 @@ class LauncherTest {
   }
 
   @Test
+  void aRequestBeyondTheDirectMemoryClosesOnlyItsConnection() throws Exception {
+    Path script = folder.resolve("script");
+    Files.writeString(
+        script,
+        """
+        export KAFKA_HEAP_OPTS='-XX:MaxDirectMemorySize=48m'
+        exec 3< <(exec "$1" start --port "$2" 2>&1)
+        trap "kill $!; cat <&3" EXIT
+        while read -r line <&3 && [[ $line != 'stop '* ]]; do :; done
+        (printf '\\4\\0\\0\\0' && head -c 64M /dev/zero) >"/dev/tcp/127.0.0.1/$2"
+        echo a | "$1" produce t --bootstrap-server "127.0.0.1:$2" 2>&1
+        """);
+
+    assertThat(run("C", script).output())
+        .contains("the request has 67108864 bytes, more than is free", "1 record acknowledged");
+  }
+
+  @Test
   void securityOptionsAreTakenFromKafkaOpts() throws Exception {
     Path script = folder.resolve("script");
     Files.writeString(
