@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -36,13 +37,22 @@ final class BareSegments {
       sync();
       active.close();
       active = open(folder.resolve(Long.toString(++number)), cached);
-      Files.deleteIfExists(folder.resolve(Long.toString(number - RETAINED - 1)));
+      Path oldest = folder.resolve(Long.toString(number - RETAINED - 1));
+      Thread.ofPlatform().daemon().start(() -> delete(oldest));
     }
     return active.write(blocks);
   }
 
   void sync() throws IOException {
     active.force(false);
+  }
+
+  private static void delete(Path file) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   private static FileChannel open(Path file, boolean cached) throws IOException {

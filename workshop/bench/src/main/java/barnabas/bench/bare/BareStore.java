@@ -38,6 +38,9 @@ final class BareStore {
   private long flushed;
   private boolean journaling;
 
+  /// The bytes after `flushed` that only fill the journal's blocks. Pieces skip as many.
+  private long padding;
+
   /// Whether the last batch was large.
   private boolean bypassing;
 
@@ -132,9 +135,11 @@ final class BareStore {
         if (!hasPiece()) {
           return;
         }
-        from = flushed;
-        to = bypassing ? padEnd() : from + PIECE_BYTES;
-        syncs = bypassing || from / RING_BYTES != to / RING_BYTES;
+        long skipped = padding & -BLOCK_BYTES;
+        padding -= skipped;
+        from = flushed + skipped;
+        to = bypassing ? padEnd() : Math.min(from + PIECE_BYTES, end & -BLOCK_BYTES);
+        syncs = bypassing || flushed / RING_BYTES != to / RING_BYTES;
       }
       write(from, to, (bytes, _) -> segments.append(bytes));
       if (syncs) {
@@ -156,11 +161,15 @@ final class BareStore {
   }
 
   private boolean hasPiece() {
-    return end - flushed >= (bypassing ? 1 : PIECE_BYTES);
+    return bypassing
+        ? end > flushed
+        : end - flushed >= Math.min(PIECE_BYTES + padding, RING_BYTES / 2);
   }
 
   private long padEnd() {
-    end = (end + BLOCK_BYTES - 1) & -BLOCK_BYTES;
+    long bytes = -end & (BLOCK_BYTES - 1);
+    padding += bypassing ? 0 : bytes;
+    end += bytes;
     return end;
   }
 
