@@ -42,6 +42,9 @@ public final class HostDisk implements Disk {
   /// Fewer, because they are all busy for seconds and compete with the loops for the cores.
   private static final int BULK_THREADS = 8;
 
+  private static final int OPTIONAL_THREADS = 2;
+  private static final int OPTIONAL_QUEUED_MAX = 64;
+
   /// Longer than from one checkpoint to the next: a thread that ends leaves its buffers as garbage.
   private static final int THREAD_IDLE_SECONDS = 90;
 
@@ -70,6 +73,9 @@ public final class HostDisk implements Disk {
   /// For [#runInBulk]. A replica whose appends wait for seconds considers its disk hung.
   private final ThreadPoolExecutor bulk;
 
+  /// For [#performIfIdle], which must not delay flushes.
+  private final ThreadPoolExecutor optional;
+
   private final Map<Integer, Lane> lanes = new HashMap<>();
 
   /// Refreshes `space`, which a loop must not ask the file system for.
@@ -93,6 +99,7 @@ public final class HostDisk implements Disk {
     this.urgent = pool(1, factory);
     this.journalWrites = pool(1, factory);
     this.bulk = pool(BULK_THREADS, factory);
+    this.optional = pool(OPTIONAL_THREADS, factory);
     this.space = space(directory);
     this.spaceChecks = new ScheduledThreadPoolExecutor(1, factory);
     var _ =
@@ -147,7 +154,8 @@ public final class HostDisk implements Disk {
   ///
   /// @return whether all work finished in time; if not, the lock is held until the process exits
   public boolean close(long timeoutMs) {
-    List<ThreadPoolExecutor> pools = List.of(threads, urgent, journalWrites, bulk, spaceChecks);
+    List<ThreadPoolExecutor> pools =
+        List.of(threads, urgent, journalWrites, bulk, optional, spaceChecks);
     pools.forEach(ThreadPoolExecutor::shutdown);
     try {
       for (ThreadPoolExecutor pool : pools) {
@@ -304,6 +312,24 @@ public final class HostDisk implements Disk {
         () -> {
           attempt(owner, operation, outcome);
           file.endLease();
+        });
+  }
+
+  /// Does an operation that nobody waits for, unless many are queued already.
+  void performIfIdle(HostFile file, Operation<?> operation) {
+    if (optional.getQueue().size() >= OPTIONAL_QUEUED_MAX) {
+      return;
+    }
+    file.beginLease();
+    optional.execute(
+        () -> {
+          try {
+            operation.run();
+          } catch (IOException e) {
+            LOG.debug("failed to read ahead in {}/{}: {}", directory, file.path(), e.getMessage());
+          } finally {
+            file.endLease();
+          }
         });
   }
 

@@ -30,6 +30,9 @@ final class HostFile implements LeasedFile, SendableFile {
   /// Less is not worth a copy and a second descriptor.
   private static final int UNCACHED_BYTES_MIN = 64 << 10;
 
+  private static final int READ_AHEAD_BYTES_MIN = 256 << 10;
+  private static final int READ_AHEAD_BYTES_MAX = 4 << 20;
+
   private final HostDisk disk;
   private final String path;
   private final @Nullable Object key;
@@ -49,6 +52,9 @@ final class HostFile implements LeasedFile, SendableFile {
   private boolean closed;
 
   private @Nullable IOException syncFailure;
+
+  /// The range that was last read ahead.
+  private volatile Range readAhead = new Range(0, 0);
 
   /// @param durable whether each write is synced; loops send nothing from such a file
   HostFile(
@@ -247,7 +253,21 @@ final class HostFile implements LeasedFile, SendableFile {
   @Override
   public HostSlice slice(long position, int size) {
     beginLease();
+    if (size >= READ_AHEAD_BYTES_MIN && (readAhead.contains(position) || !isWarm(position, size))) {
+      readAhead(new Range(position + size, Math.min(size, READ_AHEAD_BYTES_MAX)));
+    }
     return new HostSlice(this, position, size);
+  }
+
+  /// Reads the next slice of a consumer that lags, while that consumer receives the current one.
+  private void readAhead(Range next) {
+    readAhead = next;
+    disk.performIfIdle(
+        this,
+        () -> {
+          int size = Math.clamp(size() - next.position, 0, next.size);
+          return size == 0 || isWarm(next.position, size) ? 0 : readIn(next.position, size);
+        });
   }
 
   /// Holds the file open until [#endLease].
@@ -296,6 +316,12 @@ final class HostFile implements LeasedFile, SendableFile {
       }
     }
     return size;
+  }
+
+  private record Range(long position, int size) {
+    boolean contains(long at) {
+      return at >= position && at < position + size;
+    }
   }
 
   /// Bytes that take space on a file system that compresses, too.

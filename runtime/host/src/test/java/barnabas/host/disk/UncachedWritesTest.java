@@ -67,6 +67,20 @@ class UncachedWritesTest {
   }
 
   @Test
+  void theSliceAfterAColdOneIsReadAhead() throws IOException {
+    int size = 1 << 20;
+    Files.write(folder.resolve("data/log"), expected);
+    var cold = (HostFile) file;
+
+    cold.slice(0, size).release();
+    rig.until(loop, () -> cold.isWarm(size, size));
+    cold.slice(size, size).release();
+    rig.until(loop, () -> cold.isWarm(2L * size, size));
+
+    assertThat(cold.isWarm(3L * size, 1)).isFalse();
+  }
+
+  @Test
   void heapBuffersOfAnySizeAndAlignmentAreCopiedAndReadBack() throws IOException {
     int[] ends = {100, 1 << 20, 1_200_001, 3_900_000, expected.length - 1};
     int from = 0;
