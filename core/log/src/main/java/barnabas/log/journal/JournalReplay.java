@@ -2,6 +2,7 @@ package barnabas.log.journal;
 
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -72,9 +73,17 @@ public final class JournalReplay {
       folder.delete(NEW_FILE);
     }
     DiskFile file = folder.openDurable(NEW_FILE);
-    fill(file, 0, fresh.capacityBytes());
-    new JournalRing(file, fresh).writeHead(fresh);
-    file.close();
+    try {
+      fill(file, 0, fresh.capacityBytes());
+      new JournalRing(file, fresh).writeHead(fresh);
+    } catch (IOException cause) {
+      if (ResourceExhaustion.causedBy(cause)) {
+        folder.delete(NEW_FILE);
+      }
+      throw cause;
+    } finally {
+      file.close();
+    }
     folder.rename(NEW_FILE, JournalFormat.FILE);
     folder.sync("");
   }

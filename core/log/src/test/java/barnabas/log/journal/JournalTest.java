@@ -34,6 +34,16 @@ final class JournalTest {
   }
 
   @Test
+  void aRingThatDoesNotFitLeavesNoFile() {
+    JournalRig rig = new JournalRig(1, SimTuning.CALM, JournalRig.SMALL, 1);
+    rig.node.medium(JournalRig.DISK).capacity(32 << 10);
+
+    assertThat(rig.start()).isFalse();
+
+    assertThat(rig.node.medium(JournalRig.DISK).list("")).containsExactly("log-0");
+  }
+
+  @Test
   void entriesOfOneLoopCompleteInTheirOrder() {
     JournalRig rig = started(JournalRig.SMALL, 1);
 
