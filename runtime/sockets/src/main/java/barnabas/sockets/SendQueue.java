@@ -76,6 +76,9 @@ final class SendQueue {
       } else if (payload instanceof Payload.Memory || payload instanceof FileSlice) {
         payloads.add(payload);
         bytes += size;
+        if (payload instanceof FileSlice slice && slice.file() instanceof SendableFile file) {
+          file.readAheadOf(slice.position(), size);
+        }
       } else {
         throw new IllegalArgumentException(
             "the payload is neither a buffer nor a file slice: " + payload);

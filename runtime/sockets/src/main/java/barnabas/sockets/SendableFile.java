@@ -13,6 +13,10 @@ public interface SendableFile extends DiskFile {
   /// Whether these bytes are probably in the page cache, so that sending them does not block.
   boolean isWarm(long position, int size);
 
+  /// If these bytes come from the disk, starts to read those after them into the page cache. The
+  /// receiver is likely to ask for them next.
+  void readAheadOf(long position, int size);
+
   /// Sends as many of these bytes as the socket accepts, and returns their number.
   long transferTo(long position, int size, WritableByteChannel target) throws IOException;
 

@@ -253,21 +253,21 @@ final class HostFile implements LeasedFile, SendableFile {
   @Override
   public HostSlice slice(long position, int size) {
     beginLease();
-    if (size >= READ_AHEAD_BYTES_MIN && (readAhead.contains(position) || !isWarm(position, size))) {
-      readAhead(new Range(position + size, Math.min(size, READ_AHEAD_BYTES_MAX)));
-    }
     return new HostSlice(this, position, size);
   }
 
-  /// Reads the next slice of a consumer that lags, while that consumer receives the current one.
-  private void readAhead(Range next) {
-    readAhead = next;
-    disk.performIfIdle(
-        this,
-        () -> {
-          int size = Math.clamp(size() - next.position, 0, next.size);
-          return size == 0 || isWarm(next.position, size) ? 0 : readIn(next.position, size);
-        });
+  @Override
+  public void readAheadOf(long position, int size) {
+    if (size >= READ_AHEAD_BYTES_MIN && (readAhead.contains(position) || !isWarm(position, size))) {
+      var next = new Range(position + size, Math.min(size, READ_AHEAD_BYTES_MAX));
+      readAhead = next;
+      disk.performIfIdle(this, () -> readInIfCold(next));
+    }
+  }
+
+  private int readInIfCold(Range range) throws IOException {
+    int size = Math.clamp(size() - range.position, 0, range.size);
+    return size == 0 || isWarm(range.position, size) ? 0 : readIn(range.position, size);
   }
 
   /// Holds the file open until [#endLease].

@@ -72,9 +72,9 @@ class UncachedWritesTest {
     Files.write(folder.resolve("data/log"), expected);
     var cold = (HostFile) file;
 
-    cold.slice(0, size).release();
+    cold.readAheadOf(0, size);
     rig.until(loop, () -> cold.isWarm(size, size));
-    cold.slice(size, size).release();
+    cold.readAheadOf(size, size);
     rig.until(loop, () -> cold.isWarm(2L * size, size));
 
     assertThat(cold.isWarm(3L * size, 1)).isFalse();
