@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.log.file.EpochHistory;
 import barnabas.record.BatchBuilder;
+import barnabas.record.Compression;
+import barnabas.record.CompressionChoice;
 import barnabas.replica.model.AppendAnswer;
 import barnabas.replica.model.AppendListener;
 import barnabas.replica.model.AppendRequest;
@@ -79,7 +81,8 @@ class PartitionTest {
 
     led.on(
         () -> {
-          partition.append(request(100_000));
+          // The first batch of a codec is checked off the loop.
+          partition.append(request(100_000, CompressionChoice.of(Compression.GZIP)));
           elect(1, 1);
         });
     led.world.runFor(100);
@@ -125,8 +128,13 @@ class PartitionTest {
   }
 
   private AppendRequest request(int bytes) {
+    return request(bytes, CompressionChoice.NONE);
+  }
+
+  private AppendRequest request(int bytes, CompressionChoice compression) {
     ByteBuffer batch =
         new BatchBuilder()
+            .compression(compression)
             .append(led.loop.wallMs(), null, ByteBuffer.allocate(bytes))
             .build()
             .bytes();

@@ -37,8 +37,9 @@ final class Appender {
   /// A larger compressed batch is checked off the loop.
   private static final int INLINE_COMPRESSED_BYTES_MAX = 2 << 10;
 
-  /// Any larger batch is checked off the loop.
-  private static final int INLINE_BYTES_MAX = 64 << 10;
+  /// Any larger batch is checked off the loop. Below, the two thread wake-ups cost more than the
+  /// check.
+  private static final int INLINE_BYTES_MAX = 1 << 20;
 
   /// A batch that decompresses to more is checked off the loop.
   private static final int INLINE_DECOMPRESSED_BYTES_MAX = 1 << 20;
