@@ -1,7 +1,7 @@
 package barnabas.host.disk;
 
 import barnabas.host.os.OpenFiles;
-import barnabas.world.Disk;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -42,7 +42,7 @@ record GradualDeletion(Executor background) {
   void unlink(Path path, FileOptimizations.Unlink operation) throws IOException {
     long cuts = path.toFile().length() / HeldFile.CUT_BYTES;
     Path folder = Objects.requireNonNull(path.getParent());
-    HeldFile file = cuts > 1 && hasFreeSpace(folder) ? hold(path) : null;
+    HeldFile file = cuts > 1 && hasFreeSpace(folder.toFile()) ? hold(path) : null;
     if (file == null) {
       operation.run();
       return;
@@ -59,9 +59,12 @@ record GradualDeletion(Executor background) {
     background.execute(() -> free(path, file, cuts));
   }
 
-  private static boolean hasFreeSpace(Path place) {
-    Disk.Space space = HostDisk.space(place);
-    return space.freeBytes() > space.totalBytes() / 100 * FREE_PERCENT_MIN;
+  private static boolean hasFreeSpace(File place) {
+    return place.getUsableSpace() > freeBytesMin(place);
+  }
+
+  private static long freeBytesMin(File place) {
+    return place.getTotalSpace() / 100 * FREE_PERCENT_MIN;
   }
 
   private static @Nullable HeldFile hold(Path path) {
@@ -84,13 +87,17 @@ record GradualDeletion(Executor background) {
       if (file.hasName() || !awaitReaders(file)) {
         return;
       }
-      for (long left = cuts; left >= 0 && hasFreeSpace(file.path()); ) {
+      File place = file.path().toFile();
+      long freeBytesMin = freeBytesMin(place);
+      long freeBytes = place.getUsableSpace();
+      for (long left = cuts; left >= 0 && freeBytes > freeBytesMin; ) {
         long beganNanos = System.nanoTime();
         file.cutTo(left);
         long restNanos = RESTS_PER_CUT * (System.nanoTime() - beganNanos);
-        long freeBytes = HostDisk.space(file.path()).freeBytes();
+        long freeBeforeRest = place.getUsableSpace();
         LockSupport.parkNanos(Math.clamp(restNanos, REST_NANOS_MIN, REST_NANOS_MAX));
-        left -= cutsAfter(freeBytes - HostDisk.space(file.path()).freeBytes());
+        freeBytes = place.getUsableSpace();
+        left -= cutsAfter(freeBeforeRest - freeBytes);
       }
     } catch (IOException e) {
       LOG.info(

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
+import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -36,10 +37,12 @@ final class HeldFile implements Closeable {
   private static final int F_UNLCK = 2;
   private static final int SIGURG = 23;
 
+  private final MethodHandle truncate;
   private final int descriptor;
 
   /// @param path of a file that [#canBeCut]
   HeldFile(Path path) throws IOException {
+    truncate = link("ftruncate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG));
     var open =
         link(
             "open",
@@ -79,8 +82,14 @@ final class HeldFile implements Closeable {
 
   /// Truncates to this multiple of [#CUT_BYTES].
   void cutTo(long cuts) throws IOException {
-    var truncate = link("ftruncate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG));
-    checked("ftruncate", call(truncate, descriptor, cuts * CUT_BYTES));
+    int result;
+    try {
+      // Runs hundreds of times a second, for which `call` is too slow.
+      result = (int) truncate.invokeExact(descriptor, cuts * CUT_BYTES);
+    } catch (Throwable e) {
+      throw new IOException("ftruncate can't be called: " + e, e);
+    }
+    checked("ftruncate", result);
   }
 
   @Override
