@@ -17,8 +17,8 @@ record ClusterRounds(Options options, Path scratch, Results results) {
 
   void run() throws IOException, InterruptedException {
     for (ClusterRow row : options.clusterRows()) {
-      if (results.begin(row.name(), options.only())) {
-        for (String name : options.only()) {
+      if (results.begin(row.name(), options.brokers())) {
+        for (String name : options.brokers()) {
           run(row, name);
         }
         results.finish(row.name());

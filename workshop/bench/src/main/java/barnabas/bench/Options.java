@@ -204,6 +204,16 @@ record Options(
     return new Turns(count("turn", ms) / 1e3);
   }
 
+  /// The contenders that can serve this row.
+  List<String> contendersOf(Row row) {
+    return row.onlyProduces() ? only : brokers();
+  }
+
+  /// The contenders other than the bare server.
+  List<String> brokers() {
+    return only.stream().filter(name -> !name.startsWith("bare")).toList();
+  }
+
   /// How many ports are needed, from `port` on.
   int ports() {
     return Math.max(

@@ -44,6 +44,11 @@ record ProduceRow(
   }
 
   @Override
+  public boolean onlyProduces() {
+    return true;
+  }
+
+  @Override
   public Map<String, Double> measure(MeasurementContext stage, String topic)
       throws IOException, InterruptedException {
     stage.createFilled(topic, partitions * turns);

@@ -48,7 +48,7 @@ public final class Rounds {
     runShared(shared.stream().filter(row -> !(row instanceof TlsRow)).toList());
     runShared(shared.stream().filter(TlsRow.class::isInstance).toList());
     for (Row row : options.rows()) {
-      if (row.isFresh() && results.begin(row.name(), options.only())) {
+      if (row.isFresh() && results.begin(row.name(), options.contendersOf(row))) {
         runFresh(row);
         results.finish(row.name());
       }
@@ -58,7 +58,7 @@ public final class Rounds {
   private void runFresh(Row row) throws IOException, InterruptedException {
     Map<String, Double> machine = measureMachine();
     for (int round = 1; round <= options.roundsOf(row.name()); round++) {
-      for (String name : inOrder(options.only(), round)) {
+      for (String name : inOrder(options.contendersOf(row), round)) {
         measure(row, round, start(name, null, List.of()), machine);
         endAll();
       }
@@ -67,7 +67,7 @@ public final class Rounds {
 
   private void runShared(List<Row> rows) throws IOException, InterruptedException {
     for (Row row : rows) {
-      if (results.begin(row.name(), options.only())) {
+      if (results.begin(row.name(), options.contendersOf(row))) {
         if (running.isEmpty()) {
           startAll(row);
         }
@@ -86,7 +86,7 @@ public final class Rounds {
         first instanceof TlsRow
             ? Tls.create(options.jdk(), Files.createTempDirectory(scratch, "tls"))
             : null;
-    for (String name : options.only()) {
+    for (String name : tls == null ? options.only() : options.brokers()) {
       Running started = start(name, tls, Retention.BROKER_SETTINGS);
       stage(started, first, 0, Map.of()).create("up", 1, Map.of());
     }
@@ -105,7 +105,9 @@ public final class Rounds {
       throws IOException, InterruptedException {
     Turns turns = options.turns();
     var measurements = new ArrayList<Turns.Measurement>();
-    for (Running each : inOrder(running, round)) {
+    List<Running> serving =
+        running.stream().filter(each -> options.contendersOf(row).contains(each.name)).toList();
+    for (Running each : inOrder(serving, round)) {
       measurements.add(
           () -> {
             measure(row, round, each, machine);
@@ -116,7 +118,7 @@ public final class Rounds {
     }
     turns.take(measurements);
     if (turns.alternate()) {
-      for (Running each : running) {
+      for (Running each : serving) {
         deleteTopic(row, round, each);
       }
     }

@@ -25,6 +25,11 @@ interface Row {
     return false;
   }
 
+  /// Whether it only produces, without TLS, so that the bare server can serve it.
+  default boolean onlyProduces() {
+    return false;
+  }
+
   /// Measures it once.
   ///
   /// @param topic a name that no other row has

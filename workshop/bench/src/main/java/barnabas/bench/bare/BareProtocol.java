@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /// The responses that the produce rows need, all of them successes.
@@ -31,7 +33,9 @@ final class BareProtocol {
           ApiKeys.PRODUCE, 9);
 
   private final int port;
-  private final Map<String, Integer> partitionCounts = new LinkedHashMap<>();
+
+  /// The next offset of each partition, by topic.
+  private final Map<String, long[]> endOffsets = new LinkedHashMap<>();
 
   BareProtocol(int port) {
     this.port = port;
@@ -61,20 +65,40 @@ final class BareProtocol {
     return new Handled(frame(header, response), 0);
   }
 
-  private static Handled produce(RequestHeader header, ProduceRequestData request) {
+  private Handled produce(RequestHeader header, ProduceRequestData request) {
     var response = new ProduceResponseData();
     int batchBytes = 0;
     for (var topic : request.topicData()) {
       var produced = new ProduceResponseData.TopicProduceResponse().setName(topic.name());
+      long[] ends = Objects.requireNonNull(endOffsets.get(topic.name()), topic.name());
       for (var partition : topic.partitionData()) {
+        int index = partition.index();
+        long baseOffset = ends[index];
+        ends[index] = checkAndAssignOffsets((MemoryRecords) partition.records(), baseOffset);
         batchBytes = Math.max(batchBytes, partition.records().sizeInBytes());
         produced
             .partitionResponses()
-            .add(new ProduceResponseData.PartitionProduceResponse().setIndex(partition.index()));
+            .add(
+                new ProduceResponseData.PartitionProduceResponse()
+                    .setIndex(index)
+                    .setBaseOffset(baseOffset));
       }
       response.responses().add(produced);
     }
     return new Handled(frame(header, response), batchBytes);
+  }
+
+  /// Verifies the batches' checksums, which the protocol requires of every broker.
+  ///
+  /// @return the offset after the batches
+  private static long checkAndAssignOffsets(MemoryRecords records, long baseOffset) {
+    long next = baseOffset;
+    for (var batch : records.batches()) {
+      batch.ensureValid();
+      batch.setLastOffset(next + batch.lastOffset() - batch.baseOffset());
+      next = batch.nextOffset();
+    }
+    return next;
   }
 
   private static ApiMessage apiVersions() {
@@ -94,10 +118,10 @@ final class BareProtocol {
     var response = new MetadataResponseData().setClusterId("bare").setControllerId(NODE);
     var broker = new MetadataResponseData.MetadataResponseBroker();
     response.brokers().add(broker.setNodeId(NODE).setHost("127.0.0.1").setPort(port));
-    partitionCounts.forEach(
-        (name, count) -> {
+    endOffsets.forEach(
+        (name, ends) -> {
           var topic = new MetadataResponseData.MetadataResponseTopic().setName(name);
-          for (int i = 0; i < count; i++) {
+          for (int i = 0; i < ends.length; i++) {
             topic
                 .partitions()
                 .add(
@@ -113,13 +137,15 @@ final class BareProtocol {
   }
 
   private ApiMessage create(CreateTopicsRequestData request) {
-    request.topics().forEach(topic -> partitionCounts.put(topic.name(), topic.numPartitions()));
+    request
+        .topics()
+        .forEach(topic -> endOffsets.put(topic.name(), new long[topic.numPartitions()]));
     return new CreateTopicsResponseData();
   }
 
   /// The rows use one topic at a time.
   private ApiMessage deleteAll() {
-    partitionCounts.clear();
+    endOffsets.clear();
     return new DeleteTopicsResponseData();
   }
 

@@ -15,7 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 
 /// Serves producers on one thread: hands each produce request to a [BareStore], and responds once
-/// it is durable. Checks no checksum, keeps no offsets and serves no consumer.
+/// it is durable. Verifies checksums and assigns offsets, but parses no record and serves no
+/// consumer.
 public final class BareServer {
   private static final int REQUEST_BYTES_MAX = 2 << 20;
 
