@@ -42,8 +42,8 @@ public final class HostDisk implements Disk {
   /// Fewer, because they are all busy for seconds and compete with the loops for the cores.
   private static final int BULK_THREADS = 8;
 
-  private static final int OPTIONAL_THREADS = 2;
-  private static final int OPTIONAL_QUEUED_MAX = 64;
+  private static final int READ_AHEAD_THREADS = 2;
+  private static final int READ_AHEAD_QUEUED_MAX = 64;
 
   /// Longer than from one checkpoint to the next: a thread that ends leaves its buffers as garbage.
   private static final int THREAD_IDLE_SECONDS = 90;
@@ -73,8 +73,8 @@ public final class HostDisk implements Disk {
   /// For [#runInBulk]. A replica whose appends wait for seconds considers its disk hung.
   private final ThreadPoolExecutor bulk;
 
-  /// For [#performIfIdle], which must not delay flushes.
-  private final ThreadPoolExecutor optional;
+  /// For [#readAhead], which must not delay flushes.
+  private final ThreadPoolExecutor readAheads;
 
   private final Map<Integer, Lane> lanes = new HashMap<>();
 
@@ -99,7 +99,7 @@ public final class HostDisk implements Disk {
     this.urgent = pool(1, factory);
     this.journalWrites = pool(1, factory);
     this.bulk = pool(BULK_THREADS, factory);
-    this.optional = pool(OPTIONAL_THREADS, factory);
+    this.readAheads = pool(READ_AHEAD_THREADS, factory);
     this.space = space(directory);
     this.spaceChecks = new ScheduledThreadPoolExecutor(1, factory);
     var _ =
@@ -155,7 +155,7 @@ public final class HostDisk implements Disk {
   /// @return whether all work finished in time; if not, the lock is held until the process exits
   public boolean close(long timeoutMs) {
     List<ThreadPoolExecutor> pools =
-        List.of(threads, urgent, journalWrites, bulk, optional, spaceChecks);
+        List.of(threads, urgent, journalWrites, bulk, readAheads, spaceChecks);
     pools.forEach(ThreadPoolExecutor::shutdown);
     try {
       for (ThreadPoolExecutor pool : pools) {
@@ -315,13 +315,13 @@ public final class HostDisk implements Disk {
         });
   }
 
-  /// Does an operation that nobody waits for, unless many are queued already.
-  void performIfIdle(HostFile file, Operation<?> operation) {
-    if (optional.getQueue().size() >= OPTIONAL_QUEUED_MAX) {
+  /// Runs a read that no request waits for, unless many are queued already.
+  void readAhead(HostFile file, Operation<?> operation) {
+    if (readAheads.getQueue().size() >= READ_AHEAD_QUEUED_MAX) {
       return;
     }
     file.beginLease();
-    optional.execute(
+    readAheads.execute(
         () -> {
           try {
             operation.run();

@@ -261,7 +261,7 @@ final class HostFile implements LeasedFile, SendableFile {
     if (size >= READ_AHEAD_BYTES_MIN && (readAhead.contains(position) || !isWarm(position, size))) {
       var next = new Range(position + size, Math.min(size, READ_AHEAD_BYTES_MAX));
       readAhead = next;
-      disk.performIfIdle(this, () -> readInIfCold(next));
+      disk.readAhead(this, () -> readInIfCold(next));
     }
   }
 
