@@ -5,7 +5,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -51,7 +50,7 @@ final class BareSegments {
     try {
       Files.deleteIfExists(file);
     } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
+      BareServer.halt(failed);
     }
   }
 

@@ -46,6 +46,12 @@ public final class BareServer {
     }
   }
 
+  /// Ends the process after a failure on a background thread, so that the row fails.
+  static void halt(Exception cause) {
+    System.err.println("bare server: " + cause);
+    Runtime.getRuntime().halt(1);
+  }
+
   private void serve(ServerSocketChannel listener) throws IOException, InterruptedException {
     while (listener.isOpen()) {
       selector.select();

@@ -192,8 +192,7 @@ final class BareStore {
                   work.run();
                 }
               } catch (IOException | InterruptedException failed) {
-                System.err.println("bare server: " + failed);
-                Runtime.getRuntime().halt(1);
+                BareServer.halt(failed);
               }
             });
   }
