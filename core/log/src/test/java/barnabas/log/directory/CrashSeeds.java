@@ -43,6 +43,7 @@ final class CrashSeeds {
     }
     out.printf("%s %d to %d: %d fail%n", kind, from, to - 1, count(found));
     found.forEach((place, seeds) -> out.printf("%s%n  %s%n  %s%n", place, seeds, words.get(place)));
+    System.exit(found.isEmpty() ? 0 : 1);
   }
 
   private static int count(Map<String, List<Long>> found) {
