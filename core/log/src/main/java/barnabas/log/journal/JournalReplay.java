@@ -154,7 +154,9 @@ public final class JournalReplay {
   /// of that data is synced in the segment files.
   ///
   /// @param runId a random number
-  public JournalStart finish(long runId) throws IOException {
+  /// @param groupMin the highest journal floor of the logs. A damaged ring may have lost the groups
+  ///   up to it, and a log would ignore new entries that reused their numbers.
+  public JournalStart finish(long runId, long groupMin) throws IOException {
     if (!read) {
       throw new IllegalStateException("the journal was not replayed");
     }
@@ -162,7 +164,8 @@ public final class JournalReplay {
       throw new IOException(
           "the journal ring is too small for a group size of " + settings.groupBytesMax());
     }
-    JournalHeader begun = head.forRun(runId, nextGroup, endPosition, settings.groupBytesMax());
+    JournalHeader begun =
+        head.forRun(runId, Math.max(nextGroup, groupMin), endPosition, settings.groupBytesMax());
     new JournalRing(file, begun).writeHead(begun);
     return new JournalStart(file, begun);
   }

@@ -94,7 +94,11 @@ public final class DirectoryRecovery {
       folder.sync("");
     }
     return new Recovered(
-        replay.finish(journalRunId), stopped, logs, List.copyOf(futures), checkpointed);
+        replay.finish(journalRunId, highestFloor()),
+        stopped,
+        logs,
+        List.copyOf(futures),
+        checkpointed);
   }
 
   private Map<LogId, RecoveredLog> recover(boolean stopped, boolean pointsLost) throws IOException {

@@ -56,6 +56,11 @@ final class CrashTest {
     }
   }
 
+  @Test
+  void groupNumbersStayAboveTheJournalFloorsAfterDamage() {
+    run(245, Kind.DAMAGE, CrashTrace.UNTOLD);
+  }
+
   /// A broken build for each sync that could be left out: the disk says that it did it, and didn't.
   /// Shows that the tests above would notice.
   @Test

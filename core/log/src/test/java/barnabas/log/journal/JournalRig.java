@@ -88,7 +88,7 @@ public final class JournalRig {
           for (DiskFile file : opened) {
             file.sync();
           }
-          return replay.finish(world.random().nextLong());
+          return replay.finish(world.random().nextLong(), 1);
         };
     int incarnation = node.processRuns();
     Disk disk = node.disk(DISK);
