@@ -90,13 +90,33 @@ class TransactionsTest {
   @Test
   void duplicatesAndOldEpochsAreAnsweredWithoutTheCoordinator() {
     begin(1, 0, 10);
+    send(1, 0);
     mark(abort(1, 11));
 
-    send(1, 0);
     send(0, 5);
 
     assertThat(answers.heard).containsExactly("0 NONE", "0 NONE", "5 INVALID_PRODUCER_EPOCH");
     assertThat(led.log.endOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void refusesTheSequencesOfAnEndedTransaction() {
+    begin(1, 0, 10);
+    mark(abort(1, 11));
+
+    send(1, 0);
+    begin(1, 1, 12);
+    send(1, 0);
+    send(1, 1);
+
+    assertThat(answers.heard)
+        .containsExactly(
+            "0 NONE",
+            "0 OUT_OF_ORDER_SEQUENCE_NUMBER",
+            "1 NONE",
+            "0 OUT_OF_ORDER_SEQUENCE_NUMBER",
+            "1 NONE");
+    assertThat(led.log.endOffset()).isEqualTo(3);
   }
 
   @Test

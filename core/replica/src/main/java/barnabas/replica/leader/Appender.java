@@ -3,6 +3,7 @@ package barnabas.replica.leader;
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
 import barnabas.log.producer.ProducerDecision;
+import barnabas.log.producer.ProducerEntry;
 import barnabas.record.BatchRules;
 import barnabas.record.BatchVerdict;
 import barnabas.record.Compression;
@@ -54,6 +55,13 @@ final class Appender {
   /// them send the batch again in a new epoch.
   private static final Refusal OLDER_DUPLICATE =
       new Refusal(ErrorCode.DUPLICATE_SEQUENCE_NUMBER, "the batch is a duplicate");
+
+  /// librdkafka reuses the sequences of a batch that had no response when its transaction was
+  /// aborted. If the new batch counted as a duplicate, its transaction would commit without it.
+  private static final Refusal REUSED_SEQUENCE =
+      new Refusal(
+          ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+          "the batch has the sequence numbers of a transaction that has ended");
 
   private final LeaderContext context;
   private final BatchWork work;
@@ -249,6 +257,13 @@ final class Appender {
     return log.producers().decide(batch, false).isDuplicate();
   }
 
+  private boolean isInEndedTransaction(RecordBatch batch, ProducerDecision.Duplicate original) {
+    ProducerEntry producer = log.producers().find(batch.producerId());
+    return batch.isTransactional()
+        && producer != null
+        && producer.markerOffset() > original.lastOffset();
+  }
+
   /// Whether its transaction has an epoch of its own, whose sequences begin with 0.
   private static boolean hasOwnEpoch(AppendRequest request, RecordBatch batch) {
     Verifier verifier = request.verifier();
@@ -278,6 +293,10 @@ final class Appender {
           }
           case AppendResult.Refused(Refusal refusal) -> refuse(request, refusal);
         }
+      }
+      case ProducerDecision.Duplicate original when isInEndedTransaction(batch, original) -> {
+        logDecision(batch, "refused:", REUSED_SEQUENCE.reason());
+        commits.await(request, original.lastOffset() + 1, refused(REUSED_SEQUENCE));
       }
       case ProducerDecision.Duplicate original -> {
         logDecision(batch, "duplicate of offset", original.baseOffset());
