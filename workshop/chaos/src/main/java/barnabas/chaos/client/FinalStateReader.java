@@ -181,6 +181,12 @@ public final class FinalStateReader implements AutoCloseable {
         .collect(Collectors.joining(", ", described.groupState() + ": ", ""));
   }
 
+  /// Whether none of the groups has a member.
+  public boolean areEmpty(Collection<String> groups) throws InterruptedException {
+    return got(admin.describeConsumerGroups(groups).all()).values().stream()
+        .allMatch(group -> group.members().isEmpty());
+  }
+
   /// Appends a record that the checkers do not track.
   ///
   /// @return its offset

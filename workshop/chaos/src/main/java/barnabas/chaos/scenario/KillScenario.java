@@ -53,6 +53,8 @@ public record KillScenario(
         .restarted(clean ? "stopped" : "killed", before, finalState.take(workloads.groups()));
     workloads.ledger().audit();
     target.compareReplicas();
+    // A consumer that closed without LeaveGroup stays a member until its session expires.
+    context.await("the groups are empty", () -> finalState.areEmpty(workloads.groups()));
     finalState.tidy(workloads.groups(), workloads.ledger().name());
   }
 }
