@@ -78,7 +78,8 @@ public final class LazyRegistry implements SchemaValidator {
     node = served;
   }
 
-  /// Binds the port. A failure is logged, and leaves the broker without the REST API.
+  /// Binds the port; connections wait until [#accept]. A failure is logged, and leaves the broker
+  /// without the REST API.
   ///
   /// @param earlierPort replaces port 0 if it is not 0 itself
   public synchronized void listen(ServerSettings settings, GivenSettings given, int earlierPort) {
@@ -88,12 +89,18 @@ public final class LazyRegistry implements SchemaValidator {
       return;
     }
     try {
-      Bound fresh = bind(keys.listener(LISTENER, NAME, usualSetting(keys)), earlierPort);
-      bound = fresh;
-      Thread.ofPlatform().name("schema-registry-start").daemon().start(() -> serveWhenAsked(fresh));
+      bound = bind(keys.listener(LISTENER, NAME, usualSetting(keys)), earlierPort);
     } catch (IOException e) {
       reason = String.valueOf(e.getMessage());
       LOG.warn("this node serves no schema registry: {}", reason);
+    }
+  }
+
+  /// Starts to answer on the port, if one is bound. To be called once the node serves.
+  public void accept() {
+    Bound on = bound;
+    if (on != null) {
+      Thread.ofPlatform().name("schema-registry-start").daemon().start(() -> serveWhenAsked(on));
     }
   }
 

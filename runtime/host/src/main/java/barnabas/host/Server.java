@@ -186,6 +186,7 @@ public final class Server {
     settings.warnings().forEach(LOG::warn);
     try {
       var server = new Server(withFreePorts(settings), given, catalogue, process, failed);
+      server.bindRegistry();
       server.node.start(
           Outcome.of(
               _ -> server.refusal.complete(Optional.empty()),
@@ -219,15 +220,20 @@ public final class Server {
           cause instanceof NodeFailure failure && failure.kind() == NodeFailure.Kind.ROLE_MISSING;
       throw permanent ? refused : refused.temporary();
     }
+    registry.accept();
+    for (Service<?> service : services.all()) {
+      service.begin(serviceContext);
+    }
+    return true;
+  }
+
+  /// Before the node starts, so that a client that has reached the broker finds the registry too.
+  private void bindRegistry() {
     // Many servers may run inside one program, which has not asked for another port.
     if (!(services.process() instanceof NodeProcess.Embedded)
         || settings.fixed().containsKey(LazyRegistry.LISTENER)) {
       registry.listen(settings, serviceContext.given(), 0);
     }
-    for (Service<?> service : services.all()) {
-      service.begin(serviceContext);
-    }
-    return true;
   }
 
   private void reportMetrics() throws StartRefused {

@@ -192,6 +192,7 @@ final class EmbeddedNode {
   String schemaRegistryUrl(SortedMap<String, String> keys, int port) {
     if (registry.url() == null) {
       registry.listen(settings, GivenSettings.of(keys), port);
+      registry.accept();
     }
     String url = registry.url();
     if (url == null) {
