@@ -21,9 +21,13 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ForkJoinWorkerThread;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.function.Executable;
@@ -46,8 +50,14 @@ class AllocationTest {
   private Server server;
   private SocketCaller caller;
 
+  /// The threads that earlier tests have left in this JVM, and the test's own.
+  private final Set<Thread> foreign = new HashSet<>(Thread.getAllStackTraces().keySet());
+
   @BeforeEach
   void start() throws StartRefused, IOException {
+    // Pools are shared with the broker, and carry its virtual threads.
+    foreign.removeIf(
+        thread -> thread instanceof ForkJoinWorkerThread && thread != Thread.currentThread());
     // A journal that grows would allocate beside the requests.
     server =
         Server.start(
@@ -91,21 +101,23 @@ class AllocationTest {
   }
 
   /// The least of some rounds: others also pay for loading classes and for checkpoints.
-  private static long bytesOf(Executable request) throws Throwable {
+  private long bytesOf(Executable request) throws Throwable {
     long least = Long.MAX_VALUE;
     for (int round = 0; round < ROUNDS; round++) {
-      long before = allocatedByOthers();
+      long before = allocatedByBroker();
       for (int i = 0; i < REQUESTS; i++) {
         request.execute();
       }
-      least = Math.min(least, (allocatedByOthers() - before) / REQUESTS);
+      least = Math.min(least, (allocatedByBroker() - before) / REQUESTS);
     }
     return least;
   }
 
-  private static long allocatedByOthers() {
+  private long allocatedByBroker() {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    return threads.getTotalThreadAllocatedBytes() - threads.getCurrentThreadAllocatedBytes();
+    long[] ids = foreign.stream().mapToLong(Thread::threadId).toArray();
+    return threads.getTotalThreadAllocatedBytes()
+        - Arrays.stream(threads.getThreadAllocatedBytes(ids)).filter(bytes -> bytes > 0).sum();
   }
 
   private static ByteBuffer batch(int records) {
