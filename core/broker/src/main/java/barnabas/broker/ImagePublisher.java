@@ -39,8 +39,9 @@ final class ImagePublisher implements ClusterListener {
     if (!begun) {
       return;
     }
-    if (delta.changedConfigs().stream()
-        .anyMatch(each -> each.kind() == ConfigResource.Kind.BROKER)) {
+    if (delta.changedConfigs().stream().anyMatch(each -> each.kind() == ConfigResource.Kind.BROKER)
+        || delta.before().brokers().size() != delta.after().brokers().size()
+        || !delta.before().features().equals(delta.after().features())) {
       configListener.accept(delta.after());
     }
     for (Shard shard : node.shards()) {

@@ -324,8 +324,8 @@ public final class Node {
     return readiness;
   }
 
-  /// Registers a listener that receives the image, on the quorum's loop, whenever broker configs
-  /// may have changed. Call it before the start.
+  /// Registers a listener that receives the image, on the quorum's loop, whenever broker configs,
+  /// feature levels or the number of brokers may have changed. Call it before the start.
   public void onConfigs(Consumer<ClusterImage> listener) {
     imagePublisher.onConfigs(listener);
   }

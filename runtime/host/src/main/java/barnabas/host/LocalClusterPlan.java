@@ -10,6 +10,7 @@ import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.disk.DataDirectory;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.process.SqlStartup;
 import barnabas.security.options.Options;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -134,6 +135,13 @@ record LocalClusterPlan(
     if (nodeId > 1 && !keys.getOrDefault(LazyRegistry.LISTENER, "off").equalsIgnoreCase("off")) {
       // The given address is the first node's.
       keys.remove(LazyRegistry.LISTENER);
+    }
+    if (!keys.getOrDefault("sql.node", "1").strip().equals(Integer.toString(nodeId))) {
+      // The given ports and folder are those of the preferred SQL server.
+      keys.remove("sql.dir");
+      for (String key : List.of(SqlStartup.REST, SqlStartup.POSTGRES)) {
+        keys.computeIfPresent(key, (_, address) -> address.replaceFirst(":\\d+\\s*$", ":0"));
+      }
     }
     return keys;
   }

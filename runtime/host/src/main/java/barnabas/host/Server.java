@@ -20,6 +20,7 @@ import barnabas.host.metrics.MetricsEndpoint;
 import barnabas.host.os.HostMeter;
 import barnabas.host.os.MemoryLimit;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.quorum.NodeFailure;
 import barnabas.security.tls.TlsContext;
@@ -124,8 +125,8 @@ public final class Server {
         new Service.Context(node, meter, settings, given, this::listeners, registry);
     registry.attach(node);
     var configs = new Configs(catalogue, settings.nodeId(), settings.fixed());
-    services.configure(settings.fixed());
-    node.onConfigs(image -> services.configure(configs.inForce(image)));
+    services.configure(settings.fixed(), ClusterImage.EMPTY);
+    node.onConfigs(image -> services.configure(configs.inForce(image), image));
   }
 
   /// Starts a broker and waits until it serves.

@@ -5,6 +5,7 @@ import barnabas.host.child.RunningService;
 import barnabas.host.config.GivenSettings;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.os.HostMeter;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ abstract class Service<S> {
   private final @Nullable Path jars;
   private String disabledReason;
   private Map<String, String> configs = Map.of();
+  private ClusterImage image = ClusterImage.EMPTY;
   private @Nullable Context context;
   private @Nullable RunningService<S> running;
 
@@ -46,7 +48,7 @@ abstract class Service<S> {
     this.disabledReason = disabledReason;
   }
 
-  abstract boolean isWanted(Map<String, String> configs);
+  abstract boolean isWanted(Map<String, String> configs, ClusterImage image);
 
   /// Called at most once. Must not block.
   abstract RunningService<S> start(Path directory, Context on);
@@ -54,8 +56,9 @@ abstract class Service<S> {
   /// The status while the service is not running.
   abstract S statusOf(ServiceState state, String reason);
 
-  final synchronized void configure(Map<String, String> current) {
+  final synchronized void configure(Map<String, String> current, ClusterImage newest) {
     configs = current;
+    image = newest;
     reconcile();
   }
 
@@ -86,19 +89,19 @@ abstract class Service<S> {
     }
     return running != null
         ? running.status(listener)
-        : statusOf(isWanted(configs) ? ServiceState.STARTING : ServiceState.IDLE, "");
+        : statusOf(isWanted(configs, image) ? ServiceState.STARTING : ServiceState.IDLE, "");
   }
 
   private void reconcile() {
     if (jars == null || context == null || !disabledReason.isEmpty()) {
       return;
     }
-    boolean wanted = isWanted(configs);
+    boolean wanted = isWanted(configs, image);
     if (running == null && wanted) {
       running = start(jars, context);
     }
     if (running != null) {
-      running.configure(wanted, configs);
+      running.configure(wanted, configs, image);
     }
   }
 }

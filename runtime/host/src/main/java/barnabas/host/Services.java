@@ -7,6 +7,8 @@ import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.connect.RunningConnect;
 import barnabas.host.sql.RunningSqlServer;
+import barnabas.host.sql.SqlRole;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;
 import barnabas.replica.model.SchemaValidator;
 import barnabas.security.options.Options;
@@ -37,9 +39,9 @@ record Services(
     return List.of(connect, sql);
   }
 
-  void configure(Map<String, String> configs) {
+  void configure(Map<String, String> configs, ClusterImage image) {
     for (Service<?> service : all()) {
-      service.configure(configs);
+      service.configure(configs, image);
     }
   }
 
@@ -95,7 +97,7 @@ record Services(
     }
 
     @Override
-    boolean isWanted(Map<String, String> configs) {
+    boolean isWanted(Map<String, String> configs, ClusterImage image) {
       return always
           || !Options.elements(configs.getOrDefault(RunningConnect.PLUGINS, "")).isEmpty();
     }
@@ -131,24 +133,29 @@ record Services(
     }
   }
 
-  /// The SQL server runs on the broker that `sql.node` names.
+  /// A SQL server runs on each broker that has a [SqlRole].
   private static final class Sql extends Service<SqlServer> {
-    private final String nodeId;
+    private final int nodeId;
 
     Sql(ServerSettings settings) {
       super(jars("barnabas.sql", settings), "");
-      this.nodeId = Integer.toString(settings.nodeId());
+      this.nodeId = settings.nodeId();
     }
 
     @Override
-    boolean isWanted(Map<String, String> configs) {
-      return configs.getOrDefault("sql.node", "").strip().equals(nodeId);
+    boolean isWanted(Map<String, String> configs, ClusterImage image) {
+      return SqlRole.of(nodeId, configs, image) != null;
     }
 
     @Override
     RunningService<SqlServer> start(Path directory, Context on) {
       return new RunningSqlServer(
-          directory, new SqlSettings(on.keys()), Release.RUNNING.name(), on.node(), on.meter());
+          directory,
+          nodeId,
+          new SqlSettings(on.keys()),
+          Release.RUNNING.name(),
+          on.node(),
+          on.meter());
     }
 
     @Override

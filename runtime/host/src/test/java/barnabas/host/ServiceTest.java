@@ -3,6 +3,7 @@ package barnabas.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.host.child.RunningService;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,13 +23,13 @@ class ServiceTest {
   void aServiceStartsOnceWhenItIsWantedAndTheNodeServes() {
     var service = new Recorded(JARS, "");
     assertThat(service.status("A")).isEqualTo("idle");
-    service.configure(ON);
+    service.configure(ON, ClusterImage.EMPTY);
     assertThat(service.status("A")).isEqualTo("starting");
     assertThat(events).isEmpty();
 
     service.begin(SERVING);
-    service.configure(Map.of());
-    service.configure(ON);
+    service.configure(Map.of(), ClusterImage.EMPTY);
+    service.configure(ON, ClusterImage.EMPTY);
 
     assertThat(events).containsExactly("start", "wanted true", "wanted false", "wanted true");
     assertThat(service.status("A")).isEqualTo("running for A");
@@ -46,7 +47,7 @@ class ServiceTest {
 
     unwanted.begin(SERVING);
     for (Recorded service : List.of(disabled, missing, stopped)) {
-      service.configure(ON);
+      service.configure(ON, ClusterImage.EMPTY);
       service.begin(SERVING);
     }
 
@@ -63,7 +64,7 @@ class ServiceTest {
     }
 
     @Override
-    boolean isWanted(Map<String, String> configs) {
+    boolean isWanted(Map<String, String> configs, ClusterImage image) {
       return configs.containsKey("on");
     }
 
@@ -77,7 +78,7 @@ class ServiceTest {
       events.add("start");
       return new RunningService<>() {
         @Override
-        public void configure(boolean wanted, Map<String, String> configs) {
+        public void configure(boolean wanted, Map<String, String> configs, ClusterImage image) {
           events.add("wanted " + wanted);
         }
 

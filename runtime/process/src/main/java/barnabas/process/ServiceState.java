@@ -6,13 +6,15 @@ import java.util.Locale;
 public enum ServiceState {
   /// This broker runs none.
   DISABLED,
-  /// None is needed: there is no plugin, or `sql.node` does not name this broker.
+  /// None is needed: there is no plugin, or `sql.node` is not set.
   IDLE,
   /// Plugins are being fetched. A worker may run meanwhile, without them.
   INSTALLING,
   STARTING,
   /// It serves. A worker has joined its group, with all plugins that could be installed.
   RUNNING,
+  /// A SQL server that answers statements, while another one runs the persistent queries.
+  STANDBY,
   /// It could not be started, and will be tried again.
   FAILED;
 

@@ -15,6 +15,18 @@ public final class SqlStartup {
   /// Option: whether ACLs are enforced.
   public static final String ACLS = "acls";
 
+  /// Option: the broker's id.
+  public static final String NODE = "node";
+
+  /// Option: whether `sql.node` names the broker.
+  public static final String PREFERRED = "preferred";
+
+  /// Option: the replication factor of new internal topics. With 1, there is no other SQL server.
+  public static final String REPLICAS = "replicas";
+
+  /// The metric that is 1 while the server runs the persistent queries, and else 0.
+  public static final String LEADER = "sql_server_leader";
+
   /// Where to listen for the REST API; also the key of that setting.
   public static final String REST = "sql.listener";
 
@@ -32,6 +44,9 @@ public final class SqlStartup {
 
   /// The prefix of a Flink setting.
   public static final String FLINK = "flink:";
+
+  /// Among Flink's settings: the replication factor of new checkpoint topics, or 0 for none.
+  public static final String CHECKPOINT_REPLICAS = "barnabas.checkpoint.replicas";
 
   /// The system property of both SQL processes that names the folder of user-defined functions.
   public static final String EXTENSIONS = "barnabas.sql.extension.dir";

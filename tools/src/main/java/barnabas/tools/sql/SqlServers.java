@@ -26,8 +26,19 @@ import org.jspecify.annotations.Nullable;
 /// Finds a cluster's SQL server through its brokers, and starts it if necessary.
 record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal terminal) {
   private static final String NODE = "sql.node";
+  private static final String NO_LEADER =
+      "no server runs the persistent queries; if that lasts, check that sql.node names a live broker";
   private static final long POLL_MS = 40;
   private static final long START_SECONDS_MAX = 90;
+
+  /// The most useful server comes first.
+  private static final List<ServiceState> ORDER =
+      List.of(
+          ServiceState.RUNNING,
+          ServiceState.STANDBY,
+          ServiceState.STARTING,
+          ServiceState.FAILED,
+          ServiceState.IDLE);
 
   /// One broker's report on its SQL server.
   private record BrokerReport(Topology.Broker broker, SqlServer server) {
@@ -36,7 +47,15 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
     }
 
     boolean isChosen() {
-      return is(ServiceState.RUNNING) || is(ServiceState.STARTING) || is(ServiceState.FAILED);
+      return rank() < ORDER.indexOf(ServiceState.IDLE);
+    }
+
+    boolean answers() {
+      return is(ServiceState.RUNNING) || is(ServiceState.STANDBY);
+    }
+
+    int rank() {
+      return (int) ORDER.stream().takeWhile(state -> !is(state)).count();
     }
 
     String reason() {
@@ -87,7 +106,7 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
   }
 
   private boolean describe(Table table) {
-    List<BrokerReport> all = describeAll();
+    List<BrokerReport> all = describeAll(true);
     BrokerReport reported = all.getFirst();
     Integer node = reported.isChosen() ? Integer.valueOf(reported.broker().id()) : chosen(reported);
     if (node != null) {
@@ -97,24 +116,37 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
       table.add(node, "down", null, null, null, isDown(node));
       return false;
     }
-    SqlServer server = reported.server();
-    boolean unset = node == null && reported.is(ServiceState.IDLE);
+    String reason = reported.server().reason();
+    if (node == null && reported.is(ServiceState.IDLE)) {
+      reason = NODE + " is not set; the first statement sets it";
+    } else if (reported.is(ServiceState.STANDBY)) {
+      reason = NO_LEADER;
+    }
+    add(table, node, reported.server(), reason);
+    for (BrokerReport other : all) {
+      if (other.isChosen() && !other.equals(reported)) {
+        add(table, other.broker().id(), other.server(), other.server().reason());
+      }
+    }
+    return reported.is(ServiceState.RUNNING);
+  }
+
+  private static void add(Table table, @Nullable Integer node, SqlServer server, String reason) {
     table.add(
         node,
         server.state(),
         Table.orNull(server.url()),
         Table.orNull(server.postgres()),
         server.pid() > 0 ? server.pid() : null,
-        unset ? NODE + " is not set; the first statement sets it" : Table.orNull(server.reason()));
-    return reported.is(ServiceState.RUNNING);
+        Table.orNull(reason));
   }
 
   private SqlServer running() {
-    List<BrokerReport> all = describeAll();
+    List<BrokerReport> all = describeAll(false);
     BrokerReport reported = all.getFirst().isChosen() ? all.getFirst() : choose(all);
     long begunNanos = System.nanoTime();
     try (Progress progress = terminal.progress()) {
-      while (!reported.is(ServiceState.RUNNING)) {
+      while (!reported.answers()) {
         double seconds = (System.nanoTime() - begunNanos) / 1e9;
         if (reported.is(ServiceState.FAILED) || reported.is(ServiceState.DISABLED)) {
           throw new ToolFailure("the SQL server does not start; " + reported.reason());
@@ -184,23 +216,25 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
   }
 
   private static String isDown(@Nullable Integer node) {
-    return ("%s names node %d, which is not up; start that node again. Only if it is gone"
+    return ("%s names node %d, which is not up, and no other broker stands by; start that node again. Only if it is gone"
             + " permanently, copy its sql.dir to another broker's machine and then name that one"
             + " in %1$s: persistent queries can't resume without their checkpoints"
             + " (docs/operate/sql.md)")
         .formatted(NODE, node);
   }
 
-  /// The brokers' reports, best first: running the server, starting it, able to run it. Among
-  /// equals, the broker that the user named comes first.
-  private List<BrokerReport> describeAll() {
+  /// The brokers' reports, best first: in the [#ORDER] of their states. Among equals, the broker
+  /// that the user named comes first.
+  ///
+  /// @param whole whether to go on after the server that runs the persistent queries is found
+  private List<BrokerReport> describeAll(boolean whole) {
     Topology cluster = admin.ask((one, reply) -> one.describe(List.of(), reply));
     List<BrokerReport> all = new ArrayList<>();
     var failure = new ToolFailure("no broker is up");
     for (Topology.Broker broker : connecting.namedFirst(cluster)) {
       try {
         all.add(ask(broker));
-        if (all.getLast().is(ServiceState.RUNNING)) {
+        if (!whole && all.getLast().is(ServiceState.RUNNING)) {
           return List.of(all.getLast());
         }
       } catch (ToolFailure silent) {
@@ -212,9 +246,7 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
           "no broker reports where the SQL server is (%s); that needs authentication or DESCRIBE on the cluster, or give its address with --url"
               .formatted(failure.getMessage()));
     }
-    all.sort(
-        Comparator.comparing((BrokerReport one) -> !one.isChosen())
-            .thenComparing(one -> one.is(ServiceState.DISABLED)));
+    all.sort(Comparator.comparingInt(BrokerReport::rank));
     return all;
   }
 

@@ -119,6 +119,7 @@ final class Packages {
           "barnabas.sql.plan",
           "barnabas.sql.flink",
           "barnabas.sql.remote",
+          "barnabas.sql.failover",
           "barnabas.sql.service",
           "barnabas.sql.rest",
           "barnabas.sql.postgres",

@@ -31,8 +31,8 @@ public final class Features {
 
   /// The feature that gates Barnabas's stored formats and its messages between nodes. Level 1:
   /// brokers are fenced. Level 2: replicas move. Level 3: ACLs and SCRAM users. Level 4: SQL of
-  /// language version 2, dynamic TLS and SASL configs, and the schema registry. It is never
-  /// lowered.
+  /// language version 2 with fail-over, dynamic TLS and SASL configs, and the schema registry. It
+  /// is never lowered.
   public static final String BARNABAS_VERSION = "barnabas.version";
 
   /// The level of [#BARNABAS_VERSION] from which replicas move between brokers and directories.
@@ -43,6 +43,10 @@ public final class Features {
 
   /// The level of [#BARNABAS_VERSION] from which the SQL server stores language version 2.
   public static final short SQL_LANGUAGE_LEVEL = 4;
+
+  /// The level of [#BARNABAS_VERSION] from which every broker runs a SQL server, and checkpoints
+  /// are replicated.
+  public static final short SQL_FAILOVER_LEVEL = 4;
 
   /// The level of [#BARNABAS_VERSION] from which brokers have dynamic configs of TLS, SASL and
   /// single listeners, and unknown ones.

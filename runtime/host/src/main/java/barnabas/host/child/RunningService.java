@@ -1,5 +1,6 @@
 package barnabas.host.child;
 
+import barnabas.metadata.image.ClusterImage;
 import java.util.Map;
 
 /// A service that the broker has started. Callable on any thread.
@@ -9,7 +10,7 @@ public interface RunningService<S> {
   /// Applies the broker's current configs without blocking.
   ///
   /// @param wanted whether these configs ask for the service on this broker
-  void configure(boolean wanted, Map<String, String> configs);
+  void configure(boolean wanted, Map<String, String> configs, ClusterImage image);
 
   /// @param listener the listener of the requesting client, which determines advertised hosts
   S status(String listener);

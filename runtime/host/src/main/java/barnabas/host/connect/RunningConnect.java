@@ -4,6 +4,7 @@ import barnabas.broker.Node;
 import barnabas.host.child.RunningService;
 import barnabas.host.child.SupervisorLoop;
 import barnabas.host.os.HostMeter;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;
 import barnabas.security.options.Options;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
@@ -31,7 +32,7 @@ public final class RunningConnect implements RunningService<ConnectWorker> {
   }
 
   @Override
-  public void configure(boolean wanted, Map<String, String> configs) {
+  public void configure(boolean wanted, Map<String, String> configs, ClusterImage image) {
     List<String> plugins = Options.elements(configs.getOrDefault(PLUGINS, ""));
     thread.loop().post(() -> supervisor.want(plugins));
   }

@@ -10,8 +10,9 @@ interface Program extends Child.Starter {
   /// The client addresses of the latest process, from its READY message.
   Places places(Message ready);
 
-  /// Whether the credentials file has changed since the last process was started.
-  boolean hasNewLogin();
+  /// What has changed since the last process was started, so that it must be restarted; empty if
+  /// nothing has.
+  String whyOutdated();
 
   /// Handles an authentication or authorization request and replies to the child.
   ///

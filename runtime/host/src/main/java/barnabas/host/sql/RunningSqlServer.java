@@ -5,6 +5,7 @@ import barnabas.host.child.RunningService;
 import barnabas.host.child.SupervisorLoop;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.os.HostMeter;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
 import java.nio.file.Path;
@@ -17,20 +18,29 @@ public final class RunningSqlServer implements RunningService<SqlServer> {
   private volatile SqlSupervisor.Status status = status(ServiceState.STARTING, "");
   private final SupervisorLoop thread =
       new SupervisorLoop("sql", reason -> status = status(ServiceState.FAILED, reason));
+  private final int nodeId;
   private final SqlProgram program;
   private final SqlSupervisor supervisor;
 
   /// @param jars has the folders `server` and `flink`
   public RunningSqlServer(
-      Path jars, SqlPlan.Source plans, String release, Node node, HostMeter meter) {
+      Path jars, int nodeId, SqlPlan.Source plans, String release, Node node, HostMeter meter) {
+    this.nodeId = nodeId;
     this.program = new SqlProgram(jars, plans, release, node, thread.loop());
     this.supervisor = new SqlSupervisor(thread.loop(), program, meter, next -> status = next);
     meter.gauges("sql", () -> status.metrics());
   }
 
   @Override
-  public void configure(boolean wanted, Map<String, String> configs) {
-    thread.loop().post(() -> supervisor.want(wanted));
+  public void configure(boolean wanted, Map<String, String> configs, ClusterImage image) {
+    SqlRole role = SqlRole.of(nodeId, configs, image);
+    thread
+        .loop()
+        .post(
+            () -> {
+              program.assign(role);
+              supervisor.want(wanted);
+            });
   }
 
   @Override

@@ -36,6 +36,8 @@ final class SqlProgram implements Program {
   private volatile @Nullable SqlPlan plan;
   private @Nullable AuthRequests questions;
   private Map<String, String> login = Map.of();
+  private @Nullable SqlRole role;
+  private @Nullable SqlRole startedRole;
 
   /// @param jars has the folders `server` and `flink`
   SqlProgram(Path jars, SqlPlan.Source plans, String release, Node node, Loop loop) {
@@ -49,6 +51,7 @@ final class SqlProgram implements Program {
   @Override
   public Child start(Child.Listener listener) throws IOException {
     login = plans.login();
+    startedRole = role;
     SqlPlan next = plans.read();
     ServerSecurity security = next.rest().security();
     plan = next;
@@ -57,6 +60,11 @@ final class SqlProgram implements Program {
             ? null
             : new AuthRequests(new HttpAccess(node, next.rest().name(), security.sessions()));
     return ChildProcess.start(command(next.jvmOptions()), orders(next), loop, listener);
+  }
+
+  /// @param next null if this broker runs no server
+  void assign(@Nullable SqlRole next) {
+    role = next;
   }
 
   /// That of the latest start. Callable on any thread.
@@ -85,9 +93,12 @@ final class SqlProgram implements Program {
   }
 
   @Override
-  public boolean hasNewLogin() {
+  public String whyOutdated() {
+    if (!Objects.equals(role, startedRole)) {
+      return "sql.node or the number of SQL servers has changed";
+    }
     Map<String, String> now = plans.login();
-    return !now.isEmpty() && !now.equals(login);
+    return now.isEmpty() || now.equals(login) ? "" : "the file of sql.client.config has changed";
   }
 
   @Override
@@ -117,6 +128,10 @@ final class SqlProgram implements Program {
     orders.add(Message.of(Kind.OPTION, SqlStartup.RELEASE, release));
     orders.add(Message.of(Kind.OPTION, SqlStartup.LOGINS, "" + (questions != null)));
     orders.add(Message.of(Kind.OPTION, SqlStartup.ACLS, "" + next.hasAcls()));
+    SqlRole own = Objects.requireNonNull(role, "only a broker with a role starts a server");
+    orders.add(Message.of(Kind.OPTION, SqlStartup.NODE, "" + own.node()));
+    orders.add(Message.of(Kind.OPTION, SqlStartup.PREFERRED, "" + own.preferred()));
+    orders.add(Message.of(Kind.OPTION, SqlStartup.REPLICAS, "" + own.replicas()));
     ChosenPorts last = ChosenPorts.read(next.directory());
     orders.add(listen(SqlStartup.REST, next.rest().bind(), last.rest()));
     if (next.postgres() != null) {
@@ -125,6 +140,10 @@ final class SqlProgram implements Program {
     add(orders, SqlStartup.CLIENT, next.client());
     add(orders, SqlStartup.TLS, next.tls());
     add(orders, SqlStartup.FLINK, next.flink());
+    add(
+        orders,
+        SqlStartup.FLINK,
+        Map.of(SqlStartup.CHECKPOINT_REPLICAS, "" + own.checkpointReplicas()));
     next.flinkJvmOptions().forEach(option -> orders.add(Message.of(Kind.FLAG, option)));
     return orders;
   }

@@ -6,6 +6,7 @@ import barnabas.host.child.Role;
 import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.process.Message;
 import barnabas.process.ServiceState;
+import barnabas.process.SqlStartup;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the SQL server running while `sql.node` names this broker. Owned by its loop.
+/// Keeps the SQL server running while this broker has a [SqlRole]. Owned by its loop.
 final class SqlSupervisor implements RestartPolicy.Owner {
   private static final Logger LOG = LoggerFactory.getLogger("barnabas.host.sql.Sql");
   private static final Role SERVER =
@@ -26,6 +27,8 @@ final class SqlSupervisor implements RestartPolicy.Owner {
           "it did not read its catalogue",
           "sql.jvm.options",
           "the broker's log");
+
+  private static final CounterReading STANDBY = new CounterReading(SqlStartup.LEADER, List.of(), 0);
 
   private final Loop loop;
   private final Program program;
@@ -82,11 +85,12 @@ final class SqlSupervisor implements RestartPolicy.Owner {
 
   @Override
   public void changed() {
+    // Each heartbeat comes here.
+    String outdated = wanted && server.hasProcess() ? program.whyOutdated() : "";
     if (stopped != null) {
       server.stop("the broker is stopping");
-    } else if (wanted && server.hasProcess() && program.hasNewLogin()) {
-      // Each heartbeat comes here.
-      server.stop("the file of sql.client.config has changed");
+    } else if (!outdated.isEmpty()) {
+      server.stop(outdated);
     } else if (wanted) {
       server.start(program);
     } else {
@@ -116,6 +120,9 @@ final class SqlSupervisor implements RestartPolicy.Owner {
     if (!server.failure().isEmpty()) {
       return ServiceState.FAILED;
     }
-    return server.isReady() ? ServiceState.RUNNING : ServiceState.STARTING;
+    if (!server.isReady()) {
+      return ServiceState.STARTING;
+    }
+    return server.metrics().contains(STANDBY) ? ServiceState.STANDBY : ServiceState.RUNNING;
   }
 }

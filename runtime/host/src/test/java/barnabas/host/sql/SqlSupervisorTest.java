@@ -208,8 +208,8 @@ class SqlSupervisorTest {
     }
 
     @Override
-    public boolean hasNewLogin() {
-      return newLogin;
+    public String whyOutdated() {
+      return newLogin ? "the file of sql.client.config has changed" : "";
     }
 
     @Override

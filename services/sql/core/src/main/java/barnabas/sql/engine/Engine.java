@@ -2,6 +2,7 @@ package barnabas.sql.engine;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /// Runs jobs. Thread-safe, and no method waits for a job. Calls for the same id take effect in
 /// order.
@@ -20,6 +21,11 @@ public interface Engine extends AutoCloseable {
   ///
   /// @return completes when the job has stopped writing
   CompletableFuture<Void> remove(String id);
+
+  /// Deletes the local copies of replicated checkpoints. Their jobs must not run here.
+  ///
+  /// @param ids selects the jobs
+  default void discardCopies(Predicate<String> ids) {}
 
   @Override
   void close();

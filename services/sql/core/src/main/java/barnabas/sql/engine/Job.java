@@ -1,7 +1,10 @@
 package barnabas.sql.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.Serializable;
 import java.util.List;
+import java.util.UUID;
 
 /// A query in text form, from which any process can plan the same [Dataflow].
 ///
@@ -19,6 +22,15 @@ public record Job(
     List<String> starts,
     List<String> upstream)
     implements Serializable {
+  /// The start of the name of each [#checkpointTopic].
+  public static final String CHECKPOINT_TOPICS = "_barnabas_sql_checkpoints_";
+
+  /// A file in a query's checkpoint folder, which says that the folder is a copy of that topic.
+  public static final String REPLICATED_MARK = "replicated";
+
+  /// Leaves room for the prefix and a hash in a topic's name.
+  private static final int ID_IN_TOPIC_MAX = 180;
+
   /// A job without upstream queries.
   public Job(String id, List<String> statements, boolean persistent, List<String> starts) {
     this(id, statements, persistent, starts, List.of());
@@ -27,6 +39,14 @@ public record Job(
   /// The group whose offsets say how far a persistent query has read and written.
   public static String group(String id) {
     return "_barnabas_sql_" + id;
+  }
+
+  /// The topic with the replicated checkpoints of a persistent query.
+  public static String checkpointTopic(String id) {
+    return CHECKPOINT_TOPICS
+        + (id.length() <= ID_IN_TOPIC_MAX
+            ? id
+            : id.substring(0, ID_IN_TOPIC_MAX) + "-" + UUID.nameUUIDFromBytes(id.getBytes(UTF_8)));
   }
 
   public Job {

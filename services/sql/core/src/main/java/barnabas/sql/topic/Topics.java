@@ -249,6 +249,19 @@ public final class Topics implements AutoCloseable {
     await(admin.deleteTopic(name));
   }
 
+  public void deleteIfExists(String name) {
+    try {
+      if (find(name) != null) {
+        admin.deleteTopic(name).join();
+      }
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof Refused refused
+          && refused.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) {
+        throw refusal(e);
+      }
+    }
+  }
+
   public Cluster cluster() {
     return cluster;
   }

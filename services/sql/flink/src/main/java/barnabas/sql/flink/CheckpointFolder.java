@@ -5,31 +5,47 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
 
+import barnabas.sql.engine.Job;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
+import java.io.File;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.util.FileUtils;
+import org.apache.flink.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /// The checkpoint folder of one job, in Flink's layout: `chk-N/_metadata` exists once checkpoint N
 /// is complete, and refers to files next to it and in `shared`.
 record CheckpointFolder(Path path) {
   static final String METADATA = "_metadata";
+  private static final String STAGED = ".staged";
+  private static final Pattern FILE_NAME =
+      Pattern.compile("(shared|taskowned|chk-\\d{1,18})/[\\w-]+");
   private static final Pattern ID = Pattern.compile("\\w+");
   private static final Pattern CHECKPOINT = Pattern.compile("chk-\\d{1,18}");
 
@@ -64,13 +80,7 @@ record CheckpointFolder(Path path) {
   /// Finds the newest complete checkpoint, and deletes all that it does not need. Only while the
   /// job does not run.
   @Nullable Path tidy() throws IOException {
-    List<Path> checkpoints =
-        list(path).stream().filter(each -> CHECKPOINT.matcher(name(each)).matches()).toList();
-    Path newest =
-        checkpoints.stream()
-            .filter(each -> Files.exists(each.resolve(METADATA)))
-            .max(Comparator.comparing(each -> Long.valueOf(name(each).substring("chk-".length()))))
-            .orElse(null);
+    Path newest = newest();
     if (newest == null) {
       return null;
     }
@@ -81,11 +91,7 @@ record CheckpointFolder(Path path) {
         Files.deleteIfExists(file);
       }
     }
-    for (Path other : checkpoints) {
-      if (!other.equals(newest)) {
-        FileUtils.deleteDirectoryQuietly(other.toFile());
-      }
-    }
+    keepOnly(name(newest));
     return newest;
   }
 
@@ -113,10 +119,9 @@ record CheckpointFolder(Path path) {
     }
     after.write(before, copied, before.length - copied);
     if (!Arrays.equals(before, after.toByteArray())) {
-      Path staged = checkpoint.resolve(METADATA + ".relocated");
+      Path staged = checkpoint.resolve(METADATA + STAGED);
       Files.write(staged, after.toByteArray(), CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
-      Files.move(staged, file, StandardCopyOption.ATOMIC_MOVE);
-      DurableFiles.syncName(file.toFile());
+      publish(staged);
     }
   }
 
@@ -128,8 +133,111 @@ record CheckpointFolder(Path path) {
         : null;
   }
 
+  /// Opens all files of the newest complete checkpoint, while the job may delete it.
+  ///
+  /// @return null if there is none, or if it has the name `known`
+  @Nullable Opened openNewest(String known) throws IOException {
+    for (Path newest = newest(); newest != null && !name(newest).equals(known); newest = newest()) {
+      var opened = new Opened(name(newest), new TreeMap<>());
+      boolean whole = false;
+      try {
+        for (Path file : files(newest)) {
+          opened.files.put(path.relativize(file).toString(), FileChannel.open(file));
+        }
+        // Flink deletes no file of a checkpoint until a later one is complete.
+        whole = newest.equals(newest());
+      } catch (NoSuchFileException e) {
+        if (newest.equals(newest())) {
+          throw e;
+        }
+      } finally {
+        if (!whole) {
+          opened.close();
+        }
+      }
+      if (whole) {
+        return opened;
+      }
+    }
+    return null;
+  }
+
+  /// Whether a checkpoint's file can have that name, relative to its query's folder.
+  static boolean isFileName(String name) {
+    return FILE_NAME.matcher(name).matches();
+  }
+
+  boolean has(String name, long bytes) {
+    File file = path.resolve(name).toFile();
+    return file.isFile() && file.length() == bytes;
+  }
+
+  /// Writes and syncs a file under a temporary name, for [#publish].
+  Path stage(String name, Content content) throws IOException, InterruptedException {
+    Path staged = path.resolve(name + STAGED);
+    DurableFiles.createFolder(requireNonNull(staged.getParent()).toFile());
+    try (var out = new FileOutputStream(staged.toFile())) {
+      content.writeTo(out);
+      out.getFD().sync();
+    }
+    return staged;
+  }
+
+  /// Gives a staged file its name.
+  static void publish(Path staged) throws IOException {
+    String name = name(staged);
+    Path file = staged.resolveSibling(name.substring(0, name.length() - STAGED.length()));
+    Files.move(staged, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.syncName(file.toFile());
+  }
+
+  /// Records whether the folder is only a copy of a topic, which the SQL server may discard.
+  void markReplicated(boolean replicated) throws IOException {
+    Path mark = path.resolve(Job.REPLICATED_MARK);
+    if (replicated) {
+      DurableFiles.createFolder(path.toFile());
+      Files.write(mark, new byte[0]);
+      DurableFiles.syncName(mark.toFile());
+    } else if (Files.deleteIfExists(mark)) {
+      DurableFiles.syncName(mark.toFile());
+    }
+  }
+
+  /// Deletes all other checkpoints, without their shared files.
+  void keepOnly(String checkpoint) throws IOException {
+    for (Path other : checkpoints()) {
+      if (!name(other).equals(checkpoint)) {
+        FileUtils.deleteDirectory(other.toFile());
+      }
+    }
+  }
+
   void delete() throws IOException {
     FileUtils.deleteDirectory(path.toFile());
+  }
+
+  private List<Path> checkpoints() throws IOException {
+    return list(path).stream().filter(each -> CHECKPOINT.matcher(name(each)).matches()).toList();
+  }
+
+  private @Nullable Path newest() throws IOException {
+    return checkpoints().stream()
+        .filter(each -> Files.exists(each.resolve(METADATA)))
+        .max(Comparator.comparing(each -> Long.valueOf(name(each).substring("chk-".length()))))
+        .orElse(null);
+  }
+
+  private List<Path> files(Path checkpoint) throws IOException {
+    String metadata = Files.readString(checkpoint.resolve(METADATA), ISO_8859_1);
+    List<Path> files = new ArrayList<>(List.of(checkpoint.resolve(METADATA)));
+    for (Path folder : List.of(checkpoint, path.resolve("shared"), path.resolve("taskowned"))) {
+      for (Path file : list(folder)) {
+        if (STATE_FILE.matcher(file.toString()).find() && metadata.contains(name(file))) {
+          files.add(file);
+        }
+      }
+    }
+    return files;
   }
 
   private static List<Path> list(Path folder) throws IOException {
@@ -142,5 +250,32 @@ record CheckpointFolder(Path path) {
 
   private static String name(Path file) {
     return file.getFileName().toString();
+  }
+
+  /// Writes the bytes of a file.
+  interface Content {
+    void writeTo(OutputStream out) throws IOException, InterruptedException;
+  }
+
+  /// A complete checkpoint whose files stay readable if they are deleted.
+  ///
+  /// @param files by name, relative to the query's folder
+  record Opened(String name, SortedMap<String, FileChannel> files) implements AutoCloseable {
+    Map<String, Long> sizes() throws IOException {
+      Map<String, Long> sizes = new TreeMap<>();
+      for (Map.Entry<String, FileChannel> file : files.entrySet()) {
+        sizes.put(file.getKey(), file.getValue().size());
+      }
+      return sizes;
+    }
+
+    InputStream file(String fileName) {
+      return Channels.newInputStream(requireNonNull(files.get(fileName)));
+    }
+
+    @Override
+    public void close() {
+      IOUtils.closeAllQuietly(files.values());
+    }
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.sql.flink;
 
+import barnabas.process.SqlStartup;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -63,6 +64,13 @@ final class Configurations {
 
   static boolean isRemote(Map<String, String> operators) {
     return operators.containsKey(RestOptions.ADDRESS.key());
+  }
+
+  /// The replication factor of new checkpoint topics; 0 if checkpoints are not replicated.
+  static int replicas(Configuration configuration) {
+    return configuration.contains(RestOptions.ADDRESS)
+        ? 0
+        : Integer.parseInt(configuration.getString(SqlStartup.CHECKPOINT_REPLICAS, "0"));
   }
 
   static Configuration of(Path directory, Map<String, String> operators) {

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.flink.core.fs.FSDataOutputStream;
 import org.apache.flink.core.fs.FileSystem;
@@ -40,18 +41,20 @@ public final class DurableFiles implements FileSystemFactory {
     }
   }
 
+  /// Creates a folder and its parents, unless they exist.
+  static void createFolder(File folder) throws IOException {
+    if (!folder.isDirectory()) {
+      createFolder(folder.getAbsoluteFile().getParentFile());
+      Files.createDirectories(folder.toPath());
+      syncName(folder);
+    }
+  }
+
   private static final class Synced extends LocalFileSystem {
     @Override
     public boolean mkdirs(Path path) throws IOException {
-      File folder = pathToFile(path);
-      if (folder.isDirectory()) {
-        return true;
-      }
-      boolean made = mkdirs(path.getParent()) && super.mkdirs(path);
-      if (made) {
-        syncName(folder);
-      }
-      return made;
+      createFolder(pathToFile(path));
+      return true;
     }
 
     @Override

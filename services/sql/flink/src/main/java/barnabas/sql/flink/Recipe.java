@@ -7,7 +7,8 @@ import java.util.Map;
 /// The serializable job description and settings that each Flink task receives.
 ///
 /// @param client the client settings for [Clients#open]
-record Recipe(Job job, Map<String, String> client) implements Serializable {
+/// @param replicated whether a persistent job has a [CheckpointReplica]
+record Recipe(Job job, Map<String, String> client, boolean replicated) implements Serializable {
   Recipe {
     client = Map.copyOf(client);
   }

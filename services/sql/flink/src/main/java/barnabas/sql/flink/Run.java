@@ -124,7 +124,7 @@ final class Run {
       }
     }
     JobGraph graph = runs.graph(job, folder);
-    Path checkpoint = job.persistent() ? folder.tidy() : null;
+    Path checkpoint = job.persistent() ? runs.takeOver(job.id(), folder) : null;
     if (checkpoint != null) {
       folder.relocate(checkpoint);
       // Claimed, Flink goes on with its shared files and deletes it in its turn.

@@ -5,7 +5,9 @@ import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Signal;
 import barnabas.sql.plan.Jobs;
+import barnabas.sql.type.SqlRefusal;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,8 +96,15 @@ final class Runs {
       if (dataflow.needsOneReader()) {
         own.set(CoreOptions.DEFAULT_PARALLELISM, 1);
       }
-      return Graph.of(new Recipe(job, client), dataflow.stageCount(), own, folder);
+      return Graph.of(recipe(job), dataflow.stageCount(), own, folder);
     }
+  }
+
+  /// Finds the checkpoint from which a persistent job resumes. Only while it does not run here.
+  @Nullable Path takeOver(String id, CheckpointFolder folder)
+      throws IOException, InterruptedException {
+    CheckpointReplica.takeOver(id, folder, client, Configurations.replicas(configuration));
+    return folder.tidy();
   }
 
   /// Reserves capacity for a job, until [#leave].
@@ -109,6 +118,10 @@ final class Runs {
 
   synchronized void leave() {
     admitted--;
+  }
+
+  private Recipe recipe(Job job) {
+    return new Recipe(job, client, Configurations.replicas(configuration) > 0);
   }
 
   private void start(long ticket, Job job) {
@@ -152,12 +165,14 @@ final class Runs {
         await(flink().client().cancel(alive.get()).handle((_, _) -> true));
         await(flink().client().requestJobResult(alive.get()));
       }
+      CheckpointReplica.release(id);
       if (forGood) {
         folder.delete();
+        CheckpointReplica.delete(id, client);
       }
     } catch (IllegalArgumentException e) {
       LOG.debug("query {} has never run", id, e);
-    } catch (IOException | ExecutionException | TimeoutException e) {
+    } catch (IOException | ExecutionException | TimeoutException | SqlRefusal e) {
       LOG.warn("query {} can't be ended yet: {}", id, RootCauses.of(e));
       return false;
     }

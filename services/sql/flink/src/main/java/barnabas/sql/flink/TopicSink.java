@@ -66,6 +66,7 @@ final class TopicSink extends AbstractStreamOperator<Packet>
   /// ones also if their key has moved to another writer.
   @Override
   public void open() throws IOException, InterruptedException {
+    replicate();
     while (ledgers.size() > 1) {
       try (var leaving = new Transactor(recipe, ledgers.getLast().writer())) {
         ledgers.getLast().recover(restoredId, leaving);
@@ -104,6 +105,7 @@ final class TopicSink extends AbstractStreamOperator<Packet>
   @Override
   public void notifyCheckpointComplete(long checkpointId) throws Exception {
     super.notifyCheckpointComplete(checkpointId);
+    replicate();
     ResultLog ledger = ledgers.getFirst();
     if (ledger.writeUpTo(checkpointId, requireNonNull(transactor))) {
       renewedNanos = System.nanoTime();
@@ -121,6 +123,13 @@ final class TopicSink extends AbstractStreamOperator<Packet>
       }
     } finally {
       super.close();
+    }
+  }
+
+  /// Precedes each write: another server would repeat results that its checkpoint lacks.
+  private void replicate() throws IOException, InterruptedException {
+    if (recipe.replicated()) {
+      CheckpointReplica.of(recipe.job().id()).replicate();
     }
   }
 }

@@ -19,7 +19,7 @@ class StatesTest {
   @Test
   void operatorsKeepTheirIdsAndKeyGroups() {
     Configuration configuration = Configurations.of(Path.of("/unused"), Map.of());
-    var recipe = new Recipe(new Job("Q", List.of(), true, List.of()), Map.of());
+    var recipe = new Recipe(new Job("Q", List.of(), true, List.of()), Map.of(), false);
 
     JobGraph graph = Graph.of(recipe, 2, configuration, CheckpointFolder.of(configuration, "Q"));
 

@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,6 +104,11 @@ public final class FlinkProcess implements Engine {
   @Override
   public CompletableFuture<Void> remove(String id) {
     return end(new End(Kind.REMOVE, id, new CompletableFuture<>()));
+  }
+
+  @Override
+  public void discardCopies(Predicate<String> ids) {
+    post(() -> CheckpointCopies.discard(settings.directory().resolve("checkpoints"), ids));
   }
 
   /// Ends the process. Persistent jobs on a Flink cluster elsewhere keep running.

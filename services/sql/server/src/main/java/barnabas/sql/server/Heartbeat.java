@@ -2,6 +2,7 @@ package barnabas.sql.server;
 
 import barnabas.process.GarbageWatch;
 import barnabas.process.Message.Kind;
+import barnabas.process.SqlStartup;
 import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.service.Answer.QueryInfo;
 import barnabas.sql.service.SqlService;
@@ -43,7 +44,10 @@ record Heartbeat(SqlService service, Pipe broker) {
 
   void beat() {
     try {
-      service.persistentQueries().forEach(this::query);
+      sample(service.leads() ? 1 : 0, SqlStartup.LEADER);
+      if (service.leads()) {
+        service.persistentQueries().forEach(this::query);
+      }
       sample(service.pushQueries(), "sql_push_queries");
       sample(service.viewBytes(), "sql_view_bytes");
     } catch (RuntimeException bug) {

@@ -9,6 +9,7 @@ import barnabas.process.Parent;
 import barnabas.process.SqlStartup;
 import barnabas.security.tls.TlsContext;
 import barnabas.sockets.HostNetwork;
+import barnabas.sql.failover.ServerGroup;
 import barnabas.sql.remote.FlinkProcess;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.udf.FunctionJars;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -77,13 +79,28 @@ public final class Main {
                 client,
                 parent.option(SqlStartup.RELEASE),
                 Objects.requireNonNull(address(parent, SqlStartup.REST)),
-                address(parent, SqlStartup.POSTGRES)),
+                address(parent, SqlStartup.POSTGRES),
+                group(parent)),
             gate,
             flink);
     server.service().onDefinition(flink::warm);
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(server::close));
+    var heartbeat = new Heartbeat(server.service(), parent::send);
+    // The broker learns from it whether the server is a standby.
+    heartbeat.beat();
     parent.send(Kind.READY, "" + server.restPort(), "" + server.postgresPort());
-    new Heartbeat(server.service(), parent::send).start();
+    heartbeat.start();
+  }
+
+  private static ServerGroup.@Nullable Settings group(Parent parent) {
+    int replicas = Integer.parseInt(parent.option(SqlStartup.REPLICAS));
+    return replicas == 1
+        ? null
+        : new ServerGroup.Settings(
+            Integer.parseInt(parent.option(SqlStartup.NODE)),
+            Boolean.parseBoolean(parent.option(SqlStartup.PREFERRED)),
+            replicas,
+            Duration.ofSeconds(1));
   }
 
   /// Output without a line's end, as a function may print it, would spoil the next message.

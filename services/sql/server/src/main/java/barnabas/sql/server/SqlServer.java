@@ -3,6 +3,8 @@ package barnabas.sql.server;
 import barnabas.application.Cluster;
 import barnabas.process.SqlStartup;
 import barnabas.sql.engine.Engine;
+import barnabas.sql.failover.Peers;
+import barnabas.sql.failover.ServerGroup;
 import barnabas.sql.format.Registry;
 import barnabas.sql.postgres.PostgresServer;
 import barnabas.sql.rest.RestServer;
@@ -24,17 +26,22 @@ record SqlServer(
   /// The server's settings.
   ///
   /// @param postgres null if that protocol is off
+  /// @param group null if this is the cluster's only server
   record Settings(
       Map<String, String> client,
       String release,
       InetSocketAddress rest,
-      @Nullable InetSocketAddress postgres) {}
+      @Nullable InetSocketAddress postgres,
+      ServerGroup.@Nullable Settings group) {}
 
   /// Waits until the catalogue is read. After a failure the process must end.
   static SqlServer open(Settings settings, BrokerGate gate, Engine engine) throws IOException {
     Cluster cluster = Cluster.of(SqlStartup.ofCluster(settings.client()));
     var registry = new Registry(SqlStartup.ofRegistry(settings.client()));
-    SqlService service = SqlService.open(cluster, registry, engine, gate, settings.release());
+    ServerGroup.Settings group = settings.group();
+    Peers peers = group == null ? Peers.NONE : new ServerGroup(cluster, group);
+    SqlService service =
+        SqlService.open(cluster, registry, engine, gate, peers, settings.release());
     InetSocketAddress postgres = settings.postgres();
     return new SqlServer(
         cluster,

@@ -58,7 +58,8 @@ public final class TrainingRun {
 
   private static boolean rehearse(String bootstrap, Pipe printed) {
     var settings =
-        new SqlServer.Settings(Map.of("bootstrap.servers", bootstrap), "", ANY_PORT, ANY_PORT);
+        new SqlServer.Settings(
+            Map.of("bootstrap.servers", bootstrap), "", ANY_PORT, ANY_PORT, null);
     var gate = new BrokerGate(null, new AuthCache(printed, System::nanoTime), false, false);
     try (SqlServer server = SqlServer.open(settings, gate, new NoEngine());
         HttpClient client = HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build()) {

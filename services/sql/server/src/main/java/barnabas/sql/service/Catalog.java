@@ -5,23 +5,18 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
+import barnabas.application.Refused;
 import barnabas.client.ProducerRecord;
+import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Job;
 import barnabas.sql.expression.Source;
-import barnabas.sql.format.Codec;
-import barnabas.sql.format.Codecs;
-import barnabas.sql.format.Format;
 import barnabas.sql.plan.Jobs;
-import barnabas.sql.plan.Sources;
-import barnabas.sql.syntax.Parser;
-import barnabas.sql.syntax.Statement;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;
-import barnabas.sql.type.Packed;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
-import barnabas.sql.type.SqlType.Simple;
+import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,9 +25,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,8 +45,9 @@ final class Catalog implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
   private static final String SEQUENCE = "sequence";
-  private static final SqlType TEXTS = new SqlType.ArrayOf(Simple.STRING);
-  private static final int VERSION = 1;
+  private static final Set<ErrorCode> FENCED =
+      Set.of(
+          ErrorCode.PRODUCER_FENCED, ErrorCode.INVALID_PRODUCER_EPOCH, ErrorCode.INVALID_TXN_STATE);
 
   /// The limit on the stored size. The parsed form is several times larger.
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
@@ -59,28 +60,27 @@ final class Catalog implements AutoCloseable {
   /// Above [#BYTES_MAX], since PAUSE and RESUME are not checked and heaps differ a little.
   static final long LOADED_BYTES_MAX = BYTES_MAX + BYTES_MAX / 2;
 
-  private static final Codec CODEC =
-      Codecs.of(
-          new Format("JSON", ',', true),
-          List.of(
-              new Field("version", Simple.INTEGER),
-              new Field("owner", Simple.STRING),
-              new Field("statements", TEXTS),
-              new Field("starts", TEXTS),
-              new Field("paused", Simple.BOOLEAN),
-              new Field("sequence", Simple.BIGINT),
-              new Field("upstream", TEXTS),
-              new Field("host", Simple.STRING)));
-
   private final Topics topics;
   private final Cluster cluster;
+  private final boolean shared;
   private @Nullable Producer producer;
+
+  /// Whether the outcome of the last change is unknown.
+  private boolean unsettled;
+
+  /// The topic's end at the last load, and the entries of that load by offset.
+  private Map<TopicPartition, Long> loadedEnds = Map.of();
+
+  private Map<Long, Optional<Entry>> parsed = Map.of();
   private volatile State state = new State(Map.of(), Map.of(), 0);
 
   private volatile Map<String, SqlType> types = Map.of();
 
   /// The keys of entries that are in the topic and did not fit the heap.
   private volatile Set<String> leftOut = Set.of();
+
+  /// The same, and the keys of unreadable entries.
+  private volatile Set<String> skipped = Set.of();
 
   /// An entry of the catalogue.
   sealed interface Entry {
@@ -138,12 +138,22 @@ final class Catalog implements AutoCloseable {
   /// @param bytes the stored size of each entry
   private record State(Map<String, Entry> entries, Map<String, Long> bytes, long sequence) {}
 
+  /// Another server has changed the catalogue meanwhile. The statement can be executed again.
+  static final class Conflict extends RuntimeException {
+    Conflict() {
+      super("Another SQL server was changing the catalogue at the same time.");
+    }
+  }
+
   /// Reads the topic, after it has fenced any earlier server.
-  Catalog(Cluster cluster, Topics topics) {
+  ///
+  /// @param shared whether other servers change the catalogue too
+  Catalog(Cluster cluster, Topics topics, boolean shared) {
+    this.shared = shared;
     this.cluster = cluster;
     this.topics = topics;
     createCompacted(topics, TOPIC, 1);
-    producer();
+    acquire();
   }
 
   static void createCompacted(Topics topics, String name, int partitions) {
@@ -191,9 +201,13 @@ final class Catalog implements AutoCloseable {
     return (QueryEntry) state.entries.get("query/" + id.toUpperCase(Locale.ROOT));
   }
 
-  /// Whether a query is stored, but did not fit the heap.
-  boolean hasLeftOutQuery(String id) {
-    return leftOut.contains("query/" + id);
+  /// The ids of all queries in the topic, including those that are unreadable or did not fit the
+  /// heap.
+  Set<String> storedQueries() {
+    return Stream.concat(state.entries.keySet().stream(), skipped.stream())
+        .filter(key -> key.startsWith("query/"))
+        .map(key -> key.substring("query/".length()))
+        .collect(Collectors.toSet());
   }
 
   @Nullable TypeEntry type(String name) {
@@ -258,10 +272,12 @@ final class Catalog implements AutoCloseable {
   }
 
   /// Changes all of these or none, and raises the sequence.
+  ///
+  /// @throws Conflict if another server has prevented the change
   void change(List<? extends Entry> put, List<? extends Entry> removed) {
     // Checks that each entry can be parsed again; otherwise it would be lost at a restart.
-    put.forEach(each -> entry(each.key(), values(each)));
-    Producer writer = producer();
+    put.forEach(each -> CatalogFormat.read(each.key(), CatalogFormat.write(each)));
+    Producer writer = requireNonNull(producer, "a change must be validated after acquire()");
     long sequence = state.sequence + 1;
     Map<String, Entry> entries = new TreeMap<>(state.entries);
     Map<String, Long> bytes = new HashMap<>(state.bytes);
@@ -269,45 +285,38 @@ final class Catalog implements AutoCloseable {
     for (Entry entry : removed) {
       entries.remove(entry.key());
       bytes.remove(entry.key());
-      var _ = writer.send(ProducerRecord.of(TOPIC, UTF_8.encode(entry.key()), null));
+      send(writer, entry.key(), null);
     }
     for (Entry entry : put) {
       entries.put(entry.key(), entry);
       bytes.put(entry.key(), bytes(entry));
-      var _ =
-          writer.send(
-              ProducerRecord.of(TOPIC, UTF_8.encode(entry.key()), CODEC.write(values(entry))));
+      send(writer, entry.key(), CatalogFormat.write(entry));
     }
-    var _ =
-        writer.send(
-            ProducerRecord.of(
-                TOPIC,
-                UTF_8.encode(SEQUENCE),
-                CODEC.write(new Object[] {VERSION, null, null, null, null, sequence, null, null})));
+    send(writer, SEQUENCE, CatalogFormat.writeSequence(sequence));
     try {
-      Topics.await(writer.commit());
-    } catch (SqlRefusal e) {
+      writer.commit().join();
+      publish(entries, bytes, sequence);
+    } catch (CompletionException e) {
       // It may have been committed. The next producer settles that, and reads the topic again.
       close();
-      throw e;
+      unsettled = true;
+      loadedEnds = Map.of();
+      parsed = Map.of();
+      if (!isFenced(e)) {
+        throw Topics.refusal(e);
+      }
+      acquire();
+      if (state.sequence < sequence || !has(put, removed)) {
+        throw new Conflict();
+      }
     }
-    publish(entries, bytes, sequence);
   }
 
-  /// Catches up with the topic, before a change is validated.
-  void settle() {
-    producer();
-  }
-
-  @Override
-  public void close() {
+  /// Fences the other servers and catches up with the topic, before a change is validated.
+  void acquire() {
     if (producer != null) {
-      producer.close();
-      producer = null;
+      refresh();
     }
-  }
-
-  private Producer producer() {
     if (producer == null) {
       Producer fresh =
           cluster.producer(
@@ -323,53 +332,112 @@ final class Catalog implements AutoCloseable {
         throw e;
       }
       producer = fresh;
+      unsettled = false;
     }
-    return producer;
+  }
+
+  /// Catches up with the committed changes. It fences no other server, unless the outcome of this
+  /// server's last change is unknown.
+  void refresh() {
+    long known = state.sequence;
+    if (unsettled) {
+      acquire();
+    } else if (shared) {
+      load();
+      if (state.sequence != known) {
+        // The server that made the change has fenced this one.
+        close();
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    if (producer != null) {
+      producer.close();
+      producer = null;
+    }
+  }
+
+  private static void send(Producer writer, String key, @Nullable ByteBuffer value) {
+    var _ = writer.send(ProducerRecord.of(TOPIC, UTF_8.encode(key), value));
+  }
+
+  private static boolean isFenced(CompletionException failure) {
+    return failure.getCause() instanceof Refused refused && FENCED.contains(refused.code());
+  }
+
+  private boolean has(List<? extends Entry> put, List<? extends Entry> removed) {
+    return removed.stream().noneMatch(each -> state.entries.containsKey(each.key()))
+        && put.stream()
+            .allMatch(
+                each ->
+                    state.entries.get(each.key()) instanceof Entry stored
+                        && CatalogFormat.write(stored).equals(CatalogFormat.write(each)));
   }
 
   private void load() {
+    var log = new CatalogLog(topics);
+    Map<TopicPartition, Long> ends = log.ends();
+    if (ends.equals(loadedEnds)) {
+      return;
+    }
     Map<String, Entry> entries = new TreeMap<>();
     Map<String, Long> bytes = new HashMap<>();
+    Map<Long, Optional<Entry>> byOffset = new HashMap<>();
     long[] sequence = {0};
+    Set<String> unloaded = new HashSet<>();
     Set<String> missing = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    Set<String> keys =
-        new CatalogLog(topics)
-            .read(
-                LOADED_BYTES_MAX,
-                record -> {
-                  String key = String.valueOf(record.keyText());
-                  ByteBuffer value = requireNonNull(record.value());
-                  long size = CatalogLog.bytes(key, value);
-                  try {
-                    @Nullable Object[] values = CODEC.read(value);
-                    if (!Objects.equals(values[0], VERSION)) {
-                      throw SqlRefusal.invalid(
-                          "it has the version "
-                              + values[0]
-                              + ", and this release reads "
-                              + VERSION);
-                    } else if (key.equals(SEQUENCE)) {
-                      sequence[0] = Packed.at(values, 5, Long.class);
-                    } else {
-                      Entry entry = entry(key, values);
-                      entries.put(entry.key(), entry);
-                      bytes.put(entry.key(), size);
-                    }
-                  } catch (RuntimeException e) {
-                    LOG.error(
-                        "skipping the unreadable entry {} of the topic {}: {}",
-                        CatalogLog.shortened(key),
-                        TOPIC,
-                        e.toString());
-                  }
-                });
-    missing.addAll(keys);
-    leftOut = missing;
-    publish(entries, bytes, sequence[0]);
+    missing.addAll(
+        log.read(
+            ends,
+            LOADED_BYTES_MAX,
+            record -> {
+              String key = String.valueOf(record.keyText());
+              ByteBuffer value = requireNonNull(record.value());
+              if (key.equals(SEQUENCE)) {
+                sequence[0] = readable(key, () -> CatalogFormat.readSequence(value)).orElse(0L);
+                return;
+              }
+              long size = CatalogLog.bytes(key, value);
+              Optional<Entry> entry =
+                  Objects.requireNonNullElseGet(
+                      parsed.get(record.offset()),
+                      () -> readable(key, () -> CatalogFormat.read(key, value)));
+              byOffset.put(record.offset(), entry);
+              if (entry.isPresent()) {
+                entries.put(entry.get().key(), entry.get());
+                bytes.put(entry.get().key(), size);
+              } else {
+                unloaded.add(key);
+              }
+            }));
+    parsed = byOffset;
+    loadedEnds = ends;
+    // This server's own commit becomes readable a moment after it is acknowledged.
+    if (sequence[0] >= state.sequence || unsettled) {
+      unloaded.addAll(missing);
+      leftOut = missing;
+      skipped = unloaded;
+      publish(entries, bytes, sequence[0]);
+    }
+  }
+
+  private static <T> Optional<T> readable(String key, Supplier<T> reading) {
+    try {
+      return Optional.of(reading.get());
+    } catch (RuntimeException e) {
+      LOG.error(
+          "skipping the unreadable entry {} of the topic {}: {}",
+          CatalogLog.shortened(key),
+          TOPIC,
+          e.toString());
+      return Optional.empty();
+    }
   }
 
   private static long bytes(Entry entry) {
-    return CatalogLog.bytes(entry.key(), requireNonNull(CODEC.write(values(entry))));
+    return CatalogLog.bytes(entry.key(), CatalogFormat.write(entry));
   }
 
   private void publish(Map<String, Entry> entries, Map<String, Long> bytes, long sequence) {
@@ -377,71 +445,5 @@ final class Catalog implements AutoCloseable {
     Map<String, SqlType> named = new TreeMap<>();
     all(TypeEntry.class).forEach(each -> named.put(each.name, each.type));
     types = named;
-  }
-
-  private static @Nullable Object[] values(Entry entry) {
-    return switch (entry) {
-      case SourceEntry it ->
-          new Object[] {
-            VERSION,
-            it.owner,
-            List.of(Sources.text(it.source), it.statement),
-            null,
-            null,
-            null,
-            null,
-            null
-          };
-      case TypeEntry it ->
-          new Object[] {
-            VERSION,
-            it.owner,
-            Jobs.definitions(Map.of(it.name, it.type)),
-            null,
-            null,
-            null,
-            null,
-            null
-          };
-      case QueryEntry it ->
-          new Object[] {
-            VERSION,
-            it.owner,
-            it.job.statements(),
-            it.job.starts(),
-            it.paused,
-            null,
-            it.job.upstream(),
-            it.host
-          };
-    };
-  }
-
-  private static Entry entry(String key, @Nullable Object[] values) {
-    List<String> statements = texts(values[2]);
-    String owner = String.valueOf(values[1]);
-    if (key.startsWith("source/")) {
-      return new SourceEntry(Sources.parse(statements.get(0)), statements.get(1), owner);
-    } else if (key.startsWith("query/")) {
-      var job =
-          new Job(
-              key.substring("query/".length()),
-              statements,
-              true,
-              texts(values[3]),
-              values[6] == null ? List.of() : texts(values[6]));
-      return new QueryEntry(
-          job,
-          Jobs.parse(job),
-          Boolean.TRUE.equals(values[4]),
-          owner,
-          values[7] instanceof String host ? host : "");
-    }
-    var type = (Statement.CreateType) Parser.parse(statements.getFirst(), Map.of());
-    return new TypeEntry(type.name(), type.type(), owner);
-  }
-
-  private static List<String> texts(@Nullable Object list) {
-    return ((List<?>) requireNonNull(list)).stream().map(String.class::cast).toList();
   }
 }

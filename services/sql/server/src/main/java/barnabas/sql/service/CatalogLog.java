@@ -53,14 +53,17 @@ record CatalogLog(Topics topics) {
     return key.length() <= KEY_LENGTH_MAX ? key : key.substring(0, 100) + "…";
   }
 
+  /// Where the committed changes end.
+  Map<TopicPartition, Long> ends() {
+    return Topics.await(topics.ends(topics.require(Catalog.TOPIC).partitions()));
+  }
+
   /// Delivers the newest record of each key that has a value. If these take more than `bytesMax`,
   /// it leaves out those with overlong keys, then types, sources and queries, the largest first.
   /// They stay in the topic.
   ///
   /// @return the keys that are left out, shortened
-  Set<String> read(long bytesMax, Consumer<Received> action) {
-    Map<TopicPartition, Long> ends =
-        Topics.await(topics.ends(topics.require(Catalog.TOPIC).partitions()));
+  Set<String> read(Map<TopicPartition, Long> ends, long bytesMax, Consumer<Received> action) {
     Map<String, Place> newest = new HashMap<>();
     scan(
         ends,

@@ -6,12 +6,16 @@ import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.sql.engine.Engine;
+import barnabas.sql.engine.Job;
 import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.engine.Result;
 import barnabas.sql.expression.Source;
+import barnabas.sql.failover.Peers;
+import barnabas.sql.failover.Peers.Status;
 import barnabas.sql.service.Caller.Permission;
 import barnabas.sql.service.Catalog.QueryEntry;
 import barnabas.sql.topic.TableView;
+import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Packed;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.Values;
@@ -22,6 +26,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,13 +36,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Keeps the engine's jobs in line with the catalogue's persistent queries, and tracks each query's
-/// status. Any thread may read; the caller serializes changes.
+/// status. Only the leader among the [Peers] has jobs. Any thread may read; the caller serializes
+/// changes.
 final class PersistentQueries implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PersistentQueries.class);
   private static final long STOP_MS_MAX = 30_000;
 
+  private final Topics topics;
+  private final Peers peers;
   private final Cluster cluster;
   private final Catalog catalog;
   private final Engine engine;
@@ -49,8 +60,13 @@ final class PersistentQueries implements AutoCloseable {
   /// Completes when no stop is waited for any more. It never fails.
   private CompletableFuture<?> stopping = CompletableFuture.completedFuture(true);
 
-  PersistentQueries(Cluster cluster, Catalog catalog, Engine engine, Producer producer) {
-    this.cluster = cluster;
+  /// The role that the jobs follow.
+  private volatile Peers.Role role = Peers.Role.WAITING;
+
+  PersistentQueries(Topics topics, Catalog catalog, Engine engine, Producer producer, Peers peers) {
+    this.topics = topics;
+    this.peers = peers;
+    this.cluster = topics.cluster();
     this.catalog = catalog;
     this.engine = engine;
     this.producer = producer;
@@ -69,7 +85,8 @@ final class PersistentQueries implements AutoCloseable {
         denials.remove(query.job().id());
       } else if (!denial.equals(before)) {
         denials.put(query.job().id(), denial);
-        LOG.warn("query {}: {}", query.job().id(), denial);
+        LOG.atLevel(peers.role() == Peers.Role.LEADER ? Level.WARN : Level.DEBUG)
+            .log("query {}: {}", query.job().id(), denial);
       }
     }
   }
@@ -79,41 +96,49 @@ final class PersistentQueries implements AutoCloseable {
   /// @return for [#awaitStop]
   CompletableFuture<?> follow() {
     List<CompletableFuture<Void>> stops = new ArrayList<>();
+    Peers.Role now = peers.role();
+    if (now != role) {
+      assume(now, stops);
+    }
     for (Watch watch : List.copyOf(watches.values())) {
-      String id = watch.entry.job().id();
-      QueryEntry wanted = catalog.query(id);
+      QueryEntry wanted = catalog.query(watch.entry.job().id());
       if (wanted == null
           || !wanted.job().equals(watch.entry.job())
           || wanted.paused() != watch.entry.paused()
           || isDenied(wanted) != watch.denied) {
-        boolean terminated = wanted == null && !catalog.hasLeftOutQuery(id);
-        stops.add(terminated ? engine.remove(id).thenRun(() -> forgetTally(id)) : engine.stop(id));
-        watches.remove(id);
-        if (wanted == null) {
-          denials.remove(id);
+        watches.remove(watch.entry.job().id());
+        if (leads()) {
+          stops.add(stop(watch.entry.job().id(), wanted));
         }
-        LOG.info(
-            "query {} {}",
-            id,
-            terminated
-                ? "is terminated"
-                : wanted == null
-                    ? "is stopped, since it was not loaded"
-                    : wanted.paused()
-                        ? "is paused"
-                        : isDenied(wanted) ? "is stopped" : "is restarted");
       }
     }
     CompletableFuture<?> stopped = inTime(stops);
-    stopping = CompletableFuture.allOf(stopping, stopped.handle((_, _) -> true));
+    long sequence = catalog.sequence();
+    stopping =
+        CompletableFuture.allOf(stopping, stopped.handle((_, _) -> true))
+            .thenRun(() -> peers.applied(sequence));
     startMissing();
     return stopped;
   }
 
-  /// Also waits for the queries that earlier changes have stopped.
+  /// Also waits for the queries that earlier changes have stopped, on whichever server.
   void followAndWait() {
     awaitStop(follow());
     stopping.join();
+    peers.awaitApplied(catalog.sequence());
+  }
+
+  boolean leads() {
+    return role == Peers.Role.LEADER;
+  }
+
+  /// The statuses of the queries that run here, by id.
+  Map<String, Status> statuses() {
+    Map<String, Status> statuses = new TreeMap<>();
+    if (leads()) {
+      watches.forEach((id, watch) -> statuses.put(id, watch.status));
+    }
+    return statuses;
   }
 
   /// @throws SqlRefusal if a query has not stopped in time
@@ -132,13 +157,14 @@ final class PersistentQueries implements AutoCloseable {
   Answer.QueryInfo facts(QueryEntry entry) {
     Watch watch =
         Objects.requireNonNullElseGet(watches.get(entry.job().id()), () -> new Watch(entry, false));
-    Status status = watch.status;
+    Status reported = leads() || entry.paused() ? null : peers.status(entry.job().id());
+    Status status = reported != null ? reported : watch.status;
     List<String> sources = entry.parsed().sources().stream().map(Source::name).toList();
     return new Answer.QueryInfo(
         entry.job().id(),
         entry.statement(),
-        status.state,
-        status.error.isEmpty() ? denials.getOrDefault(entry.job().id(), "") : status.error,
+        status.state(),
+        status.error().isEmpty() ? denials.getOrDefault(entry.job().id(), "") : status.error(),
         sources,
         entry.sink(),
         entry.sink().columns().stream().map(Source.Column::field).toList(),
@@ -151,6 +177,53 @@ final class PersistentQueries implements AutoCloseable {
     if (tallies != null) {
       tallies.close();
     }
+  }
+
+  /// Changes the role, and discards the checkpoints that can't be current any more: a query may be
+  /// terminated while this server is away, and its id used again.
+  private void assume(Peers.Role next, List<CompletableFuture<Void>> stops) {
+    if (next == Peers.Role.LEADER && !peers.equals(Peers.NONE)) {
+      LOG.info("this server runs the persistent queries from now on");
+      deleteOrphans();
+    } else if (leads()) {
+      LOG.info("another server runs the persistent queries from now on");
+      watches.keySet().forEach(id -> stops.add(engine.stop(id)));
+    }
+    if (next == Peers.Role.STANDBY) {
+      stops.add(
+          CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
+              .thenRun(() -> engine.discardCopies(_ -> peers.role() == Peers.Role.STANDBY)));
+    }
+    watches.clear();
+    role = next;
+  }
+
+  /// Completes the TERMINATE statements of an earlier leader. The topics are listed before the
+  /// catalogue is read, so a new query's topic is never taken for an orphan.
+  private void deleteOrphans() {
+    Set<String> orphans = new TreeSet<>(Topics.await(topics.describe(null)).keySet());
+    orphans.removeIf(name -> !name.startsWith(Job.CHECKPOINT_TOPICS));
+    catalog.refresh();
+    Set<String> ids = catalog.storedQueries();
+    ids.forEach(id -> orphans.remove(Job.checkpointTopic(id)));
+    engine.discardCopies(id -> !ids.contains(id));
+    orphans.forEach(topics::deleteIfExists);
+  }
+
+  private CompletableFuture<Void> stop(String id, @Nullable QueryEntry wanted) {
+    boolean terminated = wanted == null && !catalog.storedQueries().contains(id);
+    if (wanted == null) {
+      denials.remove(id);
+    }
+    LOG.info(
+        "query {} {}",
+        id,
+        terminated
+            ? "is terminated"
+            : wanted == null
+                ? "is stopped, since it was not loaded"
+                : wanted.paused() ? "is paused" : isDenied(wanted) ? "is stopped" : "is restarted");
+    return terminated ? engine.remove(id).thenRun(() -> forgetTally(id)) : engine.stop(id);
   }
 
   private static CompletableFuture<?> inTime(List<CompletableFuture<Void>> stops) {
@@ -197,7 +270,7 @@ final class PersistentQueries implements AutoCloseable {
         var watch = new Watch(entry, isDenied(entry));
         watches.put(entry.job().id(), watch);
         tallies();
-        if (!entry.paused() && !watch.denied) {
+        if (leads() && !entry.paused() && !watch.denied) {
           engine.start(entry.job(), watch);
         }
       }
@@ -257,8 +330,6 @@ final class PersistentQueries implements AutoCloseable {
     return tallies;
   }
 
-  private record Status(String state, String error) {}
-
   /// Tracks the status of one query.
   private static final class Watch implements Engine.Listener {
     private final QueryEntry entry;
@@ -281,7 +352,7 @@ final class PersistentQueries implements AutoCloseable {
 
     @Override
     public void failed(String reason) {
-      if (!reason.equals(status.error)) {
+      if (!reason.equals(status.error())) {
         LOG.warn("query {} has failed and will be retried: {}", entry.job().id(), reason);
       }
       status = new Status("ERROR", reason);

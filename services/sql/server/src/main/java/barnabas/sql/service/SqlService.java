@@ -5,6 +5,7 @@ import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.sql.engine.Engine;
 import barnabas.sql.expression.Source;
+import barnabas.sql.failover.Peers;
 import barnabas.sql.format.Registry;
 import barnabas.sql.plan.Inserts;
 import barnabas.sql.syntax.Parser;
@@ -22,7 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -36,6 +40,11 @@ public final class SqlService implements Sql, AutoCloseable {
   /// A cluster that takes longer to respond counts as unhealthy.
   private static final long ANSWER_SECONDS_MAX = 5;
 
+  /// How often a statement is executed while other servers change the catalogue.
+  private static final int ATTEMPTS_MAX = 20;
+
+  private final Peers peers;
+  private final AtomicBoolean catchUpDue = new AtomicBoolean();
   private final Topics topics;
   private final Catalog catalog;
   private final Access access;
@@ -54,23 +63,37 @@ public final class SqlService implements Sql, AutoCloseable {
   private volatile Info info;
   private volatile Runnable atDefinition = () -> {};
 
-  private SqlService(Cluster cluster, Registry registry, Engine engine, String release) {
+  private SqlService(
+      Cluster cluster, Registry registry, Engine engine, Peers peers, String release) {
+    this.peers = peers;
     topics = new Topics(cluster, registry);
-    catalog = new Catalog(cluster, topics);
+    catalog = new Catalog(cluster, topics, !peers.equals(Peers.NONE));
     access = new Access(catalog, topics);
     producer =
         cluster.producer(
             Map.of("linger.ms", "0", "max.block.ms", "15000", "allow.auto.create.topics", "false"));
     views = new Views(topics);
-    persistent = new PersistentQueries(cluster, catalog, engine, producer);
+    persistent = new PersistentQueries(topics, catalog, engine, producer, peers);
     clients = new ClientQueries(topics.forClients(), catalog, access, engine, views);
     info = new Info(release, topics.clusterId(), "");
   }
 
-  /// Reads the catalogue, and starts its queries.
+  /// Reads the catalogue, and starts its queries, as the cluster's only server.
   public static SqlService open(
       Cluster cluster, Registry registry, Engine engine, OwnerPermissions owners, String release) {
-    var service = new SqlService(cluster, registry, engine, release);
+    return open(cluster, registry, engine, owners, Peers.NONE, release);
+  }
+
+  /// Reads the catalogue, and starts its queries if this server is the leader.
+  public static SqlService open(
+      Cluster cluster,
+      Registry registry,
+      Engine engine,
+      OwnerPermissions owners,
+      Peers peers,
+      String release) {
+    var service = new SqlService(cluster, registry, engine, peers, release);
+    peers.join(service::catchUpSoon, service.persistent::statuses);
     service.checkOwners(owners);
     var _ =
         service.sweeper.scheduleWithFixedDelay(
@@ -86,6 +109,11 @@ public final class SqlService implements Sql, AutoCloseable {
 
   public List<Answer.QueryInfo> persistentQueries() {
     return catalog.all(Catalog.QueryEntry.class).stream().map(persistent::facts).toList();
+  }
+
+  /// Whether this server runs the persistent queries.
+  public boolean leads() {
+    return persistent.leads();
   }
 
   public int pushQueries() {
@@ -207,6 +235,7 @@ public final class SqlService implements Sql, AutoCloseable {
 
   @Override
   public void close() {
+    peers.close();
     sweeper.close();
     views.close();
     persistent.close();
@@ -245,6 +274,8 @@ public final class SqlService implements Sql, AutoCloseable {
     changing.lock();
     try {
       var _ = persistent.follow();
+    } catch (SqlRefusal e) {
+      LOG.warn("cannot take over the persistent queries yet: {}", e.getMessage());
     } finally {
       changing.unlock();
     }
@@ -272,22 +303,54 @@ public final class SqlService implements Sql, AutoCloseable {
     CompletableFuture<?> stopped;
     changing.lock();
     try {
-      catchUp();
-      done = change.get();
+      done = withRetries(change);
       stopped = persistent.follow();
       sweep();
     } finally {
       changing.unlock();
     }
     PersistentQueries.awaitStop(stopped);
+    peers.awaitApplied(done.sequence());
     return done;
   }
 
-  /// An earlier change may have been committed without an answer.
+  private Answer.Done withRetries(Supplier<Answer.Done> change) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        catalog.acquire();
+        var _ = persistent.follow();
+        return change.get();
+      } catch (Catalog.Conflict e) {
+        if (attempt == ATTEMPTS_MAX) {
+          throw SqlRefusal.unavailable(e.getMessage() + " Try again.");
+        }
+        catalog.close();
+        LockSupport.parkNanos(
+            TimeUnit.MILLISECONDS.toNanos(ThreadLocalRandom.current().nextInt(50 * attempt)));
+      }
+    }
+  }
+
+  private void catchUpSoon() {
+    if (catchUpDue.compareAndSet(false, true)) {
+      sweeper.execute(
+          () -> {
+            catchUpDue.set(false);
+            try {
+              catchUp();
+              sweep();
+            } catch (SqlRefusal e) {
+              LOG.warn("cannot read another server's change yet: {}", e.getMessage());
+            }
+          });
+    }
+  }
+
+  /// An earlier change may have been committed without an answer, or by another server.
   private void catchUp() {
     changing.lock();
     try {
-      catalog.settle();
+      catalog.refresh();
       var _ = persistent.follow();
     } finally {
       changing.unlock();

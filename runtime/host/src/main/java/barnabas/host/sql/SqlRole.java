@@ -1,0 +1,36 @@
+package barnabas.host.sql;
+
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Features;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The part that a broker's SQL server has in its cluster. A change restarts the server.
+///
+/// @param node the broker's id
+/// @param preferred whether `sql.node` names the broker
+/// @param replicas the replication factor of new SQL topics; 1 if no other broker runs a server
+/// @param checkpointReplicas the same for checkpoints; 0 if they are not replicated
+public record SqlRole(int node, boolean preferred, int replicas, int checkpointReplicas) {
+  private static final int REPLICAS_MAX = 3;
+
+  /// Null if the broker runs no SQL server.
+  public static @Nullable SqlRole of(int node, Map<String, String> configs, ClusterImage image) {
+    String chosen = configs.getOrDefault("sql.node", "").strip();
+    boolean preferred = chosen.equals(Integer.toString(node));
+    int level = image.features().getOrDefault(Features.BARNABAS_VERSION, (short) 0);
+    int replicas =
+        level < Features.SQL_FAILOVER_LEVEL
+            ? 1
+            : Math.clamp(image.brokers().size(), 1, REPLICAS_MAX);
+    boolean standby = !chosen.isEmpty() && replicas > 1 && isOn(configs, "sql.standby.enable");
+    boolean replicated = replicas > 1 && isOn(configs, "sql.checkpoint.replication.enable");
+    return preferred || standby
+        ? new SqlRole(node, preferred, replicas, replicated ? replicas : 0)
+        : null;
+  }
+
+  private static boolean isOn(Map<String, String> configs, String key) {
+    return !configs.getOrDefault(key, "").strip().equalsIgnoreCase("false");
+  }
+}
