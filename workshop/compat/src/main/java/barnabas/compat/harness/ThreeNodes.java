@@ -122,6 +122,11 @@ public final class ThreeNodes implements AutoCloseable {
     requireNonNull(processes.remove(id)).destroyForcibly().onExit().join();
   }
 
+  /// Deletes a folder of a killed node.
+  public void delete(Path lost) {
+    JavaProcess.delete(lost);
+  }
+
   /// Starts the nodes that were killed, and waits until all replicas are in sync.
   public void makeWhole() throws IOException {
     for (int id : IDS) {

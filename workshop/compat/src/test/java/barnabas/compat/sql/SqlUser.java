@@ -17,11 +17,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Somebody with ksqlDB's REST API and Kafka's Java client. Any thread may use it.
@@ -38,8 +40,12 @@ final class SqlUser implements AutoCloseable {
   private final KafkaProducer<String, String> producer;
 
   SqlUser(Broker broker, String url) {
+    this(broker.address(), url);
+  }
+
+  SqlUser(String bootstrap, String url) {
     this.url = url;
-    Map<String, Object> settings = Map.of("bootstrap.servers", broker.address());
+    Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap);
     admin = Admin.create(settings);
     producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
   }
@@ -124,14 +130,18 @@ final class SqlUser implements AutoCloseable {
 
   /// @param lines each with a timestamp, a key and a value, and blanks between them
   void produce(String topic, String lines) {
-    lines
-        .lines()
-        .map(line -> line.split(" ", 3))
-        .forEach(
-            it ->
-                producer.send(
-                    new ProducerRecord<>(topic, null, Long.valueOf(it[0]), it[1], it[2])));
+    produce(
+        lines
+            .lines()
+            .map(line -> line.split(" ", 3))
+            .map(it -> new ProducerRecord<>(topic, null, Long.valueOf(it[0]), it[1], it[2]))
+            .toList());
+  }
+
+  void produce(List<ProducerRecord<String, String>> records) {
+    List<Future<RecordMetadata>> sent = records.stream().map(producer::send).toList();
     producer.flush();
+    assertThat(sent).allMatch(each -> each.state() == Future.State.SUCCESS);
   }
 
   @Override

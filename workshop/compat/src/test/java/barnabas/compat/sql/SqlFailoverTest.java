@@ -1,0 +1,171 @@
+package barnabas.compat.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.compat.Cli;
+import barnabas.compat.harness.ThreeNodes;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Runs [ShopQueries] on three nodes through kills, and compares their results with Kafka Streams.
+@Tag("sql")
+@Timeout(900)
+class SqlFailoverTest {
+  private enum Fault {
+    FLINK,
+    SERVER,
+    /// The node dies, and its `sql.dir` is lost.
+    NODE
+  }
+
+  static LongStream seeds() {
+    long first = Long.getLong("barnabas.seed", 1);
+    return LongStream.range(first, first + Long.getLong("barnabas.seeds", 1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void resultsEqualThoseOfKafkaStreams(long seed) throws Exception {
+    var random = new Random(seed);
+    var records = new ShopRecords(random);
+    List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+    faults.addAll(List.of(Fault.values()));
+    Collections.shuffle(faults, random);
+    try (var nodes = ThreeNodes.start()) {
+      var cluster = new SqlCluster(nodes, new Cli(List.of("-b", nodes.bootstrap())));
+      for (Map.Entry<String, Integer> topic : ShopRecords.TOPICS.entrySet()) {
+        nodes.create(topic.getKey(), topic.getValue());
+      }
+      cluster.cli.run("sql", "SHOW STREAMS");
+      try (SqlUser user = cluster.userOfStandby()) {
+        user.produce(records.nextRound());
+        user.run(ShopQueries.SOURCES);
+        ShopQueries.ALL.forEach(query -> user.start(query.create()));
+      }
+
+      for (Fault fault : faults) {
+        cluster.inject(fault, records, random);
+      }
+
+      try (SqlUser user = cluster.userOfStandby()) {
+        user.produce(records.end());
+        for (ShopQueries.Query query : ShopQueries.ALL) {
+          List<String> expected = compared(query.expected(records.all()));
+          assertThat(expected).as(query.definition()).hasSizeGreaterThan(3);
+          user.eventually(
+              () -> {
+                List<String> rows = compared(user.rows(query.pull()));
+                assertThat(rows).as(query.select()).containsExactlyInAnyOrderElementsOf(expected);
+              });
+        }
+        user.run("TERMINATE ALL;");
+        nodes.await(
+            "the deletion of the checkpoints",
+            () ->
+                nodes.admin().listTopics().names().get().stream()
+                    .noneMatch(name -> name.startsWith("_barnabas_sql_checkpoints_")));
+      }
+    }
+  }
+
+  private static List<String> compared(List<String> rows) {
+    return rows.stream().filter(row -> !row.startsWith("[\"" + ShopRecords.END)).sorted().toList();
+  }
+
+  private record SqlCluster(ThreeNodes nodes, Cli cli) {
+    /// Kills a process while it has results to write.
+    void inject(Fault fault, ShopRecords records, Random random) throws IOException {
+      JsonNode leader = leader();
+      try (var user = new SqlUser(nodes.bootstrap(), leader.get("url").asText())) {
+        awaitRunning(user);
+        long before = rows(user);
+        user.produce(records.nextRound());
+        if (random.nextBoolean()) {
+          user.eventually(() -> assertThat(rows(user)).isGreaterThan(before));
+        }
+        ProcessHandle server = ProcessHandle.of(leader.get("pid").asLong()).orElseThrow();
+        int node = leader.get("node").asInt();
+        System.out.println("killing " + fault + " of node " + node);
+        switch (fault) {
+          case FLINK -> kill(server.children().findFirst().orElseThrow());
+          case SERVER -> kill(server);
+          case NODE -> {
+            List<ProcessHandle> children = server.children().toList();
+            nodes.kill(node);
+            kill(server);
+            children.forEach(SqlCluster::kill);
+            nodes.delete(nodes.directory(node, 0).resolve("sql"));
+          }
+        }
+        user.produce(records.nextRound());
+      }
+      if (fault == Fault.NODE) {
+        try (var user = new SqlUser(nodes.bootstrap(), leader().get("url").asText())) {
+          awaitRunning(user);
+          user.produce(records.nextRound());
+        }
+        nodes.makeWhole();
+        nodes.await(
+            "the return to the preferred server",
+            () -> leader().get("node").equals(leader.get("node")));
+      }
+    }
+
+    SqlUser userOfStandby() {
+      List<String> urls = new ArrayList<>();
+      nodes.await(
+          "a standby",
+          () ->
+              urls.addAll(
+                  cli.run("sql --status")
+                      .lines()
+                      .map(line -> line.strip().split("\\s+", -1))
+                      .filter(fields -> fields.length > 2 && fields[1].equals("standby"))
+                      .map(fields -> fields[2])
+                      .toList()));
+      return new SqlUser(nodes.bootstrap(), urls.getFirst());
+    }
+
+    private JsonNode leader() {
+      List<JsonNode> found = new ArrayList<>();
+      nodes.await(
+          "a SQL server that runs the queries",
+          () -> {
+            JsonNode status = cli.json("sql --status");
+            return ProcessHandle.of(status.get("pid").asLong()).isPresent() && found.add(status);
+          });
+      return found.getFirst();
+    }
+
+    private static void awaitRunning(SqlUser user) {
+      user.eventually(
+          () ->
+              assertThat(user.run("SHOW QUERIES;").get("queries"))
+                  .hasSize(ShopQueries.ALL.size())
+                  .allMatch(query -> query.get("state").asText().equals("RUNNING")));
+    }
+
+    private static long rows(SqlUser user) {
+      return user.run("SHOW QUERIES;")
+          .get("queries")
+          .valueStream()
+          .mapToLong(query -> user.explain(query.get("id").asText()).at("/tally/rows").asLong())
+          .sum();
+    }
+
+    private static void kill(ProcessHandle process) {
+      process.destroyForcibly();
+      process.onExit().join();
+    }
+  }
+}
