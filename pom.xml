@@ -148,6 +148,8 @@
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.22.3</version></dependency>
       <dependency><groupId>org.apache.flink</groupId><artifactId>flink-clients</artifactId><version>${flink.version}</version></dependency>
       <dependency><groupId>org.apache.flink</groupId><artifactId>flink-statebackend-rocksdb</artifactId><version>${flink.version}</version></dependency>
+      <!-- The build of RocksDB that flink-statebackend-rocksdb depends on. Change both together. -->
+      <dependency><groupId>com.ververica</groupId><artifactId>frocksdbjni</artifactId><version>8.10.0-ververica-1.0</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.3.1</version></dependency>
       <dependency>
         <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.2</version>

@@ -161,7 +161,7 @@ make_sql_caches() (
   done
   record_cache "$lib/sql/server/server.aot" "$1" \
     "$java" -XX:AOTCacheOutput="$lib/sql/server/server.aot" "${common_flags[@]}" -Xmx512m "${own[@]}" \
-    -cp "$(class_path "$lib/sql/server")" barnabas.sql.server.TrainingRun "$address" &
+    -cp "$(class_path "$lib/sql/server")" barnabas.sql.server.TrainingRun "$address" "$scratch/tables" &
   server=$!
   record_cache "$lib/sql/flink/flink.aot" "$1" \
     "$java" "@$lib/sql/flink/jvm.options" -XX:AOTCacheOutput="$lib/sql/flink/flink.aot" "${own[@]}" \

@@ -120,6 +120,7 @@ final class Packages {
           "barnabas.sql.flink",
           "barnabas.sql.remote",
           "barnabas.sql.failover",
+          "barnabas.sql.table",
           "barnabas.sql.service",
           "barnabas.sql.rest",
           "barnabas.sql.postgres",

@@ -17,6 +17,7 @@ import barnabas.sql.format.Format;
 import barnabas.sql.format.Registry;
 import barnabas.sql.format.SchemaCodec;
 import barnabas.sql.format.TimePatterns;
+import barnabas.sql.topic.TableStore;
 import barnabas.sql.topic.TableView;
 import barnabas.sql.topic.TimestampMerge;
 import barnabas.sql.type.Field;
@@ -98,19 +99,14 @@ public final class Records {
         timestamp == null ? -1 : indexes(column -> column.name().equals(timestamp.name()))[0];
   }
 
-  /// Follows the table in memory. Keys and values are [Packed].
+  /// Follows the table in the heap. Keys and values are [Packed].
   public TableView view(Cluster cluster) {
-    return TableView.open(
-        cluster,
-        source.topic(),
-        record -> {
-          Read read = read(record);
-          return read.problem != null
-              ? new TableView.Skip(record.timestampMs(), read.problem)
-              : new TableView.Put(
-                  record, viewKey(read.key), read.row == null ? null : Packed.of(read.row));
-        },
-        source.window() != null);
+    return TableView.open(cluster, source.topic(), this::change, source.window() != null);
+  }
+
+  /// The same in another store.
+  public TableView view(Cluster cluster, TableStore store) {
+    return TableView.open(cluster, source.topic(), this::change, source.window() != null, store);
   }
 
   /// A key without its window gives the prefix of the keys of all its windows.
@@ -205,6 +201,14 @@ public final class Records {
       whole.putLong((Long) requireNonNull(key.getLast()));
     }
     return whole.putLong((Long) requireNonNull(key.get(keyIndexes.length))).flip();
+  }
+
+  private TableView.Change change(Received record) {
+    Read read = read(record);
+    return read.problem != null
+        ? new TableView.Skip(record, read.problem)
+        : new TableView.Put(
+            record, viewKey(read.key), read.row == null ? null : Packed.of(read.row));
   }
 
   /// Whether a key is written as a null key. A key of several columns that are all NULL is not.

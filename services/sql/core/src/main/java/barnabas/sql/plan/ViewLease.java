@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A lease on a table's view. All queries of a process share one view per table, which is closed
-/// with its last lease.
-public final class ViewLease implements AutoCloseable {
+/// A lease on a table's view in the heap, for joins of language versions 1 and 2. All queries of a
+/// process share one view per table, which is closed with its last lease.
+final class ViewLease implements AutoCloseable {
   /// Guarded by this class.
   private static final Map<List<Object>, Shared> VIEWS = new HashMap<>();
 
@@ -24,7 +24,7 @@ public final class ViewLease implements AutoCloseable {
   }
 
   /// Begins to load a view, unless there is one that has not failed.
-  public static synchronized ViewLease of(Topics topics, Source table) {
+  static synchronized ViewLease of(Topics topics, Source table) {
     List<Object> key = List.of(topics.cluster(), table);
     Shared shared = VIEWS.get(key);
     if (shared == null || shared.view.hasEnded()) {
@@ -35,7 +35,7 @@ public final class ViewLease implements AutoCloseable {
     return new ViewLease(key, shared);
   }
 
-  public TableView view() {
+  TableView view() {
     return shared.view;
   }
 

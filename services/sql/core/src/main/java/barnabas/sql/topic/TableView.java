@@ -1,48 +1,39 @@
 package barnabas.sql.topic;
 
-import static java.util.Objects.requireNonNull;
-
 import barnabas.application.Cluster;
 import barnabas.application.Received;
 import barnabas.client.TopicPartition;
 import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.engine.Result;
 import barnabas.sql.type.SqlRefusal;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An in-memory materialization of a topic: the latest value of each key. A dedicated thread tails
-/// the topic, and any thread may read. All views of a process share half of its heap.
+/// A materialization of a topic in a [TableStore]: the latest value of each key. A dedicated thread
+/// tails the topic, from where the store left off if that is safe. Any thread may read.
 public final class TableView implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TableView.class);
-  private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 2;
-  private static final AtomicLong ALL_BYTES = new AtomicLong();
-
-  /// A node of the map, a [Row], and the heads of two arrays.
-  private static final int ROW_OVERHEAD_BYTES = 110;
 
   private static final int STEP_RECORDS_MAX = 1_000;
+  private static final int STEP_BYTES_MAX = 1 << 20;
   private static final long PRUNE_INTERVAL_NANOS = 60_000_000_000L;
 
   private final Topics topics;
   private final String topic;
   private final Function<Received, Change> reading;
   private final boolean expiring;
-  private final ConcurrentNavigableMap<byte[], Row> rows =
-      new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+  private final TableStore store;
+  private final TableRows rows;
   private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
   private final BlockingQueue<Waiter> waiters = new LinkedBlockingQueue<>();
   private volatile CompletableFuture<Boolean> nudge = new CompletableFuture<>();
@@ -51,52 +42,66 @@ public final class TableView implements AutoCloseable {
   private volatile List<TopicPartition> partitions = List.of();
   private volatile long currentMs;
 
-  /// The view's size. Used only by its thread.
-  private long bytes;
-
   /// A record's effect on the view.
-  public sealed interface Change extends TimestampMerge.Timed {}
+  public sealed interface Change extends TimestampMerge.Timed {
+    Received record();
+
+    @Override
+    default long timeMs() {
+      return record().timestampMs();
+    }
+  }
 
   /// Sets or removes a key.
   ///
   /// @param value null to remove the key
   @SuppressWarnings("ArrayRecordComponent")
-  public record Put(Received record, byte[] key, byte @Nullable [] value) implements Change {
-    @Override
-    public long timeMs() {
-      return record.timestampMs();
-    }
-  }
+  public record Put(Received record, byte[] key, byte @Nullable [] value) implements Change {}
 
   /// The record is skipped.
-  public record Skip(long timeMs, Result.Problem problem) implements Change {}
-
-  @SuppressWarnings("ArrayRecordComponent")
-  private record Row(byte[] value, int partition, long offset) {}
+  public record Skip(Received record, Result.Problem problem) implements Change {}
 
   private record Waiter(Map<TopicPartition, Long> offsets, CompletableFuture<Boolean> reached) {}
 
   private TableView(
-      Topics topics, String topic, Function<Received, Change> reading, boolean expiring) {
+      Topics topics,
+      String topic,
+      Function<Received, Change> reading,
+      boolean expiring,
+      TableStore store) {
     this.topics = topics;
     this.topic = topic;
     this.reading = reading;
     this.expiring = expiring;
+    this.store = store;
+    rows = new TableRows(store);
+  }
+
+  /// Begins to load into the heap.
+  public static TableView open(
+      Cluster cluster, String topic, Function<Received, Change> reading, boolean expiring) {
+    return open(cluster, topic, reading, expiring, new HeapTableStore(topic));
   }
 
   /// Begins to load.
   ///
-  /// @param expiring whether a row goes when retention deletes its record
+  /// @param expiring whether a row goes soon after retention deletes its record. Otherwise it stays
+  ///   until the view is opened again
+  /// @param store is opened and closed by the view's thread
   public static TableView open(
-      Cluster cluster, String topic, Function<Received, Change> reading, boolean expiring) {
-    var view = new TableView(new Topics(cluster), topic, reading, expiring);
+      Cluster cluster,
+      String topic,
+      Function<Received, Change> reading,
+      boolean expiring,
+      TableStore store) {
+    var view = new TableView(new Topics(cluster), topic, reading, expiring, store);
     Thread.ofPlatform().name("view-" + topic).daemon().start(view::run);
     return view;
   }
 
-  /// The total size of all views in this process.
+  /// The total size of all views in the heap of this process.
   public static long allBytes() {
-    return ALL_BYTES.get();
+    return HeapTableStore.allBytes();
   }
 
   /// Waits until it has all records that the topic had when it was opened.
@@ -131,21 +136,12 @@ public final class TableView implements AutoCloseable {
   }
 
   public byte @Nullable [] get(byte[] key) {
-    Row row = rows.get(key);
-    return row == null ? null : row.value;
+    return rows.get(key);
   }
 
   /// The values of the keys that begin so, in the order of the keys.
   public Iterator<byte[]> scan(byte[] prefix) {
-    Iterator<Map.Entry<byte[], Row>> tail = rows.tailMap(prefix).entrySet().iterator();
-    return Stream.generate(() -> tail.hasNext() ? tail.next() : null)
-        .takeWhile(
-            each ->
-                each != null
-                    && each.getKey().length >= prefix.length
-                    && Arrays.equals(each.getKey(), 0, prefix.length, prefix, 0, prefix.length))
-        .map(each -> requireNonNull(each).getValue().value)
-        .iterator();
+    return rows.scan(prefix);
   }
 
   /// The counts of the skipped records.
@@ -154,7 +150,7 @@ public final class TableView implements AutoCloseable {
   }
 
   public boolean hasEnded() {
-    return failure != null;
+    return failure != null || store.hasEnded();
   }
 
   /// @throws SqlRefusal if it has ended; earlier reads may then have been incomplete
@@ -172,12 +168,23 @@ public final class TableView implements AutoCloseable {
   }
 
   private void run() {
-    try (var follower =
-        new TopicTailer<>(
-            topics, List.of(topic), Upstream.NONE, _ -> true, (_, _) -> null, reading)) {
-      partitions = List.copyOf(follower.ends().keySet());
-      waiters.add(new Waiter(Map.copyOf(follower.ends()), loaded));
-      follow(follower);
+    try {
+      store.open();
+      try {
+        follow();
+      } catch (TableStore.Stale e) {
+        if (loaded.isDone()) {
+          throw e;
+        }
+        LOG.info("rebuilding the stored table of topic {}: {}", topic, e.getMessage());
+        store.clear();
+        follow();
+      }
+    } catch (TableStore.Stale e) {
+      LOG.warn("the view of topic {} has stopped: {}", topic, e.getMessage());
+      failure =
+          SqlRefusal.unavailable(
+              "The view of the topic '%s' must be rebuilt: %s.".formatted(topic, e.getMessage()));
     } catch (SqlRefusal e) {
       // Once it is closed, the cluster's clients may be too.
       if (failure == null) {
@@ -190,33 +197,29 @@ public final class TableView implements AutoCloseable {
         failure = SqlRefusal.invalid("The view of the topic '" + topic + "' has failed: " + e);
       }
     } finally {
-      rows.clear();
-      ALL_BYTES.addAndGet(-bytes);
+      store.close();
       loaded.completeExceptionally(failure);
       waiters.forEach(waiter -> waiter.reached.completeExceptionally(failure));
       topics.close();
     }
   }
 
-  private void follow(TopicTailer<Change> follower) {
-    TimestampMerge<Change> merge = follower.merge();
-    long prunedNanos = System.nanoTime();
-    while (failure == null) {
-      nudge = new CompletableFuture<>();
-      if (follower.keepUp()) {
-        partitions = List.copyOf(follower.ends().keySet());
-      }
-      Change change = merge.next();
-      for (int count = 1; change != null; count++) {
-        apply(change);
-        change = count < STEP_RECORDS_MAX ? merge.next() : null;
-      }
-      waiters.removeIf(waiter -> release(waiter, follower));
-      if (expiring && System.nanoTime() - prunedNanos > PRUNE_INTERVAL_NANOS) {
-        prunedNanos = System.nanoTime();
-        prune();
-      }
-      CompletableFuture.anyOf(merge.available(), nudge).join();
+  private void follow() {
+    long beganMs = System.currentTimeMillis();
+    Topics.Topic described = topics.require(topic);
+    Map<TopicPartition, Long> starts = topics.starts(described.partitions());
+    TableProgress progress = TableProgress.of(store, topics, described, starts);
+    try (var follower =
+        new TopicTailer<>(
+            topics,
+            List.of(topic),
+            Upstream.NONE,
+            _ -> true,
+            progress::startOffset,
+            reading)) {
+      progress.verify(follower.ends());
+      partitions = List.copyOf(follower.ends().keySet());
+      new Reader(follower, progress, starts, beganMs).run();
     }
   }
 
@@ -233,44 +236,105 @@ public final class TableView implements AutoCloseable {
     return false;
   }
 
-  private void apply(Change change) {
-    switch (change) {
-      case Skip skip -> tally = tally.with(skip.problem);
-      case Put(Received record, byte[] key, byte[] value) ->
-          replace(
-              key,
-              value == null
-                  ? null
-                  : new Row(value, record.partition().partition(), record.offset()));
+  /// Copies the topic into the store. Owned by the view's thread.
+  private final class Reader {
+    private final TopicTailer<Change> follower;
+    private final TableProgress progress;
+    private Map<TopicPartition, Long> starts;
+    private long prunedNanos = System.nanoTime();
+
+    /// The end offsets to reach next, and a time before they were asked for.
+    private @Nullable Map<TopicPartition, Long> goal;
+
+    private long goalMs;
+
+    /// A time before the follower's next request for end offsets.
+    private long answeredMs;
+
+    Reader(
+        TopicTailer<Change> follower,
+        TableProgress progress,
+        Map<TopicPartition, Long> starts,
+        long beganMs) {
+      this.follower = follower;
+      this.progress = progress;
+      this.starts = starts;
+      goal = Map.copyOf(follower.ends());
+      goalMs = beganMs;
+      answeredMs = beganMs;
     }
-  }
 
-  private void replace(byte[] key, @Nullable Row row) {
-    Row before = row == null ? rows.remove(key) : rows.put(key, row);
-    long growth = size(key, row) - size(key, before);
-    bytes += growth;
-    // A small view must not end because a large one has taken all.
-    if (ALL_BYTES.addAndGet(growth) > BYTES_MAX
-        && growth > 0
-        && (!loaded.isDone() || bytes > BYTES_MAX / 16)) {
-      throw SqlRefusal.limit(
-          ("The table of the topic '%s' does not fit in memory: it has over %d MiB, and all views share %d MiB."
-                  + " Raise -Xmx in sql.jvm.options, or for persistent queries in sql.flink.jvm.options.")
-              .formatted(topic, bytes >> 20, BYTES_MAX >> 20));
+    void run() {
+      rows.hideBefore(starts);
+      while (failure == null) {
+        nudge = new CompletableFuture<>();
+        if (follower.keepUp()) {
+          learnEnds();
+        }
+        copySome();
+        if (goal != null && follower.merge().hasReached(goal)) {
+          reachGoal();
+        }
+        if (loaded.isDone()) {
+          waiters.removeIf(waiter -> release(waiter, follower));
+          prune();
+        }
+        store.maintain();
+        if (!rows.isPurging()) {
+          CompletableFuture.anyOf(follower.merge().available(), nudge).join();
+        }
+      }
     }
-  }
 
-  private void prune() {
-    Map<TopicPartition, Long> starts = topics.starts(partitions);
-    rows.forEach(
-        (key, row) -> {
-          if (row.offset < starts.getOrDefault(new TopicPartition(topic, row.partition), 0L)) {
-            replace(key, null);
-          }
-        });
-  }
+    private void learnEnds() {
+      partitions = List.copyOf(follower.ends().keySet());
+      if (goal == null) {
+        goal = Map.copyOf(follower.ends());
+        goalMs = answeredMs;
+      }
+      answeredMs = System.currentTimeMillis();
+    }
 
-  private static long size(byte[] key, @Nullable Row row) {
-    return row == null ? 0 : ROW_OVERHEAD_BYTES + (long) key.length + row.value.length;
+    private void copySome() {
+      TimestampMerge<Change> merge = follower.merge();
+      List<TableStore.Entry> entries = new ArrayList<>();
+      long bytes = 0;
+      for (int count = 0;
+          count < STEP_RECORDS_MAX && bytes < STEP_BYTES_MAX && merge.next() instanceof Change next;
+          count++) {
+        if (progress.advance(next) && next instanceof Put put) {
+          entries.add(TableRows.entry(put));
+          bytes += entries.getLast().bytes();
+        }
+      }
+      Map<TopicPartition, Long> positions = new HashMap<>();
+      follower.ends().keySet().forEach(each -> positions.put(each, merge.position(each)));
+      entries.addAll(progress.changes(positions));
+      store.write(entries);
+      tally = progress.skipped();
+    }
+
+    private void reachGoal() {
+      progress.complete(goalMs);
+      goal = null;
+      if (!loaded.isDone()) {
+        store.loaded();
+        loaded.complete(true);
+      }
+    }
+
+    private void prune() {
+      if (expiring && !rows.isPurging() && System.nanoTime() - prunedNanos > PRUNE_INTERVAL_NANOS) {
+        prunedNanos = System.nanoTime();
+        starts = topics.starts(partitions);
+        rows.hideBefore(starts);
+      }
+      if (rows.isPurging() || progress.needsPurge(starts)) {
+        rows.purgeSome();
+        if (!rows.isPurging()) {
+          store.write(List.of(progress.purged(starts)));
+        }
+      }
+    }
   }
 }

@@ -48,6 +48,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   private static final Duration WAIT = Duration.ofMillis(250);
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
+  private final Topics topics;
   private final ReaderMemory.Budget budget;
   private final ReaderMemory memory;
   private final Consumer consumer;
@@ -104,6 +105,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       Map<TopicPartition, Long> ends,
       Ending ending,
       Function<Received, T> reading) {
+    this.topics = topics;
     budget = topics.budget();
     memory = new ReaderMemory(budget);
     this.reading = reading;
@@ -183,6 +185,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     Head<T> head = heads.remove();
     Lane lane = head.lane;
     givenBytes = bytes(lane.records.remove());
+    topics.countRead(givenBytes - HEAP_OVERHEAD_BYTES);
     hold(lane, -givenBytes);
     lane.offered = false;
     offer(lane);

@@ -20,6 +20,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class Topics implements AutoCloseable {
   private final Registry registry;
   private final Admin admin;
   private final ReaderMemory.Budget budget;
+  private final LongConsumer reads;
 
   /// A topic's metadata.
   ///
@@ -51,14 +53,15 @@ public final class Topics implements AutoCloseable {
   }
 
   public Topics(Cluster cluster, Registry registry) {
-    this(cluster, registry, cluster.admin(), ReaderMemory.INTERNAL);
+    this(cluster, registry, cluster.admin(), ReaderMemory.INTERNAL, _ -> {});
   }
 
-  private Topics(Cluster cluster, Registry registry, Admin admin, ReaderMemory.Budget budget) {
+  private Topics(Cluster cluster, Registry registry, Admin admin, ReaderMemory.Budget budget, LongConsumer reads) {
     this.cluster = cluster;
     this.registry = registry;
     this.admin = admin;
     this.budget = budget;
+    this.reads = reads;
   }
 
   /// A variant for clients' queries, which fail if they wait too long for memory. It need not be
@@ -68,7 +71,17 @@ public final class Topics implements AutoCloseable {
   }
 
   Topics with(ReaderMemory.Budget other) {
-    return new Topics(cluster, registry, admin, other);
+    return new Topics(cluster, registry, admin, other, reads);
+  }
+
+  /// A variant that reports the size of each record or stored row that is read through it. It need
+  /// not be closed.
+  public Topics counting(LongConsumer bytes) {
+    return new Topics(cluster, registry, admin, budget, bytes);
+  }
+
+  public void countRead(long bytes) {
+    reads.accept(bytes);
   }
 
   /// The registry that has the schemas of these topics.
@@ -243,6 +256,14 @@ public final class Topics implements AutoCloseable {
   /// `retention.ms`: -1 for ever.
   public long retentionMs(String name) {
     return Long.parseLong(String.valueOf(await(admin.topicConfigs(name)).get("retention.ms")));
+  }
+
+  /// `delete.retention.ms`: -1 unless the topic is compacted.
+  long tombstoneRetentionMs(String name) {
+    Map<String, @Nullable String> configs = await(admin.topicConfigs(name));
+    return String.valueOf(configs.get("cleanup.policy")).contains("compact")
+        ? Long.parseLong(String.valueOf(configs.get("delete.retention.ms")))
+        : -1;
   }
 
   public void delete(String name) {

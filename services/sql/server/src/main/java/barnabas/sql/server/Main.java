@@ -78,6 +78,7 @@ public final class Main {
             new SqlServer.Settings(
                 client,
                 parent.option(SqlStartup.RELEASE),
+                Path.of(parent.option(Parent.DIRECTORY), "tables"),
                 Objects.requireNonNull(address(parent, SqlStartup.REST)),
                 address(parent, SqlStartup.POSTGRES),
                 group(parent)),

@@ -11,6 +11,7 @@ import barnabas.sql.rest.RestServer;
 import barnabas.sql.service.SqlService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +26,13 @@ record SqlServer(
 
   /// The server's settings.
   ///
+  /// @param tables the directory for the tables of pull queries
   /// @param postgres null if that protocol is off
   /// @param group null if this is the cluster's only server
   record Settings(
       Map<String, String> client,
       String release,
+      Path tables,
       InetSocketAddress rest,
       @Nullable InetSocketAddress postgres,
       ServerGroup.@Nullable Settings group) {}
@@ -41,7 +44,7 @@ record SqlServer(
     ServerGroup.Settings group = settings.group();
     Peers peers = group == null ? Peers.NONE : new ServerGroup(cluster, group);
     SqlService service =
-        SqlService.open(cluster, registry, engine, gate, peers, settings.release());
+        SqlService.open(cluster, registry, engine, gate, peers, settings.release(), settings.tables());
     InetSocketAddress postgres = settings.postgres();
     return new SqlServer(
         cluster,

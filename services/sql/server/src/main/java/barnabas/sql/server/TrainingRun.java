@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -43,12 +44,13 @@ public final class TrainingRun {
 
   private TrainingRun() {}
 
-  /// Arguments: the address of a broker without data. Its exit code says whether all was accepted.
+  /// Arguments: the address of a broker without data, and a folder for tables. Its exit code says
+  /// whether all was accepted.
   public static void main(String[] arguments) {
     Pipe printed = (kind, fields) -> System.out.print(Message.of(kind, fields).line());
     BrokerLog.begin(printed);
     boolean accepted =
-        CompletableFuture.supplyAsync(() -> rehearse(arguments[0], printed))
+        CompletableFuture.supplyAsync(() -> rehearse(arguments[0], Path.of(arguments[1]), printed))
             .completeOnTimeout(false, SECONDS_MAX, TimeUnit.SECONDS)
             .whenComplete((_, failure) -> System.out.println(failure == null ? "done" : failure))
             .exceptionally(_ -> false)
@@ -56,10 +58,10 @@ public final class TrainingRun {
     System.exit(accepted ? 0 : 1);
   }
 
-  private static boolean rehearse(String bootstrap, Pipe printed) {
+  private static boolean rehearse(String bootstrap, Path tables, Pipe printed) {
     var settings =
         new SqlServer.Settings(
-            Map.of("bootstrap.servers", bootstrap), "", ANY_PORT, ANY_PORT, null);
+            Map.of("bootstrap.servers", bootstrap), "", tables, ANY_PORT, ANY_PORT, null);
     var gate = new BrokerGate(null, new AuthCache(printed, System::nanoTime), false, false);
     try (SqlServer server = SqlServer.open(settings, gate, new NoEngine());
         HttpClient client = HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build()) {

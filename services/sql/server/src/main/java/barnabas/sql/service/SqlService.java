@@ -11,10 +11,11 @@ import barnabas.sql.plan.Inserts;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.syntax.Statement;
-import barnabas.sql.topic.TableView;
+import barnabas.sql.table.TableFolders;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlRefusal;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +66,7 @@ public final class SqlService implements Sql, AutoCloseable {
   private volatile Runnable atDefinition = () -> {};
 
   private SqlService(
-      Cluster cluster, Registry registry, Engine engine, Peers peers, String release) {
+      Cluster cluster, Registry registry, Engine engine, Peers peers, String release, Path tables) {
     this.peers = peers;
     topics = new Topics(cluster, registry);
     catalog = new Catalog(cluster, topics, !peers.equals(Peers.NONE));
@@ -72,7 +74,7 @@ public final class SqlService implements Sql, AutoCloseable {
     producer =
         cluster.producer(
             Map.of("linger.ms", "0", "max.block.ms", "15000", "allow.auto.create.topics", "false"));
-    views = new Views(topics);
+    views = new Views(topics, new TableFolders(tables, release));
     persistent = new PersistentQueries(topics, catalog, engine, producer, peers);
     clients = new ClientQueries(topics.forClients(), catalog, access, engine, views);
     info = new Info(release, topics.clusterId(), "");
@@ -80,19 +82,22 @@ public final class SqlService implements Sql, AutoCloseable {
 
   /// Reads the catalogue, and starts its queries, as the cluster's only server.
   public static SqlService open(
-      Cluster cluster, Registry registry, Engine engine, OwnerPermissions owners, String release) {
-    return open(cluster, registry, engine, owners, Peers.NONE, release);
+      Cluster cluster, Registry registry, Engine engine, OwnerPermissions owners, String release, Path tables) {
+    return open(cluster, registry, engine, owners, Peers.NONE, release, tables);
   }
 
   /// Reads the catalogue, and starts its queries if this server is the leader.
+  ///
+  /// @param tables the directory for the tables of pull queries
   public static SqlService open(
       Cluster cluster,
       Registry registry,
       Engine engine,
       OwnerPermissions owners,
       Peers peers,
-      String release) {
-    var service = new SqlService(cluster, registry, engine, peers, release);
+      String release, Path tables) {
+    var service = new SqlService(cluster, registry, engine, peers, release, tables);
+    service.sweep();
     peers.join(service::catchUpSoon, service.persistent::statuses);
     service.checkOwners(owners);
     var _ =
@@ -121,7 +126,7 @@ public final class SqlService implements Sql, AutoCloseable {
   }
 
   public long viewBytes() {
-    return TableView.allBytes();
+    return views.memoryBytes();
   }
 
   @Override
@@ -401,9 +406,9 @@ public final class SqlService implements Sql, AutoCloseable {
   private void sweep() {
     insertSchemas.clear();
     views.sweep(
-        table -> {
-          Catalog.SourceEntry entry = catalog.source(table.name());
-          return entry != null && entry.source().equals(table);
-        });
+        catalog.all(Catalog.SourceEntry.class).stream()
+            .map(Catalog.SourceEntry::source)
+            .filter(Source::table)
+            .collect(Collectors.toSet()));
   }
 }

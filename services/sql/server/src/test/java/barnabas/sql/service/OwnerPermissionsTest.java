@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class OwnerPermissionsTest {
   private final Barnabas broker = Barnabas.start();
   private final Cluster cluster = Cluster.at(broker.bootstrapServers());
+  private final TemporaryFolder tables = new TemporaryFolder();
   private final SqlServiceTest.NotingEngine engine = new SqlServiceTest.NotingEngine();
   private volatile boolean mayRead = true;
   private final OwnerPermissions acls = (_, _, right, _) -> mayRead || right != Permission.READ;
@@ -22,6 +23,7 @@ class OwnerPermissionsTest {
     service.close();
     cluster.close();
     broker.close();
+    tables.close();
   }
 
   @Test
@@ -56,7 +58,7 @@ class OwnerPermissionsTest {
   }
 
   private SqlService open() {
-    return SqlService.open(cluster, Registry.NONE, engine, acls, "test");
+    return SqlService.open(cluster, Registry.NONE, engine, acls, "test", tables.path());
   }
 
   private void startQuery(String host) {

@@ -31,6 +31,7 @@ class SharedServerTest {
 
   private final Barnabas broker = Barnabas.start();
   private final Cluster cluster = Cluster.at(broker.bootstrapServers());
+  private final TemporaryFolder tables = new TemporaryFolder();
   private final List<String> audit = new ArrayList<>();
   private final Session admin = new Session(new User("admin", audit));
   private final Session alice = new Session(new User("alice", audit));
@@ -41,6 +42,7 @@ class SharedServerTest {
     service.close();
     cluster.close();
     broker.close();
+    tables.close();
   }
 
   @Test
@@ -285,7 +287,7 @@ class SharedServerTest {
 
   private SqlService open() {
     return SqlService.open(
-        cluster, Registry.NONE, new SqlServiceTest.NotingEngine(), OwnerPermissions.ALL, "test");
+        cluster, Registry.NONE, new SqlServiceTest.NotingEngine(), OwnerPermissions.ALL, "test", tables.path());
   }
 
   private Answer run(Session session, String statement) {

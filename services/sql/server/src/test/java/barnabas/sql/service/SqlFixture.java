@@ -8,6 +8,7 @@ import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Result;
 import barnabas.sql.format.Registry;
 import barnabas.testkit.Barnabas;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 final class SqlFixture implements AutoCloseable, Caller {
   private final Barnabas broker;
   private final Cluster cluster;
+  private final TemporaryFolder tables = new TemporaryFolder();
   private final Session session = new Session(this);
   private final SqlServiceTest.NotingEngine engine = new SqlServiceTest.NotingEngine();
   private Registry registry;
@@ -30,7 +32,7 @@ final class SqlFixture implements AutoCloseable, Caller {
     this.registry = registry;
     this.broker = broker;
     cluster = Cluster.at(broker.bootstrapServers());
-    service = SqlService.open(cluster, registry, engine, OwnerPermissions.ALL, "test");
+    service = SqlService.open(cluster, registry, engine, OwnerPermissions.ALL, "test", tables.path());
   }
 
   Cluster cluster() {
@@ -48,10 +50,14 @@ final class SqlFixture implements AutoCloseable, Caller {
     restart();
   }
 
+  Path tables() {
+    return tables.path();
+  }
+
   void restart() {
     service.close();
     engine.jobs.clear();
-    service = SqlService.open(cluster, registry, engine, OwnerPermissions.ALL, "test");
+    service = SqlService.open(cluster, registry, engine, OwnerPermissions.ALL, "test", tables.path());
   }
 
   Answer run(String statement, Caller caller) {
@@ -116,5 +122,6 @@ final class SqlFixture implements AutoCloseable, Caller {
     service.close();
     cluster.close();
     broker.close();
+    tables.close();
   }
 }

@@ -48,16 +48,18 @@ class SqlServiceTest {
 
   private final Barnabas broker = Barnabas.start();
   private final Cluster cluster = Cluster.at(broker.bootstrapServers());
+  private final TemporaryFolder tables = new TemporaryFolder();
   private final NotingEngine engine = new NotingEngine();
   private final Session admin = new Session(new User("admin", (_, _) -> true));
   private SqlService service =
-      SqlService.open(cluster, Registry.NONE, engine, OwnerPermissions.ALL, "test");
+      SqlService.open(cluster, Registry.NONE, engine, OwnerPermissions.ALL, "test", tables.path());
 
   @AfterEach
   void close() {
     service.close();
     cluster.close();
     broker.close();
+    tables.close();
   }
 
   @Test
@@ -378,7 +380,7 @@ class SqlServiceTest {
   private void restart() {
     service.close();
     engine.jobs.clear();
-    service = SqlService.open(cluster, Registry.NONE, engine, OwnerPermissions.ALL, "test");
+    service = SqlService.open(cluster, Registry.NONE, engine, OwnerPermissions.ALL, "test", tables.path());
   }
 
   /// The topics of the next events that a reader sends to stages.
