@@ -121,6 +121,7 @@ final class Packages {
           "barnabas.sql.remote",
           "barnabas.sql.failover",
           "barnabas.sql.table",
+          "barnabas.sql.quota",
           "barnabas.sql.service",
           "barnabas.sql.rest",
           "barnabas.sql.postgres",

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -105,8 +106,8 @@ public final class Records {
   }
 
   /// The same in another store.
-  public TableView view(Cluster cluster, TableStore store) {
-    return TableView.open(cluster, source.topic(), this::change, source.window() != null, store);
+  public TableView view(Cluster cluster, TableStore store, Executor loading) {
+    return TableView.open(cluster, source.topic(), this::change, source.window() != null, store, loading);
   }
 
   /// A key without its window gives the prefix of the keys of all its windows.

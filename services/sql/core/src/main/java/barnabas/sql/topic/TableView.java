@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ public final class TableView implements AutoCloseable {
   private final boolean expiring;
   private final TableStore store;
   private final TableRows rows;
+  private final Executor loading;
   private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
   private final BlockingQueue<Waiter> waiters = new LinkedBlockingQueue<>();
   private volatile CompletableFuture<Boolean> nudge = new CompletableFuture<>();
@@ -68,7 +70,9 @@ public final class TableView implements AutoCloseable {
       String topic,
       Function<Received, Change> reading,
       boolean expiring,
-      TableStore store) {
+      TableStore store,
+      Executor loading) {
+    this.loading = loading;
     this.topics = topics;
     this.topic = topic;
     this.reading = reading;
@@ -80,7 +84,7 @@ public final class TableView implements AutoCloseable {
   /// Begins to load into the heap.
   public static TableView open(
       Cluster cluster, String topic, Function<Received, Change> reading, boolean expiring) {
-    return open(cluster, topic, reading, expiring, new HeapTableStore(topic));
+    return open(cluster, topic, reading, expiring, new HeapTableStore(topic), Runnable::run);
   }
 
   /// Begins to load.
@@ -88,13 +92,15 @@ public final class TableView implements AutoCloseable {
   /// @param expiring whether a row goes soon after retention deletes its record. Otherwise it stays
   ///   until the view is opened again
   /// @param store is opened and closed by the view's thread
+  /// @param loading runs each step of the load on the calling thread, and may delay it
   public static TableView open(
       Cluster cluster,
       String topic,
       Function<Received, Change> reading,
       boolean expiring,
-      TableStore store) {
-    var view = new TableView(new Topics(cluster), topic, reading, expiring, store);
+      TableStore store,
+      Executor loading) {
+    var view = new TableView(new Topics(cluster), topic, reading, expiring, store, loading);
     Thread.ofPlatform().name("view-" + topic).daemon().start(view::run);
     return view;
   }
@@ -271,7 +277,11 @@ public final class TableView implements AutoCloseable {
         if (follower.keepUp()) {
           learnEnds();
         }
-        copySome();
+        if (loaded.isDone()) {
+ copySome();
+} else {
+ loading.execute(this::copySome);
+}
         if (goal != null && follower.merge().hasReached(goal)) {
           reachGoal();
         }

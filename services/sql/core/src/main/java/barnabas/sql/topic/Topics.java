@@ -3,6 +3,7 @@ package barnabas.sql.topic;
 import barnabas.application.Admin;
 import barnabas.application.Cluster;
 import barnabas.application.Refused;
+import barnabas.client.QuotaAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.sql.format.Registry;
@@ -264,6 +265,11 @@ public final class Topics implements AutoCloseable {
     return String.valueOf(configs.get("cleanup.policy")).contains("compact")
         ? Long.parseLong(String.valueOf(configs.get("delete.retention.ms")))
         : -1;
+  }
+
+  /// All client quotas of the cluster.
+  public CompletableFuture<List<QuotaAdmin.Quotas>> quotas() {
+    return admin.ask((one, reply) -> one.quotas().describe(new TreeMap<>(), reply));
   }
 
   public void delete(String name) {

@@ -23,6 +23,9 @@ public final class Evaluation implements AutoCloseable {
 
   private static final int UNCHECKED_LENGTH_MAX = 256;
 
+  /// Reading the clock for each value would cost more than most values do.
+  private static final int CHECKS_PER_YIELD = 64;
+
   private static final ThreadLocal<Evaluation> CURRENT = ThreadLocal.withInitial(Evaluation::new);
 
   private int depth;
@@ -30,6 +33,14 @@ public final class Evaluation implements AutoCloseable {
   private long matchSteps;
   private boolean large;
   private @Nullable String failure;
+  private @Nullable Yield scheduler;
+  private int checks;
+
+  /// Lets a scheduler pause a thread in the middle of its work.
+  public interface Yield {
+    /// @param mayWaitLong false while the thread holds memory that other queries may wait for
+    void offer(boolean mayWaitLong);
+  }
 
   private Evaluation() {}
 
@@ -67,6 +78,11 @@ public final class Evaluation implements AutoCloseable {
     return text;
   }
 
+  /// @param next is called often while this thread evaluates; null for none
+  public void yieldWith(@Nullable Yield next) {
+    scheduler = next;
+  }
+
   public long heldBytes() {
     return heldBytes;
   }
@@ -83,7 +99,7 @@ public final class Evaluation implements AutoCloseable {
   ///
   /// @throws SqlRefusal LIMIT
   public void reserve(long moreBytes) {
-    checkCancelled();
+    checkAndYield();
     long bytes = heldBytes + moreBytes;
     if (bytes > ROW_BYTES_MAX) {
       throw SqlRefusal.limit(
@@ -122,8 +138,15 @@ public final class Evaluation implements AutoCloseable {
     }
   }
 
-  private void countSteps(long steps) {
+  private void checkAndYield() {
     checkCancelled();
+    if (scheduler != null && ++checks % CHECKS_PER_YIELD == 0) {
+      scheduler.offer(!large);
+    }
+  }
+
+  private void countSteps(long steps) {
+    checkAndYield();
     matchSteps += steps;
     if (matchSteps > MATCH_STEPS_MAX && depth > 0) {
       throw SqlRefusal.limit(

@@ -12,6 +12,8 @@ import barnabas.sql.plan.InferredSource;
 import barnabas.sql.plan.Jobs;
 import barnabas.sql.plan.Planner;
 import barnabas.sql.plan.PullQuery;
+import barnabas.sql.quota.UserShare;
+import barnabas.sql.quota.Users;
 import barnabas.sql.service.Caller.Permission;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.syntax.Statement;
@@ -42,6 +44,7 @@ final class ClientQueries {
   private final Access access;
   private final Engine engine;
   private final Views views;
+  private final Users users;
   private final Semaphore readers = new Semaphore(READERS_MAX);
   private final Map<String, Open> open = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong(System.currentTimeMillis());
@@ -49,7 +52,8 @@ final class ClientQueries {
   /// A push query, or a PRINT.
   private record Open(Answer.QueryInfo facts, String owner, Cursor cursor) {}
 
-  ClientQueries(Topics topics, Catalog catalog, Access access, Engine engine, Views views) {
+  ClientQueries(Topics topics, Catalog catalog, Access access, Engine engine, Views views, Users users) {
+    this.users = users;
     this.access = access;
     this.topics = topics;
     this.catalog = catalog;
@@ -60,13 +64,14 @@ final class ClientQueries {
   Answer.Rows pull(Select select, Session session) {
     Source source = select.from() == null ? null : source(select.from(), select, session.caller());
     var query = new PullQuery(select, source);
-    Supplier<ResultSource> feed = () -> new ResultSource.Pull(query, query.scan(topics, views::of));
+    UserShare share = share(session.caller());
+    Supplier<ResultSource> feed = () -> new ResultSource.Pull(query, query.scan(topics(session.caller()), table -> views.of(table, share)));
     Runnable check = check(session.caller(), Stream.ofNullable(source).map(Source::topic));
     var deadline = new ResultCursor.Deadline(Settings.timeout(session), true);
     Cursor cursor =
         source == null || source.table()
-            ? new ResultCursor(feed.get(), -1, deadline, check, () -> {})
-            : reading(feed, -1, deadline, check, () -> {});
+            ? new ResultCursor(feed.get(), share, -1, deadline, check, () -> {})
+            : reading(feed, share, -1, deadline, check, () -> {});
     return new Answer.Rows(
         "query_" + numbers.incrementAndGet(),
         Sql.Effect.PULL,
@@ -85,10 +90,10 @@ final class ClientQueries {
         reading(
             () -> {
               if (!planner.hasState()) {
-                Dataflow dataflow = planner.toClient(topics, upstream);
+                Dataflow dataflow = planner.toClient(topics(session.caller()), upstream);
                 return new ResultSource.Local(dataflow, dataflow.intake(0, 1, starts));
               }
-              var feed = new EngineResultSource(engine, id);
+              var feed = new EngineResultSource(engine, id, share(session.caller())::countRead);
               engine.start(
                   new Job(
                       id,
@@ -99,6 +104,7 @@ final class ClientQueries {
                   feed);
               return feed;
             },
+            share(session.caller()),
             select.limit(),
             new ResultCursor.Deadline(Settings.timeout(session), false),
             check(session.caller(), sources.stream().map(Source::topic)),
@@ -132,7 +138,8 @@ final class ClientQueries {
     String id = "print_" + numbers.incrementAndGet();
     Cursor cursor =
         reading(
-            () -> new PrintResultSource(topics, topic, print, caller),
+            () -> new PrintResultSource(topics(caller), topic, print, caller),
+            share(caller),
             print.limit(),
             new ResultCursor.Deadline(Settings.timeout(session), false),
             check(caller, Stream.of(topic.name())),
@@ -221,6 +228,7 @@ final class ClientQueries {
 
   private Cursor reading(
       Supplier<ResultSource> feed,
+      UserShare share,
       long limit,
       ResultCursor.Deadline deadline,
       Runnable check,
@@ -238,6 +246,7 @@ final class ClientQueries {
     try {
       return new ResultCursor(
           feed.get(),
+          share,
           limit,
           deadline,
           check,
@@ -249,6 +258,15 @@ final class ClientQueries {
       readers.release();
       throw e;
     }
+  }
+
+  private UserShare share(Caller caller) {
+    return users.of(caller.principal());
+  }
+
+  /// What is read through them counts for the caller's quota.
+  private Topics topics(Caller caller) {
+    return topics.counting(share(caller)::countRead);
   }
 
   private static Runnable check(Caller caller, Stream<String> topics) {
@@ -271,7 +289,7 @@ final class ClientQueries {
           SqlRefusal.Missing.RELATION,
           Field.shown(from.name()) + " does not exist as a stream, a table or a topic.");
     }
-    return InferredSource.of(topics, topic, select);
+    return InferredSource.of(topics(caller), topic, select);
   }
 
   private Topics.@Nullable Topic topic(String name, Caller caller) {

@@ -6,6 +6,7 @@ import barnabas.sql.type.SqlRefusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The result source of a push query that runs on the engine. Shared with the engine's threads, and
@@ -13,12 +14,15 @@ import org.jspecify.annotations.Nullable;
 final class EngineResultSource implements ResultSource, Engine.Listener {
   private final Engine engine;
   private final String id;
+  private final LongConsumer reads;
   private final List<Result> waiting = new ArrayList<>();
   private CompletableFuture<Void> taken = new CompletableFuture<>();
   private CompletableFuture<Boolean> arrived = new CompletableFuture<>();
   private @Nullable String failure;
 
-  EngineResultSource(Engine engine, String id) {
+  /// @param reads gets the size of each result, since the engine's reads are not known here
+  EngineResultSource(Engine engine, String id, LongConsumer reads) {
+    this.reads = reads;
     this.engine = engine;
     this.id = id;
   }
@@ -37,6 +41,7 @@ final class EngineResultSource implements ResultSource, Engine.Listener {
       arrived = failure == null ? new CompletableFuture<>() : arrived;
     }
     space.complete(null);
+    results.forEach(result -> reads.accept(result.bytes().length));
     return true;
   }
 

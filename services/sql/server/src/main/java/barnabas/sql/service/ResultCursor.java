@@ -4,6 +4,8 @@ import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.engine.Result;
 import barnabas.sql.expression.HeapSizes;
 import barnabas.sql.expression.MemoryQuota;
+import barnabas.sql.quota.Quota;
+import barnabas.sql.quota.UserShare;
 import barnabas.sql.type.SqlRefusal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ final class ResultCursor implements Cursor {
   private static final long LARGE_ROW_BYTES = 1 << 20;
 
   private final ResultSource source;
+  private final UserShare share;
   private final long limit;
   private final Deadline deadline;
   private final Runnable check;
@@ -56,9 +59,10 @@ final class ResultCursor implements Cursor {
   /// @param limit -1 without one
   /// @param check throws if the caller has lost read permission
   ResultCursor(
-      ResultSource source, long limit, Deadline deadline, Runnable check, Runnable atClose) {
+      ResultSource source, UserShare share, long limit, Deadline deadline, Runnable check, Runnable atClose) {
     this.check = check;
     this.source = source;
+    this.share = share;
     this.limit = limit < 0 ? Long.MAX_VALUE : limit;
     this.deadline = deadline;
     this.atClose = atClose;
@@ -73,6 +77,17 @@ final class ResultCursor implements Cursor {
       if (!closed && System.nanoTime() - checkedNanos > SECOND_NANOS) {
         check.run();
         checkedNanos = System.nanoTime();
+      }
+      if (delay() instanceof UserShare.Delay delay) {
+        long waitNanos = Math.min(endNanos - System.nanoTime(), Task.CHECK_INTERVAL.toNanos());
+        if (waitNanos <= 0) {
+          return List.of();
+        }
+        nudge
+            .completeOnTimeout(
+                false, Math.min(waitNanos, delay.time().toNanos()), TimeUnit.NANOSECONDS)
+            .join();
+        continue;
       }
       Task<Step> task = begin();
       if (task == null) {
@@ -110,10 +125,15 @@ final class ResultCursor implements Cursor {
     hold(List.of());
   }
 
+  /// The wait for the user's quotas before another step.
+  private synchronized UserShare.@Nullable Delay delay() {
+    return step == null && !closed ? share.delay(Quota.FETCH) : null;
+  }
+
   /// @return the step in progress; null once it is closed
   private synchronized @Nullable Task<Step> begin() {
     if (step == null && !closed) {
-      step = new Task<>(this::step);
+      step = new Task<>(() -> share.compute(this::step));
     }
     return closed ? null : step;
   }

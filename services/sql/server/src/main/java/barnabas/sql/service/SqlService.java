@@ -8,6 +8,7 @@ import barnabas.sql.expression.Source;
 import barnabas.sql.failover.Peers;
 import barnabas.sql.format.Registry;
 import barnabas.sql.plan.Inserts;
+import barnabas.sql.quota.Users;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.syntax.Statement;
@@ -52,6 +53,7 @@ public final class SqlService implements Sql, AutoCloseable {
   private final Access access;
   private final Producer producer;
   private final Views views;
+  private final Throttle throttle;
   private final PersistentQueries persistent;
   private final ClientQueries clients;
   private final ReentrantLock changing = new ReentrantLock();
@@ -75,8 +77,9 @@ public final class SqlService implements Sql, AutoCloseable {
         cluster.producer(
             Map.of("linger.ms", "0", "max.block.ms", "15000", "allow.auto.create.topics", "false"));
     views = new Views(topics, new TableFolders(tables, release));
+    throttle = new Throttle(new Users(topics));
     persistent = new PersistentQueries(topics, catalog, engine, producer, peers);
-    clients = new ClientQueries(topics.forClients(), catalog, access, engine, views);
+    clients = new ClientQueries(topics.forClients(), catalog, access, engine, views, throttle.users());
     info = new Info(release, topics.clusterId(), "");
   }
 
@@ -166,7 +169,7 @@ public final class SqlService implements Sql, AutoCloseable {
     var changes = new Changes(catalog, access, topics, session, text);
     return switch (parse(text)) {
       case Select select ->
-          Task.call(
+          throttle.query(
               session,
               () ->
                   select.emit() == Select.Emit.NONE
@@ -225,7 +228,8 @@ public final class SqlService implements Sql, AutoCloseable {
                 ? target.substring(1, target.length() - 1)
                 : target.toUpperCase(Locale.ROOT),
             session);
-    return send(source, inserts(source, session).of(json));
+    Inserts inserts = inserts(source, session);
+    return send(source, throttle.insertRow(session, () -> inserts.of(json)));
   }
 
   @Override
@@ -295,7 +299,7 @@ public final class SqlService implements Sql, AutoCloseable {
   }
 
   private Answer.QueryInfo explain(Statement statement, String text, Session session) {
-    return Task.call(session, () -> clients.explain(statement, text, session.caller()), _ -> {});
+    return throttle.query(session, () -> clients.explain(statement, text, session.caller()), _ -> {});
   }
 
   private Statement parse(String text) {
@@ -368,7 +372,7 @@ public final class SqlService implements Sql, AutoCloseable {
     Inserts inserts = inserts(target, session);
     List<String> warnings = new ArrayList<>();
     List<ProducerRecord> records =
-        Task.call(session, () -> inserts.of(insert, warnings::add), _ -> {});
+        throttle.insert(session, () -> inserts.of(insert, warnings::add));
     topics.require(target.topic());
     records.stream().map(record -> send(target, record)).toList().forEach(Topics::await);
     return done(records.size() == 1 ? "Inserted 1 row" : "Inserted " + records.size() + " rows")

@@ -4,6 +4,7 @@ import barnabas.application.Sent;
 import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.expression.Records;
 import barnabas.sql.expression.Source;
+import barnabas.sql.quota.UserShare;
 import barnabas.sql.table.TableFolders;
 import barnabas.sql.topic.TableStore;
 import barnabas.sql.topic.TableView;
@@ -49,7 +50,9 @@ final class Views implements AutoCloseable {
   }
 
   /// Waits until it is loaded.
-  TableView of(Source table) {
+  ///
+  /// @param share whose turns a load takes
+  TableView of(Source table, UserShare share) {
     Kept now;
     closing.readLock().lock();
     try {
@@ -65,7 +68,7 @@ final class Views implements AutoCloseable {
                 } else if (before != null) {
                   before.close();
                 }
-                return open(table);
+                return open(table, share);
               });
     } finally {
       closing.readLock().unlock();
@@ -120,11 +123,11 @@ final class Views implements AutoCloseable {
     }
   }
 
-  private Kept open(Source table) {
+  private Kept open(Source table, UserShare share) {
     var records = new Records(table, topics::registry);
     TableStore store = folders.store(table);
     try {
-      return new Kept(records.view(topics.cluster(), store), store, System.nanoTime());
+      return new Kept(records.view(topics.cluster(), store, share::schedule), store, System.nanoTime());
     } catch (RuntimeException e) {
       store.close();
       throw e;

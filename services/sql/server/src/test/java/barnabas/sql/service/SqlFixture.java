@@ -50,6 +50,10 @@ final class SqlFixture implements AutoCloseable, Caller {
     restart();
   }
 
+  SqlService service() {
+    return service;
+  }
+
   Path tables() {
     return tables.path();
   }

@@ -284,7 +284,7 @@ class StoredTableTest {
   private void withView(Consumer<TableView> action) {
     read.clear();
     try (TableStore store = folders.store(table());
-        TableView view = TableView.open(CLUSTER, topic, this::change, false, store)) {
+        TableView view = TableView.open(CLUSTER, topic, this::change, false, store, Runnable::run)) {
       view.awaitLoaded();
       action.accept(view);
     }

@@ -1,0 +1,171 @@
+package barnabas.sql.quota;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Limits how many threads compute for one user at a time, so that the operating system shares the
+/// cores by user and not by query. A user who is alone has no limit. Otherwise one core stays free
+/// for short queries, and the busy users share the rest. A user's threads take turns, round-robin.
+/// Thread-safe.
+final class FairScheduler {
+  /// For how long after its last query a user counts as present.
+  static final long PRESENCE_NANOS = 60_000_000_000L;
+
+  /// A thread that computes this long without [Turn#renew], as in a user-defined function, no
+  /// longer holds up the user's other queries.
+  static final long TURN_NANOS_MAX = 1_000_000_000;
+
+  /// How often the first waiting thread looks whether a thread with a turn is blocked.
+  private static final long POLL_NANOS = 2_000_000;
+
+  private final int cores;
+  private final LongSupplier nanos;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// The users who have or await a turn.
+  private final Map<String, Lane> busy = new HashMap<>();
+
+  /// The last two users who asked for a turn, which is enough to know whether one is alone.
+  private @Nullable String lastUser;
+
+  private long lastNanos;
+  private long otherNanos;
+
+  FairScheduler(int cores, LongSupplier nanos) {
+    this.cores = cores;
+    this.nanos = nanos;
+    lastNanos = nanos.getAsLong() - PRESENCE_NANOS;
+  }
+
+  /// Waits for a turn of the current thread.
+  ///
+  /// @throws CancellationException if the thread is interrupted
+  Turn take(String user) {
+    var turn = new Turn(user);
+    turn.renew();
+    return turn;
+  }
+
+  /// The number of threads that wait for a turn.
+  int waitingCount() {
+    lock.lock();
+    try {
+      return busy.values().stream().mapToInt(lane -> lane.waiting.size()).sum();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void notePresence(String user) {
+    if (!user.equals(lastUser)) {
+      lastUser = user;
+      otherNanos = lastNanos;
+    }
+    lastNanos = nanos.getAsLong();
+  }
+
+  private boolean hasRoom(String user, Lane lane) {
+    long nowNanos = nanos.getAsLong();
+    long othersNanos = user.equals(lastUser) ? otherNanos : lastNanos;
+    if (busy.size() == 1 && nowNanos - othersNanos >= PRESENCE_NANOS) {
+      return true;
+    }
+    int free = Math.max(1, (cores - 1) / busy.size());
+    for (Turn turn : lane.running) {
+      if (turn.isComputing(nowNanos) && --free == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// One user's threads.
+  private static final class Lane {
+    private final List<Turn> running = new ArrayList<>();
+    private final ArrayDeque<Turn> waiting = new ArrayDeque<>();
+
+    void wakeFirst() {
+      if (!waiting.isEmpty()) {
+        waiting.element().first.signal();
+      }
+    }
+  }
+
+  /// A thread's permission to compute. Used by that thread.
+  final class Turn implements AutoCloseable {
+    private final String user;
+    private final Thread thread = Thread.currentThread();
+    private final Condition first = lock.newCondition();
+    private long beganNanos;
+
+    private Turn(String user) {
+      this.user = user;
+    }
+
+    /// Lets the user's waiting threads go first.
+    ///
+    /// @throws CancellationException if the thread is interrupted; the turn has ended then
+    @SuppressWarnings("ReferenceEquality")
+    void renew() {
+      lock.lock();
+      try {
+        notePresence(user);
+        Lane lane = busy.computeIfAbsent(user, _ -> new Lane());
+        lane.running.remove(this);
+        lane.wakeFirst();
+        lane.waiting.add(this);
+        while (lane.waiting.peek() != this) {
+          first.await();
+        }
+        while (!hasRoom(user, lane)) {
+          var _ = first.awaitNanos(POLL_NANOS);
+        }
+        lane.waiting.remove();
+        beganNanos = nanos.getAsLong();
+        lane.running.add(this);
+        lane.wakeFirst();
+      } catch (InterruptedException _) {
+        close();
+        thread.interrupt();
+        throw new CancellationException("The query was cancelled.");
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    /// Ends the turn. [#renew] begins another.
+    @Override
+    public void close() {
+      lock.lock();
+      try {
+        Lane lane = busy.get(user);
+        if (lane != null) {
+          lane.running.remove(this);
+          lane.waiting.remove(this);
+          lane.wakeFirst();
+          if (lane.running.isEmpty() && lane.waiting.isEmpty()) {
+            busy.remove(user);
+          }
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    /// A thread that waits for the broker, a table or memory uses no core.
+    private boolean isComputing(long nowNanos) {
+      Thread.State state = thread.getState();
+      return nowNanos - beganNanos < TURN_NANOS_MAX
+          && ((state != Thread.State.WAITING && state != Thread.State.TIMED_WAITING)
+              || lock.hasQueuedThread(thread));
+    }
+  }
+}

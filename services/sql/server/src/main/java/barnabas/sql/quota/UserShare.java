@@ -1,0 +1,114 @@
+package barnabas.sql.quota;
+
+import barnabas.sql.type.Evaluation;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One user's share of the server: the usage of its quotas, and its turns on the cores.
+/// Thread-safe.
+public final class UserShare {
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+  /// How long a thread computes before it offers its turn.
+  private static final long SLICE_NANOS = 5_000_000;
+
+  /// The time within which a waiting thread notices a changed quota.
+  private static final long WAIT_NANOS_MAX = 100_000_000;
+
+  private final Users users;
+  private final String name;
+
+  /// The wait for an exceeded quota.
+  public record Delay(Quota quota, Duration time) {}
+
+  UserShare(Users users, String name) {
+    this.users = users;
+    this.name = name;
+  }
+
+  /// Counts bytes, or nanoseconds for [Quota#REQUEST].
+  public void charge(Quota quota, long units) {
+    users.bucket(name, quota).charge(units);
+    var _ = users.delayNanos(name, quota);
+  }
+
+  /// Counts bytes that are read within [#compute]. Cheap enough for each record.
+  public void countRead(long bytes) {
+    users.bucket(name, Quota.FETCH).charge(bytes);
+  }
+
+  /// How long the user must wait before more work.
+  ///
+  /// @param bytes the quota for that work's bytes
+  /// @return null if it is within that quota and [Quota#REQUEST]
+  public @Nullable Delay delay(Quota bytes) {
+    long bytesNanos = users.delayNanos(name, bytes);
+    long requestNanos = users.delayNanos(name, Quota.REQUEST);
+    long nanos = Math.max(bytesNanos, requestNanos);
+    return nanos == 0
+        ? null
+        : new Delay(nanos == bytesNanos ? bytes : Quota.REQUEST, Duration.ofNanos(nanos));
+  }
+
+  /// Does short work on the current platform thread in a turn of the user, and charges nothing.
+  public void schedule(Runnable work) {
+    try (var _ = users.scheduler().take(name)) {
+      work.run();
+    }
+  }
+
+  /// Does work on the current platform thread in the user's turns, and charges its CPU time.
+  ///
+  /// @throws java.util.concurrent.CancellationException if the thread is interrupted
+  public <T> T compute(Supplier<T> work) {
+    try (FairScheduler.Turn turn = users.scheduler().take(name)) {
+      var slices = new Slices(turn);
+      Evaluation.current().yieldWith(slices);
+      try {
+        return work.get();
+      } finally {
+        Evaluation.current().yieldWith(null);
+        slices.chargeTime();
+        charge(Quota.FETCH, 0);
+      }
+    }
+  }
+
+  /// Divides long work into slices. Owned by the working thread.
+  private final class Slices implements Evaluation.Yield {
+    private final FairScheduler.Turn turn;
+    private long beganNanos = System.nanoTime();
+    private long chargedNanos = THREADS.getCurrentThreadCpuTime();
+
+    Slices(FairScheduler.Turn turn) {
+      this.turn = turn;
+    }
+
+    @Override
+    public void offer(boolean mayWaitLong) {
+      if (System.nanoTime() - beganNanos < SLICE_NANOS) {
+        return;
+      }
+      chargeTime();
+      for (long delayNanos = users.delayNanos(name, Quota.REQUEST);
+          mayWaitLong && delayNanos > 0;
+          delayNanos = users.delayNanos(name, Quota.REQUEST)) {
+        turn.close();
+        LockSupport.parkNanos(Math.min(delayNanos, WAIT_NANOS_MAX));
+        Evaluation.checkCancelled();
+      }
+      turn.renew();
+      beganNanos = System.nanoTime();
+    }
+
+    void chargeTime() {
+      long nowNanos = THREADS.getCurrentThreadCpuTime();
+      charge(Quota.REQUEST, nowNanos - chargedNanos);
+      chargedNanos = nowNanos;
+    }
+  }
+}
