@@ -107,7 +107,8 @@ public final class Records {
 
   /// The same in another store.
   public TableView view(Cluster cluster, TableStore store, Executor loading) {
-    return TableView.open(cluster, source.topic(), this::change, source.window() != null, store, loading);
+    return TableView.open(
+        cluster, source.topic(), this::change, source.window() != null, store, loading);
   }
 
   /// A key without its window gives the prefix of the keys of all its windows.

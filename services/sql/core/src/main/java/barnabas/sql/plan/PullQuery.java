@@ -141,7 +141,11 @@ public final class PullQuery {
         !source.table() && source.columns().stream().anyMatch(Records::hidesPseudoColumn);
     var bounds = new Bounds(input, hidden ? null : select.where());
     return source.table()
-        ? scan(views.apply(source), bounds.keys(source.fields(Source.Place.KEY)), source.window() != null, topics)
+        ? scan(
+            views.apply(source),
+            bounds.keys(source.fields(Source.Place.KEY)),
+            source.window() != null,
+            topics)
         : new LogScan(topics, source, bounds);
   }
 
@@ -186,7 +190,11 @@ public final class PullQuery {
   }
 
   /// A full scan also reports the records that the view has skipped.
-  private static Scan scan(TableView view, @Nullable List<List<@Nullable Object>> wanted, boolean windowed, Topics topics) {
+  private static Scan scan(
+      TableView view,
+      @Nullable List<List<@Nullable Object>> wanted,
+      boolean windowed,
+      Topics topics) {
     Iterator<byte[]> prefixes =
         (wanted == null ? Stream.of(new byte[0]) : wanted.stream().map(Records::viewKey))
             .iterator();
@@ -198,7 +206,7 @@ public final class PullQuery {
         for (int count = 0; count < STEP_ROWS_MAX && !rows.isFull(); count++) {
           if (current.hasNext()) {
             byte[] row = current.next();
- topics.countRead(row.length);
+            topics.countRead(row.length);
             if (!rows.add(Packed.values(row))) {
               return false;
             }

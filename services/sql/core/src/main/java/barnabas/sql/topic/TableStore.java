@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The storage of a [TableView]: a map of bytes, sorted by unsigned keys. The view's thread writes,
-/// and any thread reads. An operation that fails throws a [barnabas.sql.type.SqlRefusal], or
-/// before [#loaded] a [Stale] if the stored data is damaged.
+/// and any thread reads. An operation that fails throws a [barnabas.sql.type.SqlRefusal], or before
+/// [#loaded] a [Stale] if the stored data is damaged.
 public interface TableStore extends AutoCloseable {
   /// A key and its value.
   ///

@@ -217,12 +217,7 @@ public final class TableView implements AutoCloseable {
     TableProgress progress = TableProgress.of(store, topics, described, starts);
     try (var follower =
         new TopicTailer<>(
-            topics,
-            List.of(topic),
-            Upstream.NONE,
-            _ -> true,
-            progress::startOffset,
-            reading)) {
+            topics, List.of(topic), Upstream.NONE, _ -> true, progress::startOffset, reading)) {
       progress.verify(follower.ends());
       partitions = List.copyOf(follower.ends().keySet());
       new Reader(follower, progress, starts, beganMs).run();
@@ -278,10 +273,10 @@ public final class TableView implements AutoCloseable {
           learnEnds();
         }
         if (loaded.isDone()) {
- copySome();
-} else {
- loading.execute(this::copySome);
-}
+          copySome();
+        } else {
+          loading.execute(this::copySome);
+        }
         if (goal != null && follower.merge().hasReached(goal)) {
           reachGoal();
         }

@@ -57,7 +57,12 @@ public final class Topics implements AutoCloseable {
     this(cluster, registry, cluster.admin(), ReaderMemory.INTERNAL, _ -> {});
   }
 
-  private Topics(Cluster cluster, Registry registry, Admin admin, ReaderMemory.Budget budget, LongConsumer reads) {
+  private Topics(
+      Cluster cluster,
+      Registry registry,
+      Admin admin,
+      ReaderMemory.Budget budget,
+      LongConsumer reads) {
     this.cluster = cluster;
     this.registry = registry;
     this.admin = admin;

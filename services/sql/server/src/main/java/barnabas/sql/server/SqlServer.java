@@ -44,7 +44,8 @@ record SqlServer(
     ServerGroup.Settings group = settings.group();
     Peers peers = group == null ? Peers.NONE : new ServerGroup(cluster, group);
     SqlService service =
-        SqlService.open(cluster, registry, engine, gate, peers, settings.release(), settings.tables());
+        SqlService.open(
+            cluster, registry, engine, gate, peers, settings.release(), settings.tables());
     InetSocketAddress postgres = settings.postgres();
     return new SqlServer(
         cluster,

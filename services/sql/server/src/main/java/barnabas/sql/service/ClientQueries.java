@@ -52,7 +52,8 @@ final class ClientQueries {
   /// A push query, or a PRINT.
   private record Open(Answer.QueryInfo facts, String owner, Cursor cursor) {}
 
-  ClientQueries(Topics topics, Catalog catalog, Access access, Engine engine, Views views, Users users) {
+  ClientQueries(
+      Topics topics, Catalog catalog, Access access, Engine engine, Views views, Users users) {
     this.users = users;
     this.access = access;
     this.topics = topics;
@@ -65,7 +66,10 @@ final class ClientQueries {
     Source source = select.from() == null ? null : source(select.from(), select, session.caller());
     var query = new PullQuery(select, source);
     UserShare share = share(session.caller());
-    Supplier<ResultSource> feed = () -> new ResultSource.Pull(query, query.scan(topics(session.caller()), table -> views.of(table, share)));
+    Supplier<ResultSource> feed =
+        () ->
+            new ResultSource.Pull(
+                query, query.scan(topics(session.caller()), table -> views.of(table, share)));
     Runnable check = check(session.caller(), Stream.ofNullable(source).map(Source::topic));
     var deadline = new ResultCursor.Deadline(Settings.timeout(session), true);
     Cursor cursor =

@@ -59,7 +59,12 @@ final class ResultCursor implements Cursor {
   /// @param limit -1 without one
   /// @param check throws if the caller has lost read permission
   ResultCursor(
-      ResultSource source, UserShare share, long limit, Deadline deadline, Runnable check, Runnable atClose) {
+      ResultSource source,
+      UserShare share,
+      long limit,
+      Deadline deadline,
+      Runnable check,
+      Runnable atClose) {
     this.check = check;
     this.source = source;
     this.share = share;

@@ -79,13 +79,19 @@ public final class SqlService implements Sql, AutoCloseable {
     views = new Views(topics, new TableFolders(tables, release));
     throttle = new Throttle(new Users(topics));
     persistent = new PersistentQueries(topics, catalog, engine, producer, peers);
-    clients = new ClientQueries(topics.forClients(), catalog, access, engine, views, throttle.users());
+    clients =
+        new ClientQueries(topics.forClients(), catalog, access, engine, views, throttle.users());
     info = new Info(release, topics.clusterId(), "");
   }
 
   /// Reads the catalogue, and starts its queries, as the cluster's only server.
   public static SqlService open(
-      Cluster cluster, Registry registry, Engine engine, OwnerPermissions owners, String release, Path tables) {
+      Cluster cluster,
+      Registry registry,
+      Engine engine,
+      OwnerPermissions owners,
+      String release,
+      Path tables) {
     return open(cluster, registry, engine, owners, Peers.NONE, release, tables);
   }
 
@@ -98,7 +104,8 @@ public final class SqlService implements Sql, AutoCloseable {
       Engine engine,
       OwnerPermissions owners,
       Peers peers,
-      String release, Path tables) {
+      String release,
+      Path tables) {
     var service = new SqlService(cluster, registry, engine, peers, release, tables);
     service.sweep();
     peers.join(service::catchUpSoon, service.persistent::statuses);
@@ -299,7 +306,8 @@ public final class SqlService implements Sql, AutoCloseable {
   }
 
   private Answer.QueryInfo explain(Statement statement, String text, Session session) {
-    return throttle.query(session, () -> clients.explain(statement, text, session.caller()), _ -> {});
+    return throttle.query(
+        session, () -> clients.explain(statement, text, session.caller()), _ -> {});
   }
 
   private Statement parse(String text) {

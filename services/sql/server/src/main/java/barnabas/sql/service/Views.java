@@ -127,7 +127,8 @@ final class Views implements AutoCloseable {
     var records = new Records(table, topics::registry);
     TableStore store = folders.store(table);
     try {
-      return new Kept(records.view(topics.cluster(), store, share::schedule), store, System.nanoTime());
+      return new Kept(
+          records.view(topics.cluster(), store, share::schedule), store, System.nanoTime());
     } catch (RuntimeException e) {
       store.close();
       throw e;

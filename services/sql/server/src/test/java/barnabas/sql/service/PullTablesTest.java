@@ -59,7 +59,8 @@ class PullTablesTest {
           ByteBuffer value = UTF_8.encode("{\"n\":" + second + "}");
           var _ =
               producer.send(
-                  new ProducerRecord("visits", 0, ProducerRecord.NOW, key.flip(), value, List.of()));
+                  new ProducerRecord(
+                      "visits", 0, ProducerRecord.NOW, key.flip(), value, List.of()));
         }
       }
     }

@@ -287,7 +287,12 @@ class SharedServerTest {
 
   private SqlService open() {
     return SqlService.open(
-        cluster, Registry.NONE, new SqlServiceTest.NotingEngine(), OwnerPermissions.ALL, "test", tables.path());
+        cluster,
+        Registry.NONE,
+        new SqlServiceTest.NotingEngine(),
+        OwnerPermissions.ALL,
+        "test",
+        tables.path());
   }
 
   private Answer run(Session session, String statement) {

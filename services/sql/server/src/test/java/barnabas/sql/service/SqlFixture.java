@@ -32,7 +32,8 @@ final class SqlFixture implements AutoCloseable, Caller {
     this.registry = registry;
     this.broker = broker;
     cluster = Cluster.at(broker.bootstrapServers());
-    service = SqlService.open(cluster, registry, engine, OwnerPermissions.ALL, "test", tables.path());
+    service =
+        SqlService.open(cluster, registry, engine, OwnerPermissions.ALL, "test", tables.path());
   }
 
   Cluster cluster() {
@@ -61,7 +62,8 @@ final class SqlFixture implements AutoCloseable, Caller {
   void restart() {
     service.close();
     engine.jobs.clear();
-    service = SqlService.open(cluster, registry, engine, OwnerPermissions.ALL, "test", tables.path());
+    service =
+        SqlService.open(cluster, registry, engine, OwnerPermissions.ALL, "test", tables.path());
   }
 
   Answer run(String statement, Caller caller) {

@@ -380,7 +380,9 @@ class SqlServiceTest {
   private void restart() {
     service.close();
     engine.jobs.clear();
-    service = SqlService.open(cluster, Registry.NONE, engine, OwnerPermissions.ALL, "test", tables.path());
+    service =
+        SqlService.open(
+            cluster, Registry.NONE, engine, OwnerPermissions.ALL, "test", tables.path());
   }
 
   /// The topics of the next events that a reader sends to stages.

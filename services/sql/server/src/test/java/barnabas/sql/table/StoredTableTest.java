@@ -118,7 +118,8 @@ class StoredTableTest {
   void aTruncatedLogIsReadFromItsStartEvenIfItHasGrownAgain(int count) {
     write("a=1", "b=1");
     rows();
-    String[] others = IntStream.range(0, count).mapToObj(i -> "k" + i + "=1").toArray(String[]::new);
+    String[] others =
+        IntStream.range(0, count).mapToObj(i -> "k" + i + "=1").toArray(String[]::new);
     recreate(others);
     try (TableStore store = folders.store(table())) {
       store.open();
@@ -207,7 +208,8 @@ class StoredTableTest {
     folders = new TableFolders(directory, "test", Long.MAX_VALUE);
     write("a=1");
     assertThat(rows()).containsExactly("a=1");
-    write(IntStream.range(0, 9).mapToObj(i -> i + "=" + "x".repeat(600_000)).toArray(String[]::new));
+    write(
+        IntStream.range(0, 9).mapToObj(i -> i + "=" + "x".repeat(600_000)).toArray(String[]::new));
 
     assertThatThrownBy(this::rows).hasMessageContaining("the disk has less than");
 
@@ -284,7 +286,8 @@ class StoredTableTest {
   private void withView(Consumer<TableView> action) {
     read.clear();
     try (TableStore store = folders.store(table());
-        TableView view = TableView.open(CLUSTER, topic, this::change, false, store, Runnable::run)) {
+        TableView view =
+            TableView.open(CLUSTER, topic, this::change, false, store, Runnable::run)) {
       view.awaitLoaded();
       action.accept(view);
     }
