@@ -17,6 +17,12 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId></dependency>
     <!-- Encodes the prepared requests, independently of either broker's server code. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
+    <!-- To compile the topologies that SQL is compared with. They run with the jars of kafka/pom.xml. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>provided</scope></dependency>
   </dependencies>
 
   <build>

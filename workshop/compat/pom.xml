@@ -83,6 +83,8 @@
       <groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>${kafka.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- For the versioned stores of Kafka Streams. -->
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>10.1.3</version><scope>test</scope></dependency>
     <!-- To compile Flink jobs, which run with the jars of clients/flink. -->
     <dependency>
       <groupId>org.apache.flink</groupId><artifactId>flink-annotations</artifactId><version>2.2.1</version><scope>provided</scope>

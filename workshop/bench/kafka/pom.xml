@@ -13,6 +13,11 @@
       <artifactId>kafka_2.13</artifactId>
       <version>4.4.0</version>
     </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <version>4.4.0</version>
+    </dependency>
     <!-- Shows why a broker fails. -->
     <dependency>
       <groupId>org.slf4j</groupId>

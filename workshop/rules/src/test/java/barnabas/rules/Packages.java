@@ -173,6 +173,7 @@ final class Packages {
           "barnabas.bench.bare",
           "barnabas.bench.load",
           "barnabas.bench",
+          "barnabas.bench.sql",
           "barnabas.bench.embedded");
 
   /// The modules whose code runs unchanged in the simulator.
