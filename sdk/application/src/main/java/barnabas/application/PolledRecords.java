@@ -176,9 +176,9 @@ final class PolledRecords implements ConsumerListener {
     if (!records.isEmpty()) {
       unsettled.add(partition);
     }
+    int before = taken.size();
     while (!records.isEmpty() && taken.size() < polls.recordsMax()) {
       Record record = records.remove();
-      given.put(partition, record.offset() + 1);
       taken.add(
           new Received(
               partition,
@@ -187,6 +187,9 @@ final class PolledRecords implements ConsumerListener {
               record.key(),
               record.value(),
               record.headers()));
+    }
+    if (taken.size() > before) {
+      given.put(partition, taken.getLast().offset() + 1);
     }
     if (!records.isFull(polls.recordsMax())) {
       machine().resume(partition);

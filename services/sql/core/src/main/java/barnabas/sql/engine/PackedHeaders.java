@@ -11,7 +11,9 @@ public final class PackedHeaders {
   private PackedHeaders() {}
 
   public static List<?> of(List<Header> headers) {
-    return headers.stream().map(each -> Arrays.asList(each.key(), each.value())).toList();
+    return headers.isEmpty()
+        ? List.of()
+        : headers.stream().map(each -> Arrays.asList(each.key(), each.value())).toList();
   }
 
   /// The headers in a result of [#of].

@@ -4,17 +4,36 @@ package barnabas.sql.engine;
 ///
 /// @param stage the target stage; earlier stages forward the packet. [#DONE] after the last stage
 /// @param key packets with equal keys share a stage's state; empty after the last stage
-/// @param payload a [Result] after the last stage
+/// @param content the bytes of a [Result] after the last stage
 @SuppressWarnings("ArrayRecordComponent")
-public record Packet(int stage, byte[] key, byte[] payload) {
+public record Packet(int stage, byte[] key, Content content) {
   public static final int DONE = Integer.MAX_VALUE;
+
+  private static final byte[] NO_KEY = {};
 
   /// Receives packets.
   public interface Output {
     void accept(Packet packet);
   }
 
+  /// A payload that is encoded only if its packet is stored or leaves its thread.
+  public interface Content {
+    byte[] bytes();
+  }
+
+  /// A payload that is encoded already.
+  @SuppressWarnings("ArrayRecordComponent")
+  public record Encoded(byte[] bytes) implements Content {}
+
+  public Packet(int stage, byte[] key, byte[] payload) {
+    this(stage, key, new Encoded(payload));
+  }
+
   public static Packet done(Result result) {
-    return new Packet(DONE, new byte[0], result.bytes());
+    return new Packet(DONE, NO_KEY, result.bytes());
+  }
+
+  public byte[] payload() {
+    return content.bytes();
   }
 }

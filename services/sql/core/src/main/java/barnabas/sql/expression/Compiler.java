@@ -94,7 +94,7 @@ public record Compiler(
   /// TRUE for none.
   public TypedExpression condition(@Nullable Expression expression, String clause) {
     return expression == null
-        ? new TypedExpression(Simple.BOOLEAN, _ -> true)
+        ? TypedExpression.ALWAYS
         : compile(expression).require(Simple.BOOLEAN, clause);
   }
 

@@ -33,7 +33,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -62,6 +61,7 @@ public final class Records {
   private final Codec values;
   private final int[] keyIndexes;
   private final int[] valueIndexes;
+  private final int[] headerIndexes;
   private final int timeIndex;
   private final boolean hasSchema;
 
@@ -95,6 +95,7 @@ public final class Records {
             : codec(source, Place.VALUE, registry);
     keyIndexes = indexes(column -> column.place() == Place.KEY);
     valueIndexes = indexes(column -> column.place() == Place.VALUE);
+    headerIndexes = indexes(column -> column.place() == Place.HEADER);
     Source.TimestampColumn timestamp = source.timestamp();
     timeIndex =
         timestamp == null ? -1 : indexes(column -> column.name().equals(timestamp.name()))[0];
@@ -178,10 +179,7 @@ public final class Records {
       @Nullable Object @Nullable [] row,
       long timeMs,
       List<Header> headers) {
-    ByteBuffer value =
-        row == null
-            ? null
-            : values.write(Arrays.stream(valueIndexes).mapToObj(i -> row[i]).toArray());
+    ByteBuffer value = row == null ? null : values.write(valueColumns(row));
     return new ProducerRecord(
         source.topic(),
         ProducerRecord.ANY,
@@ -193,7 +191,7 @@ public final class Records {
 
   public @Nullable ByteBuffer keyBytes(List<@Nullable Object> key) {
     ByteBuffer bytes =
-        isMissing(key) ? null : keys.write(key.subList(0, keyIndexes.length).toArray());
+        isMissing(key) ? null : keys.write(Arrays.copyOf(key.toArray(), keyIndexes.length));
     Source.KeyWindow window = source.window();
     if (bytes == null || window == null) {
       return bytes;
@@ -203,6 +201,14 @@ public final class Records {
       whole.putLong((Long) requireNonNull(key.getLast()));
     }
     return whole.putLong((Long) requireNonNull(key.get(keyIndexes.length))).flip();
+  }
+
+  private @Nullable Object[] valueColumns(@Nullable Object[] row) {
+    @Nullable Object[] columns = new Object[valueIndexes.length];
+    for (int i = 0; i < columns.length; i++) {
+      columns[i] = row[valueIndexes[i]];
+    }
+    return columns;
   }
 
   private TableView.Change change(Received record) {
@@ -215,9 +221,14 @@ public final class Records {
 
   /// Whether a key is written as a null key. A key of several columns that are all NULL is not.
   private boolean isMissing(List<@Nullable Object> key) {
-    return key.isEmpty()
-        || ((keyIndexes.length < 2 || source.language() == Language.V1)
-            && key.subList(0, keyIndexes.length).stream().allMatch(Objects::isNull));
+    if (key.isEmpty()) {
+      return true;
+    }
+    boolean missing = keyIndexes.length < 2 || source.language() == Language.V1;
+    for (int i = 0; missing && i < keyIndexes.length; i++) {
+      missing = key.get(i) == null;
+    }
+    return missing;
   }
 
   private List<@Nullable Object> key(Received record) {
@@ -258,10 +269,8 @@ public final class Records {
         row[valueIndexes[i]] = read[i];
       }
     }
-    for (int i = 0; i < count; i++) {
-      if (source.columns().get(i).place() == Place.HEADER) {
-        row[i] = header(record.headers(), source.columns().get(i).header());
-      }
+    for (int index : headerIndexes) {
+      row[index] = header(record.headers(), source.columns().get(index).header());
     }
     row[count] = time(row, record.timestampMs());
     row[count + 1] = record.partition().partition();

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// A type-checked, compiled expression. Used by one thread at a time.
 public record TypedExpression(SqlType type, Evaluator evaluator) {
 
+  /// The condition of a query that has none.
+  public static final TypedExpression ALWAYS =
+      new TypedExpression(SqlType.Simple.BOOLEAN, _ -> true);
+
   /// Evaluates the expression on a row. Throws a `RuntimeException` if the evaluation fails.
   public interface Evaluator {
     @Nullable Object of(@Nullable Object[] row);
@@ -27,28 +31,33 @@ public record TypedExpression(SqlType type, Evaluator evaluator) {
   /// NULL instead of a failure, which is reported.
   public @Nullable Object orNull(@Nullable Object[] row, Failures failures) {
     try (Evaluation evaluation = Evaluation.open()) {
-      long beforeBytes = evaluation.heldBytes();
-      Object value;
-      evaluation.takeFailure();
-      try {
-        value = evaluator.of(row);
-        evaluation.hold(beforeBytes + Values.size(value));
-      } catch (CancellationException e) {
-        throw e;
-      } catch (RuntimeException | StackOverflowError e) {
-        // RE2/J recurses once for each optional part of a pattern.
-        evaluation.hold(beforeBytes);
-        failures.add(reason(e));
-        return null;
-      }
-      String reason = evaluation.takeFailure();
-      if (reason != null && value == null) {
-        failures.add(reason);
-      } else if (reason != null) {
-        failures.addPartial(reason);
-      }
-      return value;
+      return orNull(row, evaluation, failures);
     }
+  }
+
+  private @Nullable Object orNull(
+      @Nullable Object[] row, Evaluation evaluation, Failures failures) {
+    long beforeBytes = evaluation.heldBytes();
+    Object value;
+    evaluation.takeFailure();
+    try {
+      value = evaluator.of(row);
+      evaluation.hold(beforeBytes + Values.size(value));
+    } catch (CancellationException e) {
+      throw e;
+    } catch (RuntimeException | StackOverflowError e) {
+      // RE2/J recurses once for each optional part of a pattern.
+      evaluation.hold(beforeBytes);
+      failures.add(reason(e));
+      return null;
+    }
+    String reason = evaluation.takeFailure();
+    if (reason != null && value == null) {
+      failures.add(reason);
+    } else if (reason != null) {
+      failures.addPartial(reason);
+    }
+    return value;
   }
 
   /// NULL instead of a failure, while the expression around it continues. A limit ends the whole
@@ -88,7 +97,11 @@ public record TypedExpression(SqlType type, Evaluator evaluator) {
   }
 
   public boolean holds(@Nullable Object[] row, Failures failures) {
-    return Boolean.TRUE.equals(orNull(row, failures));
+    return isAlways() || Boolean.TRUE.equals(orNull(row, failures));
+  }
+
+  public boolean isAlways() {
+    return evaluator.equals(ALWAYS.evaluator);
   }
 
   public TypedExpression as(SqlType target) {
@@ -122,9 +135,9 @@ public record TypedExpression(SqlType type, Evaluator evaluator) {
   public static @Nullable Object[] all(
       List<TypedExpression> values, @Nullable Object[] row, Failures failures) {
     @Nullable Object[] result = new Object[values.size()];
-    try (var _ = Evaluation.open()) {
+    try (Evaluation evaluation = Evaluation.open()) {
       for (int i = 0; i < result.length; i++) {
-        result[i] = values.get(i).orNull(row, failures);
+        result[i] = values.get(i).orNull(row, evaluation, failures);
       }
     }
     return result;

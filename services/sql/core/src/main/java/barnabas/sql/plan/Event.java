@@ -56,8 +56,11 @@ record Event(
   /// An event as a stage receives it.
   ///
   /// @param right whether it comes from the right side of a join, or is a retraction
-  record Sent(Event event, boolean right) {
+  record Sent(Event event, boolean right) implements Packet.Content {
     static Sent of(Packet packet) {
+      if (packet.content() instanceof Sent sent) {
+        return sent;
+      }
       @Nullable Object[] all = Packed.values(packet.payload());
       var origin =
           new Origin(
@@ -75,26 +78,32 @@ record Event(
               origin),
           Packed.at(all, 8, Boolean.class));
     }
+
+    /// The layout is in docs/format/sql.md.
+    @Override
+    public byte[] bytes() {
+      Origin origin = event.origin;
+      @Nullable Object[] all = {
+        event.key,
+        list(event.values),
+        event.timeMs,
+        origin.topic,
+        origin.partition,
+        origin.offset,
+        origin.streamTimeMs,
+        origin.readMs,
+        right
+      };
+      if (!origin.headers.isEmpty()) {
+        all = Arrays.copyOf(all, all.length + 1);
+        all[all.length - 1] = PackedHeaders.of(origin.headers);
+      }
+      return Packed.of(all);
+    }
   }
 
-  /// The layout of the payload is in docs/format/sql.md.
   Packet to(int stage, List<@Nullable Object> by, boolean right) {
-    @Nullable Object[] all = {
-      key,
-      list(values),
-      timeMs,
-      origin.topic,
-      origin.partition,
-      origin.offset,
-      origin.streamTimeMs,
-      origin.readMs,
-      right
-    };
-    if (!origin.headers.isEmpty()) {
-      all = Arrays.copyOf(all, all.length + 1);
-      all[all.length - 1] = PackedHeaders.of(origin.headers);
-    }
-    return new Packet(stage, Packed.of(by.toArray()), Packed.of(all));
+    return new Packet(stage, Packed.of(by.toArray()), new Sent(this, right));
   }
 
   Event with(@Nullable Object @Nullable [] others) {

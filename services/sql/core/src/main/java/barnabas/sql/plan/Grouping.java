@@ -33,6 +33,10 @@ final class Grouping {
   private final List<Aggregate> aggregates = new ArrayList<>();
   private final List<String> names = new ArrayList<>();
   private final List<List<TypedExpression>> arguments = new ArrayList<>();
+
+  /// The aggregates' results, as expressions over the states of a group.
+  private final List<TypedExpression> results = new ArrayList<>();
+
   private final Scope scope;
 
   /// @param by the grouping expressions
@@ -53,7 +57,10 @@ final class Grouping {
       if (slots.stream().noneMatch(slot -> slot.meaning().equals(meaning))) {
         List<TypedExpression> given = compiler.compile(call.arguments());
         Aggregate aggregate = Functions.aggregate(call.function(), Compiler.arguments(call, given));
+        int index = aggregates.size();
         aggregates.add(aggregate);
+        results.add(
+            new TypedExpression(aggregate.type(), states -> aggregate.result(states[index])));
         names.add(call.function());
         arguments.add(Compiler.cast(given, aggregate.parameters()));
         slots.add(Scope.Slot.computed(meaning, aggregate.type()));
@@ -104,9 +111,11 @@ final class Grouping {
   /// The aggregates' inputs from a row: a list of arguments for each.
   @Nullable Object[] arguments(@Nullable Object[] row, TypedExpression.Failures failures) {
     try (var _ = Evaluation.open()) {
-      return arguments.stream()
-          .map(each -> Arrays.asList(TypedExpression.all(each, row, failures)))
-          .toArray();
+      @Nullable Object[] all = new Object[arguments.size()];
+      for (int i = 0; i < all.length; i++) {
+        all[i] = Arrays.asList(TypedExpression.all(arguments.get(i), row, failures));
+      }
+      return all;
     }
   }
 
@@ -177,17 +186,15 @@ final class Grouping {
 
     /// @param key with the window after it, if there is one
     @Nullable Object[] row(List<@Nullable Object> key, TypedExpression.Failures failures) {
-      List<@Nullable Object> row = new ArrayList<>(key.subList(0, keys.size()));
-      for (int i = 0; i < states.length; i++) {
-        Aggregate aggregate = aggregates.get(i);
-        Object state = states[i];
-        row.add(
-            new TypedExpression(aggregate.type(), _ -> aggregate.result(state))
-                .orNull(states, failures));
+      @Nullable Object[] row = new Object[key.size() + states.length + 1];
+      for (int i = 0; i < key.size(); i++) {
+        row[i < keys.size() ? i : i + states.length + 1] = key.get(i);
       }
-      row.add(timeMs);
-      row.addAll(key.subList(keys.size(), key.size()));
-      return row.toArray();
+      for (int i = 0; i < states.length; i++) {
+        row[keys.size() + i] = results.get(i).orNull(states, failures);
+      }
+      row[keys.size() + states.length] = timeMs;
+      return row;
     }
 
     byte[] bytes() {

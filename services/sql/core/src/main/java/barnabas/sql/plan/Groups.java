@@ -18,7 +18,7 @@ record Groups(Grouping grouping, TypedExpression having, boolean changes, Event.
   boolean isShown(Grouping.Group group, List<@Nullable Object> key) {
     return changes
         && group.count() > 0
-        && having.holds(group.row(key, REPORTED_BEFORE), REPORTED_BEFORE);
+        && (having.isAlways() || having.holds(group.row(key, REPORTED_BEFORE), REPORTED_BEFORE));
   }
 
   /// @param cause has the group's key, with its window

@@ -50,8 +50,8 @@ record PartitionDelay(int next, Rule rule) implements Stage {
   record Woken(Timed stage) implements Stage {
     @Override
     public void process(Packet packet, State state, Packet.Output out) {
-      if (packet.payload().length == Long.BYTES) {
-        stage.wake(ByteBuffer.wrap(packet.payload()).getLong(), state, out);
+      if (packet.content() instanceof Packet.Encoded(byte[] time) && time.length == Long.BYTES) {
+        stage.wake(ByteBuffer.wrap(time).getLong(), state, out);
       } else {
         stage.process(packet, state, out);
       }
@@ -83,7 +83,7 @@ record PartitionDelay(int next, Rule rule) implements Stage {
         delay(event.timeMs() + delayMs, row, delayed, state);
       }
       case Timers(Timed stage) -> {
-        var row = new Packet(next, Packed.of(event.key().toArray()), packet.payload());
+        var row = new Packet(next, Packed.of(event.key().toArray()), packet.content());
         out.accept(row);
         stage.wakeTimesMs(sent).forEach(timeMs -> setTimer(timeMs, row.key(), delayed, state));
       }

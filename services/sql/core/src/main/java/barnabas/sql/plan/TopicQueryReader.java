@@ -16,6 +16,7 @@ import barnabas.sql.topic.TimestampMerge;
 import barnabas.sql.topic.TopicTailer;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.topic.Upstream;
+import barnabas.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -97,7 +98,10 @@ final class TopicQueryReader implements QueryReader {
     stepBytes = 0;
     Packet.Output counted =
         packet -> {
-          stepBytes += packet.payload().length;
+          stepBytes +=
+              packet.content() instanceof Packet.Encoded(byte[] bytes)
+                  ? bytes.length
+                  : Values.size(Event.list(Event.Sent.of(packet).event().values()));
           out.accept(packet);
         };
     for (int count = 0; count < STEP_RECORDS_MAX && stepBytes < STEP_BYTES_MAX; count++) {

@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,10 +56,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   private final int fetchBytes;
   private final Map<TopicPartition, Lane> lanes = new LinkedHashMap<>();
   private final Map<TopicPartition, Gap> gaps = new TreeMap<>();
-  private final PriorityQueue<Head<T>> heads =
-      new PriorityQueue<>(
-          Comparator.<Head<T>>comparingLong(head -> head.value.timeMs())
-              .thenComparingInt(head -> head.lane.rank));
+  private final PriorityQueue<Head<T>> heads = new PriorityQueue<>();
   private Poll poll;
 
   /// The number of lanes that are empty but have not reached their end.
@@ -270,8 +266,11 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   private void distribute(List<Received> records) {
     polledMs = System.currentTimeMillis();
+    Lane lane = null;
     for (Received record : records) {
-      Lane lane = lane(record.partition());
+      if (lane == null || !lane.partition.equals(record.partition())) {
+        lane = lane(record.partition());
+      }
       skipTo(lane, record.offset());
       lane.fetched++;
       lane.fed = true;
@@ -335,7 +334,8 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       starving += lane.fetched < lane.end ? 1 : 0;
     } else if (!lane.offered && (ending != Ending.WAITS || first.offset() < lane.end)) {
       lane.offered = true;
-      heads.add(new Head<>(lane, reading.apply(first)));
+      T value = reading.apply(first);
+      heads.add(new Head<>(lane, value, value.timeMs()));
     }
   }
 
@@ -427,5 +427,12 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   }
 
   /// The first record of a lane.
-  private record Head<T>(Lane lane, T value) {}
+  private record Head<T>(Lane lane, T value, long timeMs) implements Comparable<Head<T>> {
+    @Override
+    public int compareTo(Head<T> other) {
+      return timeMs == other.timeMs
+          ? Integer.compare(lane.rank, other.lane.rank)
+          : Long.compare(timeMs, other.timeMs);
+    }
+  }
 }

@@ -3,8 +3,11 @@ package barnabas.sql.type;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -13,6 +16,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A self-describing binary encoding of SQL values, used for state and between processes. Equal
@@ -33,20 +37,46 @@ public final class Packed {
   private static final byte LIST = 12;
   private static final byte MAP = 13;
 
-  private ByteBuffer out = ByteBuffer.allocate(128);
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  private static final int COUNTED_BYTES = 1 + Integer.BYTES;
+  private static final int LONG_BYTES = 1 + Long.BYTES;
 
-  private Packed() {}
+  private byte[] bytes;
+  private int position;
+
+  private Packed(byte[] bytes, int position) {
+    this.bytes = bytes;
+    this.position = position;
+  }
 
   /// The bytes of a list of values.
   public static byte[] of(@Nullable Object... values) {
-    var packed = new Packed();
-    packed.write(Arrays.asList(values));
-    return Arrays.copyOf(packed.out.array(), packed.out.position());
+    int size = COUNTED_BYTES;
+    for (Object value : values) {
+      size += likelySize(value);
+    }
+    var out = new Packed(new byte[size], 0);
+    out.writeInt(LIST, values.length);
+    for (Object value : values) {
+      out.write(value);
+    }
+    return out.position == out.bytes.length ? out.bytes : Arrays.copyOf(out.bytes, out.position);
   }
 
   /// Decodes the result of [#of]. The returned lists and maps are new and mutable.
   public static @Nullable Object[] values(byte[] bytes) {
-    return ((List<?>) requireNonNull(read(ByteBuffer.wrap(bytes)))).toArray();
+    if (bytes[0] != LIST) {
+      throw new IllegalArgumentException("not a list, but a value with the tag " + bytes[0]);
+    }
+    var in = new Packed(bytes, 1);
+    @Nullable Object[] values = new Object[in.readCount()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = in.read();
+    }
+    return values;
   }
 
   /// Returns a value that is known to be non-null.
@@ -54,25 +84,51 @@ public final class Packed {
     return type.cast(requireNonNull(values[index]));
   }
 
+  /// Exact for the usual values, whose bytes then need no copy.
+  private static int likelySize(@Nullable Object value) {
+    if (value == null || value instanceof Boolean) {
+      return 1;
+    } else if (value instanceof Integer) {
+      return COUNTED_BYTES;
+    } else if (value instanceof String text) {
+      return COUNTED_BYTES + text.length();
+    } else if (value instanceof ByteBuffer buffer) {
+      return COUNTED_BYTES + buffer.remaining();
+    } else if (value instanceof Number || !(value instanceof List<?> list)) {
+      return LONG_BYTES;
+    } else {
+      int size = COUNTED_BYTES;
+      for (Object each : list) {
+        size += likelySize(each);
+      }
+      return size;
+    }
+  }
+
   private void write(@Nullable Object value) {
     switch (value) {
-      case null -> tag(NULL, 0);
-      case String text -> bytes(STRING, text.getBytes(UTF_8));
-      case Long number -> tag(BIGINT, 8).putLong(number);
-      case Double number -> tag(DOUBLE, 8).putLong(Double.doubleToLongBits(number));
-      case Integer number -> tag(INTEGER, 4).putInt(number);
-      case Boolean truth -> tag(truth ? TRUE : FALSE, 0);
-      case BigDecimal number -> bytes(DECIMAL, number.toString().getBytes(UTF_8));
-      case ByteBuffer bytes -> bytes(BYTES, Values.bytes(bytes));
-      case Instant time -> tag(TIMESTAMP, 8).putLong(time.toEpochMilli());
-      case LocalDate date -> tag(DATE, 8).putLong(date.toEpochDay());
-      case LocalTime time -> tag(TIME, 8).putLong(time.toNanoOfDay());
+      case null -> writeTag(NULL, 0);
+      case String text -> writeText(STRING, text);
+      case Long number -> writeLong(BIGINT, number);
+      case Integer number -> writeInt(INTEGER, number);
+      case Double number -> writeLong(DOUBLE, Double.doubleToLongBits(number));
+      case Boolean truth -> writeTag(truth ? TRUE : FALSE, 0);
+      case BigDecimal number -> writeText(DECIMAL, number.toString());
+      case ByteBuffer buffer -> {
+        int start = writeLength(BYTES, buffer.remaining());
+        buffer.get(buffer.position(), bytes, start, buffer.remaining());
+      }
+      case Instant time -> writeLong(TIMESTAMP, time.toEpochMilli());
+      case LocalDate date -> writeLong(DATE, date.toEpochDay());
+      case LocalTime time -> writeLong(TIME, time.toNanoOfDay());
       case List<?> list -> {
-        tag(LIST, 4).putInt(list.size());
-        list.forEach(this::write);
+        writeInt(LIST, list.size());
+        for (Object each : list) {
+          write(each);
+        }
       }
       case Map<?, ?> map -> {
-        tag(MAP, 4).putInt(map.size());
+        writeInt(MAP, map.size());
         map.forEach(
             (key, each) -> {
               write(key);
@@ -83,42 +139,69 @@ public final class Packed {
     }
   }
 
-  private void bytes(byte tag, byte[] bytes) {
-    tag(tag, 4 + bytes.length).putInt(bytes.length).put(bytes);
+  private void writeText(byte tag, String text) {
+    byte[] encoded = text.getBytes(UTF_8);
+    int start = writeLength(tag, encoded.length);
+    System.arraycopy(encoded, 0, bytes, start, encoded.length);
   }
 
-  private ByteBuffer tag(byte tag, int bytes) {
-    if (out.remaining() <= bytes) {
-      out = ByteBuffer.allocate(2 * out.capacity() + bytes).put(out.flip());
+  /// @return the position of the space for the content
+  private int writeLength(byte tag, int length) {
+    int start = writeTag(tag, Integer.BYTES + length);
+    INT.set(bytes, start, length);
+    return start + Integer.BYTES;
+  }
+
+  private void writeInt(byte tag, int value) {
+    int start = writeTag(tag, Integer.BYTES);
+    INT.set(bytes, start, value);
+  }
+
+  private void writeLong(byte tag, long value) {
+    int start = writeTag(tag, Long.BYTES);
+    LONG.set(bytes, start, value);
+  }
+
+  /// It may replace [#bytes].
+  ///
+  /// @return the position of the space for `length` bytes after the tag
+  private int writeTag(byte tag, int length) {
+    if (bytes.length - position <= length) {
+      bytes = Arrays.copyOf(bytes, 2 * bytes.length + length);
     }
-    return out.put(tag);
+    bytes[position++] = tag;
+    return skip(length);
   }
 
-  private static @Nullable Object read(ByteBuffer in) {
-    byte tag = in.get();
+  private @Nullable Object read() {
+    byte tag = bytes[position++];
     return switch (tag) {
       case NULL -> null;
       case FALSE, TRUE -> tag == TRUE;
-      case INTEGER -> in.getInt();
-      case BIGINT -> in.getLong();
-      case DOUBLE -> in.getDouble();
-      case DECIMAL -> new BigDecimal(new String(readBytes(in), UTF_8));
-      case STRING -> new String(readBytes(in), UTF_8);
-      case BYTES -> ByteBuffer.wrap(readBytes(in));
-      case TIMESTAMP -> Instant.ofEpochMilli(in.getLong());
-      case DATE -> LocalDate.ofEpochDay(in.getLong());
-      case TIME -> LocalTime.ofNanoOfDay(in.getLong());
+      case INTEGER -> readInt();
+      case BIGINT -> readLong();
+      case DOUBLE -> Double.longBitsToDouble(readLong());
+      case DECIMAL -> new BigDecimal(readText());
+      case STRING -> readText();
+      case BYTES -> {
+        int length = readCount();
+        yield ByteBuffer.wrap(Arrays.copyOfRange(bytes, skip(length), position));
+      }
+      case TIMESTAMP -> Instant.ofEpochMilli(readLong());
+      case DATE -> LocalDate.ofEpochDay(readLong());
+      case TIME -> LocalTime.ofNanoOfDay(readLong());
       case LIST -> {
-        List<@Nullable Object> list = new ArrayList<>();
-        for (int left = in.getInt(); left > 0; left--) {
-          list.add(read(in));
+        int count = readCount();
+        List<@Nullable Object> list = new ArrayList<>(count);
+        while (list.size() < count) {
+          list.add(read());
         }
         yield list;
       }
       case MAP -> {
         Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
-        for (int left = in.getInt(); left > 0; left--) {
-          map.put(read(in), read(in));
+        for (int left = readCount(); left > 0; left--) {
+          map.put(read(), read());
         }
         yield map;
       }
@@ -126,10 +209,29 @@ public final class Packed {
     };
   }
 
-  private static byte[] readBytes(ByteBuffer in) {
-    int length = in.getInt();
-    byte[] bytes = Values.bytes(in.slice(in.position(), length));
-    in.position(in.position() + length);
-    return bytes;
+  private String readText() {
+    int length = readCount();
+    return new String(bytes, skip(length), length, UTF_8);
+  }
+
+  /// A number of bytes, or of values, each of which has at least one byte.
+  private int readCount() {
+    int count = readInt();
+    Objects.checkFromIndexSize(position, count, bytes.length);
+    return count;
+  }
+
+  private int readInt() {
+    return (int) INT.get(bytes, skip(Integer.BYTES));
+  }
+
+  private long readLong() {
+    return (long) LONG.get(bytes, skip(Long.BYTES));
+  }
+
+  /// @return the position before
+  private int skip(int length) {
+    position += length;
+    return position - length;
   }
 }
