@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A write-back LRU cache for a stage's keyed state. Changes reach the store when their key is
@@ -28,12 +29,16 @@ final class CachedState implements Stage.State {
 
   private static final int SLOT_BYTES = 112;
 
+  /// Timers also reach the store when there are more than this.
+  private static final int TIMERS_MAX = 50_000;
+
   private final Store store;
   private final LinkedHashMap<String, Key> keys = new LinkedHashMap<>(16, 0.75f, true);
 
   /// The dirty keys, each listed once. A key that was evicted since is no longer dirty.
   private final List<Key> changed = new ArrayList<>();
 
+  private final PendingTimers timers = new PendingTimers();
   private Key current = new Key("");
   private long bytes;
   private int borrowed;
@@ -61,9 +66,18 @@ final class CachedState implements Stage.State {
     watermarkMs = Math.max(watermarkMs, timeMs);
   }
 
-  /// Notes that a timer of the current key has fired.
-  void woken() {
-    current.wakes = false;
+  /// Fires the timers that have not reached the store, up to and including a time, in order.
+  void fireUpTo(long timeMs, LongConsumer wake) {
+    for (var timer = timers.pollUpTo(timeMs); timer != null; timer = timers.pollUpTo(timeMs)) {
+      fireNow(timer.key(), timer.timeMs(), wake);
+    }
+  }
+
+  /// Fires a timer of the store, after the earlier ones that have not reached the store.
+  void fire(String key, long timeMs, LongConsumer wake) {
+    fireUpTo(timeMs - 1, wake);
+    timers.remove(key, timeMs);
+    fireNow(key, timeMs, wake);
   }
 
   /// Whether a time that the watermark has passed was given to [#wakeAt] since the last call.
@@ -77,6 +91,7 @@ final class CachedState implements Stage.State {
   void flush() {
     changed.forEach(this::write);
     changed.clear();
+    timers.drainAfter(Long.MIN_VALUE, store::wakeAt);
     if (!used) {
       release();
     }
@@ -85,6 +100,7 @@ final class CachedState implements Stage.State {
 
   /// Drops all cached state, including unwritten changes.
   void release() {
+    timers.drainAfter(Long.MIN_VALUE, (_, _) -> {});
     keys.clear();
     changed.clear();
     bytes = 0;
@@ -107,8 +123,13 @@ final class CachedState implements Stage.State {
     if (current.complete) {
       return null;
     }
-    return keep(name, stored(() -> Optional.ofNullable(store.get(current.name, name))).orElse(null))
-        .value;
+    byte[] value = stored(() -> Optional.ofNullable(store.get(current.name, name))).orElse(null);
+    keep(name, value).stored = value != null;
+    // A key that keeps getting new slots, such as windows, is worth a search of the store.
+    if (value == null && ++current.misses > 1 && Integer.bitCount(current.misses) == 1) {
+      current.complete = stored(() -> store.isEmpty(current.name));
+    }
+    return value;
   }
 
   @Override
@@ -147,7 +168,11 @@ final class CachedState implements Stage.State {
     if (!current.wakes || current.wakeMs != timeMs) {
       current.wakes = true;
       current.wakeMs = timeMs;
-      store.wakeAt(current.name, timeMs);
+      timers.add(current.name, timeMs);
+      if (timers.size() > TIMERS_MAX) {
+        // Due timers stay, since the store may have fired its own already.
+        timers.drainAfter(watermarkMs, store::wakeAt);
+      }
     }
     overdue |= timeMs <= watermarkMs;
   }
@@ -157,8 +182,20 @@ final class CachedState implements Stage.State {
     return watermarkMs;
   }
 
+  private void fireNow(String key, long timeMs, LongConsumer wake) {
+    turnTo(key);
+    current.wakes = false;
+    wake.accept(timeMs);
+  }
+
   private void change(byte[] slot, byte @Nullable [] value) {
-    keep(StageOperator.text(slot), value).changed = true;
+    String name = StageOperator.text(slot);
+    Slot kept = keep(name, value);
+    kept.changed = true;
+    if (value == null && !kept.stored && current.complete) {
+      current.slots.remove(name);
+      grow(-SLOT_BYTES - name.length());
+    }
     if (!current.changed) {
       current.changed = true;
       changed.add(current);
@@ -169,6 +206,7 @@ final class CachedState implements Stage.State {
     Slot slot = current.slots.get(name);
     if (slot == null) {
       slot = new Slot();
+      slot.stored = !current.complete;
       current.slots.put(name, slot);
       grow(SLOT_BYTES + name.length());
     }
@@ -207,10 +245,11 @@ final class CachedState implements Stage.State {
     for (var slots = key.slots.entrySet().iterator(); slots.hasNext(); ) {
       Map.Entry<String, Slot> entry = slots.next();
       Slot slot = entry.getValue();
-      if (slot.changed) {
-        slot.changed = false;
+      if (slot.changed && (slot.stored || slot.value != null)) {
         stored(() -> set(key, entry.getKey(), slot));
+        slot.stored = slot.value != null;
       }
+      slot.changed = false;
       if (slot.value == null) {
         int freed = SLOT_BYTES + entry.getKey().length();
         key.bytes -= freed;
@@ -244,6 +283,8 @@ final class CachedState implements Stage.State {
 
     Iterable<Map.Entry<String, byte[]>> all(String key) throws Exception;
 
+    boolean isEmpty(String key) throws Exception;
+
     /// @param value null removes the slot
     void set(String key, String slot, byte @Nullable [] value) throws Exception;
 
@@ -259,7 +300,10 @@ final class CachedState implements Stage.State {
     /// Whether the store has no slot that is missing here.
     boolean complete;
 
-    /// Whether the store is known to have a timer at `wakeMs`.
+    /// How many slots were looked up in the store, and not found.
+    int misses;
+
+    /// Whether there is known to be a timer at `wakeMs`.
     boolean wakes;
 
     long wakeMs;
@@ -274,5 +318,8 @@ final class CachedState implements Stage.State {
     byte @Nullable [] value;
 
     boolean changed;
+
+    /// Whether the store may have the slot.
+    boolean stored;
   }
 }

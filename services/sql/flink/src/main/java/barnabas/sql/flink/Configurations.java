@@ -21,7 +21,6 @@ final class Configurations {
       pipeline.closure-cleaner-level=NONE
       restart-strategy.type=disable
       execution.buffer-timeout.interval=5 ms
-      execution.checkpointing.interval=1 s
       execution.checkpointing.incremental=true
       execution.checkpointing.externalized-checkpoint-retention=RETAIN_ON_CANCELLATION
       execution.checkpointing.data-inline-threshold=64 kb

@@ -34,13 +34,22 @@ final class Graph {
   /// Between the checkpoints of a job to which nothing happens. [Desk] starts all others.
   private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
 
+  /// The default time between checkpoints, and so between the commits of results.
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /// The same for a job without state, whose checkpoints cost little.
+  private static final Duration STATELESS_INTERVAL = Duration.ofMillis(100);
+
   private Graph() {}
 
   /// @param configuration of the cluster, and so of all jobs
   static JobGraph of(
       Recipe recipe, int stages, Configuration configuration, CheckpointFolder folder) {
     boolean persistent = recipe.job().persistent();
-    Duration interval = configuration.get(CheckpointingOptions.CHECKPOINTING_INTERVAL);
+    Duration interval =
+        configuration
+            .getOptional(CheckpointingOptions.CHECKPOINTING_INTERVAL)
+            .orElse(stages == 0 ? STATELESS_INTERVAL : INTERVAL);
     var own = new Configuration(configuration);
     own.set(CheckpointingOptions.CHECKPOINTS_DIRECTORY, folder.uri());
     own.set(CheckpointingOptions.CREATE_CHECKPOINT_SUB_DIR, false);

@@ -26,13 +26,11 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("NullAway.Init")
 final class IntakeOperator extends AbstractStreamOperator<Packet>
     implements OneInputStreamOperator<Packet, Packet> {
-  /// Tells the sink that a reader has started, or has advanced beyond the last checkpoint.
-  static final Packet PROGRESS = new Packet(Packet.DONE - 1, new byte[0], new byte[0]);
-
   private final Recipe recipe;
   private final MailboxExecutor mailbox;
   private final Clients clients;
   private final GroupPosition group;
+  private final Progress progress = new Progress();
   private final Packet.Output out = this::emit;
   private ListState<String> positions;
   private @Nullable Dataflow dataflow;
@@ -86,8 +84,12 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
   @Override
   public void notifyCheckpointComplete(long checkpointId) throws Exception {
     super.notifyCheckpointComplete(checkpointId);
-    // The sink writes in this same mail. If it fails, the task ends and the next is never read.
-    mailbox.execute(() -> group.completed(checkpointId), "commit offsets");
+    // The sink starts its write in this same mail. If the write fails, no offset is committed.
+    mailbox.execute(
+        () -> {
+          var _ = progress.written().thenRun(() -> group.completed(checkpointId));
+        },
+        "commit offsets");
   }
 
   @Override
@@ -134,7 +136,7 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
   private void reportProgress() {
     if (!progressReported) {
       progressReported = true;
-      emit(PROGRESS);
+      emit(progress.packet());
     }
   }
 

@@ -54,7 +54,7 @@ final class PacketType extends GenericTypeInfo<Packet> {
 
     @Override
     public Packet createInstance() {
-      return IntakeOperator.PROGRESS;
+      return new Progress().packet();
     }
 
     @Override

@@ -18,8 +18,8 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The write-ahead log of one sink writer, which provides exactly-once output. Owned by the task's
-/// thread.
+/// The write-ahead log of one sink writer, which provides exactly-once output. The task's thread
+/// may [#add] while another thread writes. No other calls overlap.
 ///
 /// Results are numbered and stored in checkpoints. Once a checkpoint is complete, they are written
 /// in a transaction together with the [Marker] that counts them. After a restart, the marker shows

@@ -10,22 +10,26 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// A queue of result batches that are waiting for a checkpoint. The oldest batch and the one being
-/// filled are on the heap; all others are in temporary files. Owned by the task's thread.
+/// filled are on the heap, and so are others while a JVM-wide budget lasts; the rest are in
+/// temporary files. One thread may [#take] while another calls [#add].
 final class Spool implements AutoCloseable {
   /// A batch ends with the result that takes it over this, or at a checkpoint.
   static final int BATCH_BYTES = 1 << 20;
 
   private static final long NO_CHECKPOINT = Long.MAX_VALUE;
 
+  static final Semaphore HEAP_BYTES = new Semaphore(48 << 20);
+
   private final Path folder;
   private final ResultBatch growing = new ResultBatch();
-  private final Deque<Batch> batches = new ArrayDeque<>();
+  private final Deque<Batch> batches = new ConcurrentLinkedDeque<>();
   private long freshBytes;
 
   Spool(Path folder) {
@@ -72,7 +76,8 @@ final class Spool implements AutoCloseable {
 
   /// Whether the oldest batch is in that checkpoint or an earlier one.
   boolean has(long checkpointId) {
-    return !batches.isEmpty() && batches.getFirst().checkpointId <= checkpointId;
+    Batch oldest = batches.peekFirst();
+    return oldest != null && oldest.checkpointId <= checkpointId;
   }
 
   /// Removes the oldest batch.
@@ -91,10 +96,12 @@ final class Spool implements AutoCloseable {
 
   private void keep(byte[] bytes) throws IOException {
     if (batches.isEmpty()) {
-      batches.add(new Batch(bytes, null));
+      batches.add(new Batch(bytes, null, 0));
+    } else if (HEAP_BYTES.tryAcquire(bytes.length)) {
+      batches.add(new Batch(bytes, null, bytes.length));
     } else {
       Path file = Files.createTempFile(folder, "results", "");
-      batches.add(new Batch(null, file));
+      batches.add(new Batch(null, file, 0));
       try (var out = new FileOutputStream(file.toFile())) {
         out.write(bytes);
       }
@@ -104,11 +111,13 @@ final class Spool implements AutoCloseable {
   private static final class Batch implements AutoCloseable {
     private final byte @Nullable [] held;
     private final @Nullable Path file;
+    private final int budgetBytes;
 
     /// The first one that has it.
     private long checkpointId = NO_CHECKPOINT;
 
-    Batch(byte @Nullable [] held, @Nullable Path file) {
+    Batch(byte @Nullable [] held, @Nullable Path file, int budgetBytes) {
+      this.budgetBytes = budgetBytes;
       this.held = held;
       this.file = file;
     }
@@ -125,6 +134,7 @@ final class Spool implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+      HEAP_BYTES.release(budgetBytes);
       if (file != null) {
         Files.deleteIfExists(file);
       }

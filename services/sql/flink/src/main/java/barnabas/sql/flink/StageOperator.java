@@ -80,21 +80,19 @@ final class StageOperator extends AbstractStreamOperator<Packet>
     state.turnTo(text(packet.key()));
     stage.process(packet, state, out);
     if (state.takeOverdue()) {
-      super.processWatermark(new Watermark(state.watermarkMs()));
+      fireTimers();
     }
   }
 
   @Override
   public void processWatermark(Watermark watermark) throws Exception {
     state.raiseWatermark(watermark.getTimestamp());
-    super.processWatermark(new Watermark(state.watermarkMs()));
+    fireTimers();
   }
 
   @Override
   public void onEventTime(InternalTimer<String, VoidNamespace> timer) {
-    state.turnTo(timer.getKey());
-    state.woken();
-    stage.wake(timer.getTimestamp(), state, out);
+    state.fire(timer.getKey(), timer.getTimestamp(), this::wake);
   }
 
   @Override
@@ -116,6 +114,18 @@ final class StageOperator extends AbstractStreamOperator<Packet>
     }
   }
 
+  /// The next stage gets the watermark after the results of all timers.
+  private void fireTimers() throws Exception {
+    var watermark = new Watermark(state.watermarkMs());
+    getTimeServiceManager().orElseThrow().advanceWatermark(watermark);
+    state.fireUpTo(watermark.getTimestamp(), this::wake);
+    output.emitWatermark(watermark);
+  }
+
+  private void wake(long timeMs) {
+    stage.wake(timeMs, state, out);
+  }
+
   private final class Backend implements CachedState.Store {
     @Override
     public byte @Nullable [] get(String key, String slot) throws Exception {
@@ -127,6 +137,12 @@ final class StageOperator extends AbstractStreamOperator<Packet>
     public Iterable<Map.Entry<String, byte[]>> all(String key) throws Exception {
       setCurrentKey(key);
       return slots.entries();
+    }
+
+    @Override
+    public boolean isEmpty(String key) throws Exception {
+      setCurrentKey(key);
+      return slots.isEmpty();
     }
 
     @Override

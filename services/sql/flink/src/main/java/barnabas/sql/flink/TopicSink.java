@@ -9,6 +9,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.flink.runtime.state.OperatorStateCheckpointOutputStream;
 import org.apache.flink.runtime.state.StateInitializationContext;
@@ -21,11 +26,13 @@ import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a persistent job's results to topics exactly once, using a [ResultLog]. Owned by the
-/// task's thread, which blocks during a transaction and so applies backpressure to the job.
+/// task's thread. Another thread writes a complete checkpoint's results while the task continues.
+/// The next checkpoint waits for that write, and so applies backpressure to the job.
 @SuppressWarnings("NullAway.Init")
 final class TopicSink extends AbstractStreamOperator<Packet>
     implements OneInputStreamOperator<Packet, Packet> {
   private static final long RENEW_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long WRITER_IDLE_SECONDS = 10;
 
   /// With more results than this, a checkpoint does not wait for its time.
   private static final long FRESH_BYTES_MAX = 64L << 20;
@@ -35,6 +42,16 @@ final class TopicSink extends AbstractStreamOperator<Packet>
   /// Results go to the first. Others are left over from a higher parallelism, until [#open].
   private final List<ResultLog> ledgers = new ArrayList<>();
 
+  private final ExecutorService writer =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          WRITER_IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().name("results").daemon().factory());
+  private CompletableFuture<?> written = CompletableFuture.completedFuture(true);
+  private @Nullable Progress progress;
   private @Nullable Transactor transactor;
   private long restoredId;
   private long renewedNanos = System.nanoTime() - RENEW_NANOS;
@@ -82,6 +99,8 @@ final class TopicSink extends AbstractStreamOperator<Packet>
       throws IOException, InterruptedException {
     if (element.getValue().stage() == Packet.DONE) {
       ledgers.getFirst().add(element.getValue().payload(), requireNonNull(transactor));
+    } else if (element.getValue().content() instanceof Progress reader) {
+      progress = reader;
     }
     if (!checkpointAsked) {
       checkpointAsked = true;
@@ -95,6 +114,7 @@ final class TopicSink extends AbstractStreamOperator<Packet>
 
   @Override
   public void snapshotState(StateSnapshotContext context) throws Exception {
+    written.get();
     OperatorStateCheckpointOutputStream out = context.getRawOperatorStateOutput();
     out.startNewPartition();
     ledgers.getFirst().snapshot(context.getCheckpointId(), new DataOutputStream(out));
@@ -105,24 +125,41 @@ final class TopicSink extends AbstractStreamOperator<Packet>
   @Override
   public void notifyCheckpointComplete(long checkpointId) throws Exception {
     super.notifyCheckpointComplete(checkpointId);
-    replicate();
-    ResultLog ledger = ledgers.getFirst();
-    if (ledger.writeUpTo(checkpointId, requireNonNull(transactor))) {
-      renewedNanos = System.nanoTime();
-    } else if (System.nanoTime() - renewedNanos >= RENEW_NANOS) {
-      ledger.renew(transactor);
-      renewedNanos = System.nanoTime();
+    written = written.thenRunAsync(() -> write(checkpointId), writer);
+    if (progress != null) {
+      progress.expect(written);
     }
   }
 
   @Override
   public void close() throws Exception {
+    writer.shutdownNow();
     try (Transactor _ = transactor) {
+      writer.close();
       for (ResultLog ledger : ledgers) {
         ledger.close();
       }
     } finally {
       super.close();
+    }
+  }
+
+  /// On the writer's thread. A failure ends the task.
+  private void write(long checkpointId) {
+    try {
+      replicate();
+      ResultLog ledger = ledgers.getFirst();
+      if (ledger.writeUpTo(checkpointId, requireNonNull(transactor))) {
+        renewedNanos = System.nanoTime();
+      } else if (System.nanoTime() - renewedNanos >= RENEW_NANOS) {
+        ledger.renew(transactor);
+        renewedNanos = System.nanoTime();
+      }
+    } catch (IOException | InterruptedException | RuntimeException | Error e) {
+      if (!writer.isShutdown()) {
+        getContainingTask().getEnvironment().failExternally(e);
+      }
+      throw new CompletionException(e);
     }
   }
 

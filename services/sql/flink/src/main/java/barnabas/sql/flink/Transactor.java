@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The transactional Kafka client of one sink writer. Owned by the task's thread, which it blocks
-/// until the brokers respond or the task is cancelled.
+/// The transactional Kafka client of one sink writer. It blocks its caller until the brokers
+/// respond or the task is cancelled. Only [#recordBytesMax] may overlap with a call of another
+/// method.
 final class Transactor implements ResultLog.Topics, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Transactor.class);
   private static final int BUFFER_BYTES = 16 << 20;

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -52,15 +53,52 @@ class CachedStateTest {
   }
 
   @Test
-  void timeIsRegisteredOnceUntilItHasCome() {
+  void timersFireOnceAndInOrderWhetherOrNotTheyHaveReachedTheStore() {
+    List<String> fired = new ArrayList<>();
+    LongConsumer wake = timeMs -> fired.add(StageOperator.text(state.key()) + timeMs);
+    state.turnTo("a");
+    state.wakeAt(5);
+    state.flush();
+    state.wakeAt(3);
+    state.wakeAt(5);
+    state.wakeAt(9);
+    state.turnTo("b");
+    state.wakeAt(7);
+    state.wakeAt(7);
+
+    state.fire("a", 5, wake);
+    state.fireUpTo(8, wake);
+    state.flush();
+
+    assertThat(fired).containsExactly("a3", "a5", "b7");
+    assertThat(store.wakes).containsExactly(5L, 9L);
+  }
+
+  @Test
+  void timeCanBeSetAgainAfterItHasFired() {
+    state.turnTo("key");
+    state.wakeAt(5);
+    state.fireUpTo(5, _ -> {});
+
+    state.wakeAt(5);
+    state.flush();
+
+    assertThat(store.wakes).containsExactly(5L);
+  }
+
+  @Test
+  void slotsThatLiveBetweenTwoFlushesCostNoAccessToTheStore() {
     state.turnTo("key");
 
-    state.wakeAt(5);
-    state.wakeAt(5);
-    state.woken();
-    state.wakeAt(5);
+    for (byte window = 0; window < 100; window++) {
+      byte[] slot = {window};
+      assertThat(state.get(slot)).isNull();
+      state.put(slot, slot);
+      state.remove(slot);
+    }
+    state.flush();
 
-    assertThat(store.wakes).containsExactly(5L, 5L);
+    assertThat(store.accesses).isLessThan(5);
   }
 
   @Test
@@ -87,7 +125,10 @@ class CachedStateTest {
     final Map<String, Map<String, byte[]>> keys = new HashMap<>();
     final List<Long> wakes = new ArrayList<>();
 
+    int accesses;
+
     Map<String, byte[]> slots(String key) {
+      accesses++;
       return keys.computeIfAbsent(key, _ -> new HashMap<>());
     }
 
@@ -99,6 +140,11 @@ class CachedStateTest {
     @Override
     public Iterable<Map.Entry<String, byte[]>> all(String key) {
       return slots(key).entrySet();
+    }
+
+    @Override
+    public boolean isEmpty(String key) {
+      return slots(key).isEmpty();
     }
 
     @Override

@@ -153,7 +153,12 @@ class ResultLogTest {
   @Test
   void manyResultsWaitInFilesThatAreGoneAfterwards() throws Exception {
     String large = "x".repeat(Spool.BATCH_BYTES);
-    checkpoint(1, large, large + "y", "z");
+    int budget = Spool.HEAP_BYTES.drainPermits();
+    try {
+      checkpoint(1, large, large + "y", "z");
+    } finally {
+      Spool.HEAP_BYTES.release(budget);
+    }
     assertThat(folder).isNotEmptyDirectory();
 
     ledger.writeUpTo(1, brokers);

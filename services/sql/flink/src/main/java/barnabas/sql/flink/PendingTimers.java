@@ -1,0 +1,57 @@
+package barnabas.sql.flink;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The timers that were set since the last checkpoint. In a backlog most of them fire before the
+/// next one, and so never reach RocksDB. Owned by the task's thread.
+final class PendingTimers {
+  private final TreeMap<Long, SequencedSet<String>> keysByTime = new TreeMap<>();
+  private int size;
+
+  record Timer(String key, long timeMs) {}
+
+  int size() {
+    return size;
+  }
+
+  void add(String key, long timeMs) {
+    if (keysByTime.computeIfAbsent(timeMs, _ -> new LinkedHashSet<>(2)).add(key)) {
+      size++;
+    }
+  }
+
+  void remove(String key, long timeMs) {
+    SequencedSet<String> keys = keysByTime.get(timeMs);
+    if (keys != null && keys.remove(key)) {
+      size--;
+      if (keys.isEmpty()) {
+        keysByTime.remove(timeMs);
+      }
+    }
+  }
+
+  /// Removes the earliest timer, unless it is after a time.
+  @Nullable Timer pollUpTo(long timeMs) {
+    var first = keysByTime.firstEntry();
+    if (first == null || first.getKey() > timeMs) {
+      return null;
+    }
+    var timer = new Timer(first.getValue().getFirst(), first.getKey());
+    remove(timer.key(), timer.timeMs());
+    return timer;
+  }
+
+  /// Removes the timers after a time, and gives each one's key and time to the target.
+  void drainAfter(long timeMs, ObjLongConsumer<String> target) {
+    var later = keysByTime.tailMap(timeMs, false);
+    for (var keys : later.entrySet()) {
+      keys.getValue().forEach(key -> target.accept(key, keys.getKey()));
+      size -= keys.getValue().size();
+    }
+    later.clear();
+  }
+}
