@@ -68,6 +68,11 @@ public record Format(
         "The schema is a single " + type + ", without fields. Add WRAP_SINGLE_VALUE=false.");
   }
 
+  /// Whether WRAP_SINGLE_VALUE changes what is read and written.
+  public boolean hasOptionalWrapper() {
+    return List.of("JSON", "JSON_SR", "AVRO", "CONNECT_JSON").contains(name);
+  }
+
   public boolean isProtobuf() {
     return name.equals("PROTOBUF") || name.equals("PROTOBUF_NOSR");
   }

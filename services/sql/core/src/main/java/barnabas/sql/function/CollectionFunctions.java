@@ -49,14 +49,31 @@ final class CollectionFunctions {
     c.scalar("ARRAY_JOIN", "The elements as text, with a delimiter, or else commas.")
         .lenient(
             "(array ARRAY<T>, [delimiter STRING]) -> STRING", a -> a.has(0) ? joined(a) : null);
-    c.scalar("ELT", "The text at a position among the further arguments, from 1.")
-        .lenient(
-            "(position INTEGER, text STRING...) -> STRING",
-            a -> a.integer(0, 0) < 1 ? null : a.nullable(a.integer(0)));
-    c.scalar("FIELD", "The position of a text among the further arguments, or 0.")
-        .lenient(
-            "(text STRING, among STRING...) -> INTEGER",
-            a -> a.has(0) ? a.from(1).indexOf(a.value(0)) + 1 : 0);
+    elt(c).lenient("(position INTEGER, texts ARRAY<STRING>) -> STRING", a -> at(a, a.list(1)));
+    field(c).lenient("(text STRING, among ARRAY<STRING>) -> INTEGER", a -> position(a, a.list(1)));
+  }
+
+  /// Adds ELT with the form that all language versions have.
+  static FunctionEntry elt(FunctionCatalog c) {
+    return c.scalar(
+            "ELT", "The text at a position among the further arguments or in an array, from 1.")
+        .lenient("(position INTEGER, text STRING...) -> STRING", a -> at(a, a.from(1)));
+  }
+
+  /// The same for FIELD.
+  static FunctionEntry field(FunctionCatalog c) {
+    return c.scalar(
+            "FIELD", "The position of a text among the further arguments or in an array, or 0.")
+        .lenient("(text STRING, among STRING...) -> INTEGER", a -> position(a, a.from(1)));
+  }
+
+  private static @Nullable Object at(Call call, List<?> texts) {
+    int position = call.integer(0, 0);
+    return position < 1 || position > texts.size() ? null : texts.get(position - 1);
+  }
+
+  private static int position(Call call, List<?> texts) {
+    return call.has(0) ? texts.indexOf(call.value(0)) + 1 : 0;
   }
 
   private static void arrays(FunctionCatalog c) {

@@ -50,6 +50,9 @@ public final class Functions {
   /// Binds a function as a given language version defines it.
   public static Scalar scalar(String name, List<Argument> arguments, Language language) {
     FunctionEntry earlier = language == Language.V1 ? Version1Functions.CATALOG.find(name) : null;
+    if (earlier == null && !language.isAtLeast(Language.V3)) {
+      earlier = Version2Functions.CATALOG.find(name);
+    }
     return earlier == null ? scalar(name, arguments) : earlier.scalar(arguments);
   }
 

@@ -3,6 +3,7 @@ package barnabas.sql.plan;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.expression.Source;
+import barnabas.sql.expression.SourceDefaults;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.syntax.Statement;
@@ -42,19 +43,19 @@ public record Definitions(String text, Map<String, SqlType> types, Language newe
   ///
   /// @param before the stream or table that it replaces
   public Checked declare(@Nullable Source before) {
-    return declare(before, RegisteredColumns.NONE, Map.of());
+    return declare(before, RegisteredColumns.NONE, SourceDefaults.NONE);
   }
 
   /// Checks a CREATE that may leave columns to the schema registry.
-  ///
-  /// @param formats the defaults of KEY_FORMAT and VALUE_FORMAT
   public Checked declare(
-      @Nullable Source before, RegisteredColumns registered, Map<String, String> formats) {
+      @Nullable Source before, RegisteredColumns registered, SourceDefaults defaults) {
     return choose(
         before,
         language -> {
-          var create = ((Statement.Create) parse(language)).withDefaultFormats(formats);
-          Source source = Sources.declared(create, registered);
+          var create =
+              ((Statement.Create) parse(language))
+                  .withDefaultFormats(defaults.keyFormat(), defaults.valueFormat());
+          Source source = Sources.declared(create, registered, defaults);
           if (before != null) {
             Upgrades.requireCompatible(before, source);
           }
@@ -69,13 +70,22 @@ public record Definitions(String text, Map<String, SqlType> types, Language newe
   /// @param replaced the query that it replaces
   public Checked create(
       List<Source> sources, @Nullable Source before, Jobs.@Nullable Parsed replaced) {
+    return create(sources, before, replaced, SourceDefaults.NONE);
+  }
+
+  /// The same, with a session's defaults.
+  public Checked create(
+      List<Source> sources,
+      @Nullable Source before,
+      Jobs.@Nullable Parsed replaced,
+      SourceDefaults defaults) {
     return choose(
         before,
         language -> {
           var create = (Statement.Create) parse(language);
           Select select = requireNonNull(create.query());
           var planner = new Planner(select, sources, true);
-          Source sink = Sources.derived(create, planner);
+          Source sink = Sources.derived(create, planner, defaults);
           if (before != null) {
             Upgrades.requireCompatible(before, sink);
           }

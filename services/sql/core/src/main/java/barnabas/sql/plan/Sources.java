@@ -5,6 +5,7 @@ import barnabas.sql.expression.Records;
 import barnabas.sql.expression.Source;
 import barnabas.sql.expression.Source.Column;
 import barnabas.sql.expression.Source.Place;
+import barnabas.sql.expression.SourceDefaults;
 import barnabas.sql.format.ChangeCodec;
 import barnabas.sql.format.Format;
 import barnabas.sql.syntax.Durations;
@@ -65,8 +66,10 @@ public final class Sources {
 
   private final Statement.Create create;
   private final Map<String, String> properties;
+  private final SourceDefaults defaults;
 
-  private Sources(Statement.Create create) {
+  private Sources(Statement.Create create, SourceDefaults defaults) {
+    this.defaults = defaults;
     this.create = create;
     this.properties = create.properties();
     for (String key : properties.keySet()) {
@@ -92,25 +95,26 @@ public final class Sources {
 
   /// The source that a statement with columns declares.
   public static Source declared(Statement.Create create) {
-    return declared(create, RegisteredColumns.NONE);
+    return declared(create, RegisteredColumns.NONE, SourceDefaults.NONE);
   }
 
   /// The source of a statement that may leave its key or value columns to the schema registry.
-  static Source declared(Statement.Create create, RegisteredColumns registered) {
+  static Source declared(
+      Statement.Create create, RegisteredColumns registered, SourceDefaults defaults) {
     create.columns().forEach(column -> requireUnreserved(column.name()));
-    return new Sources(create).declared(registered);
+    return new Sources(create, defaults).declared(registered);
   }
 
   /// The source of a stored [#text]. Its key may have a pseudo column's name if a query produced
   /// it.
   static Source restored(Statement.Create create) {
-    return new Sources(create).declared(RegisteredColumns.NONE);
+    return new Sources(create, SourceDefaults.NONE).declared(RegisteredColumns.NONE);
   }
 
   /// The source that a statement with a query creates. Unspecified properties come from the query's
   /// first source.
-  public static Source derived(Statement.Create create, Planner query) {
-    return new Sources(create).derived(query);
+  public static Source derived(Statement.Create create, Planner query, SourceDefaults defaults) {
+    return new Sources(create, defaults).derived(query);
   }
 
   /// A statement that declares the same source, and names no type of CREATE TYPE. It has the
@@ -199,7 +203,7 @@ public final class Sources {
               + " in the WITH clause.");
     }
     List<Column> columns = new ArrayList<>(create.columns().stream().map(this::column).toList());
-    Format value = format("VALUE", KAFKA, flag("WRAP_SINGLE_VALUE"));
+    Format value = valueFormat(KAFKA, columns);
     Format usualKey = value.isDebezium() ? value : KAFKA;
     infer(columns, Place.KEY, format("KEY", usualKey, false), topic, registered);
     infer(columns, Place.VALUE, value, topic, registered);
@@ -252,20 +256,40 @@ public final class Sources {
     List<Column> columns = query.sinkColumns(create.name());
     List<SqlType> keys =
         columns.stream().filter(each -> each.place() == Place.KEY).map(Column::type).toList();
-    Format inherited = query.first().keyFormat().ofResults();
-    if (inherited.name().equals("KAFKA") || (inherited.name().equals("NONE") && !keys.isEmpty())) {
-      boolean plain =
-          keys.size() <= 1
-              && List.of(Simple.INTEGER, Simple.BIGINT, Simple.DOUBLE, Simple.STRING, Simple.BYTES)
-                  .containsAll(keys);
-      inherited = plain ? KAFKA : new Format("JSON", ',', false);
-    }
     return source(
         columns,
-        properties.getOrDefault("KAFKA_TOPIC", create.name()),
-        format("KEY", inherited, keys.size() > 1),
-        format("VALUE", query.first().valueFormat().ofResults(), flag("WRAP_SINGLE_VALUE")),
+        properties.getOrDefault("KAFKA_TOPIC", defaults.topicPrefix() + create.name()),
+        format("KEY", inheritedKeyFormat(query.first(), keys), keys.size() > 1),
+        valueFormat(query.first().valueFormat().ofResults(), columns),
         query.window());
+  }
+
+  private Format inheritedKeyFormat(Source first, List<SqlType> keys) {
+    Format inherited = first.keyFormat().ofResults();
+    if (keys.isEmpty()
+        && keyCount(first.columns()) > 0
+        && create.language().isAtLeast(Language.V3)) {
+      return new Format("NONE", ',', false);
+    } else if (inherited.name().equals("NONE") && !keys.isEmpty()) {
+      String name = Objects.requireNonNullElse(defaults.keyFormat(), KAFKA.name());
+      inherited = new Format(name.strip().toUpperCase(Locale.ROOT), ',', false);
+    }
+    boolean plain =
+        keys.size() <= 1
+            && List.of(Simple.INTEGER, Simple.BIGINT, Simple.DOUBLE, Simple.STRING, Simple.BYTES)
+                .containsAll(keys);
+    return !inherited.name().equals("KAFKA")
+        ? inherited
+        : plain ? KAFKA : new Format("JSON", ',', false);
+  }
+
+  private Format valueFormat(Format otherwise, List<Column> columns) {
+    String wrap = properties.get("WRAP_SINGLE_VALUE");
+    return wrap != null
+        ? format("VALUE", otherwise, (Boolean) Casts.parse(wrap, Simple.BOOLEAN))
+        : defaults.wrapping(
+            format("VALUE", otherwise, true),
+            columns.stream().filter(column -> column.place() == Place.VALUE).count());
   }
 
   private Source source(
@@ -397,10 +421,6 @@ public final class Sources {
       throw SqlRefusal.invalid("TIMESTAMP_FORMAT: " + e.getMessage());
     }
     return new Source.TimestampColumn(column.name(), format);
-  }
-
-  private boolean flag(String key) {
-    return (Boolean) Casts.parse(properties.getOrDefault(key, "true"), Simple.BOOLEAN);
   }
 
   private static long keyCount(List<Column> columns) {

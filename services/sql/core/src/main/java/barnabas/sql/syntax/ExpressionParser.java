@@ -39,6 +39,22 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
       Set.of("TIMESTAMPADD", "TIMESTAMPSUB", "DATEADD", "DATESUB", "TIMEADD", "TIMESUB");
   private static final Set<String> SINCE_V2 = Set.of("ATTR", "MD5", "SUM_LIST");
 
+  /// The aggregates that take ROWTIME if they have no argument.
+  private static final Set<String> TAKING_ROWTIME =
+      Set.of(
+          "ATTR",
+          "AVG",
+          "COLLECT_LIST",
+          "COLLECT_SET",
+          "COUNT_DISTINCT",
+          "EARLIEST_BY_OFFSET",
+          "LATEST_BY_OFFSET",
+          "MAX",
+          "MIN",
+          "STDDEV_SAMP",
+          "STDDEV_SAMPLE",
+          "SUM");
+
   Expression expression() {
     return series(Operator.OR, () -> series(Operator.AND, this::negation));
   }
@@ -176,7 +192,7 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
       return call(name.toUpperCase(Locale.ROOT));
     }
     return tokens.accept(".")
-        ? new Expression.Name(name, tokens.name())
+        ? new Expression.Name(tokens.qualifier(name), tokens.name())
         : new Expression.Name("", name);
   }
 
@@ -257,7 +273,10 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
         throw tokens.expected("an expression");
       }
       return call("COUNT_DISTINCT");
-    } else if (tokens.accept("*", ")")) {
+    } else if (tokens.accept("*", ")")
+        || (TAKING_ROWTIME.contains(function)
+            && tokens.language().isAtLeast(Language.V3)
+            && tokens.accept(")"))) {
       return new Expression.Call(
           function,
           function.equals("COUNT") ? List.of() : List.of(new Expression.Name("", "ROWTIME")));

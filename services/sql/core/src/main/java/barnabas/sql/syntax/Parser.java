@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 public final class Parser {
   private static final Pattern VARIABLE = Pattern.compile("\\$(\\$)?\\{(\\w+)}");
   private static final int STATEMENT_LETTERS_MAX = 512 << 10;
+  private static final long ASSERT_TIMEOUT_MS = 1_000;
 
   private final Tokens tokens;
   private final TypeParser types;
@@ -121,7 +122,7 @@ public final class Parser {
       case "UNSET" -> new Statement.Assign(false, tokens.string(), null);
       case "DEFINE" -> new Statement.Assign(true, tokens.name(), assigned());
       case "UNDEFINE" -> new Statement.Assign(true, tokens.name(), null);
-      case "ASSERT" -> assertTopic();
+      case "ASSERT" -> assertion();
       case "RUN" -> throw SqlRefusal.unsupported("RUN SCRIPT outside of `barnabas sql`");
       case "SPOOL", "WITH" -> throw SqlRefusal.unsupported(verb);
       default -> throw tokens.expected("a statement, such as SELECT, CREATE or SHOW", first);
@@ -262,16 +263,23 @@ public final class Parser {
         topic, fromBeginning, interval, tokens.accept("LIMIT") ? tokens.count() : -1);
   }
 
-  private Statement assertTopic() {
+  private Statement assertion() {
     boolean exists = !tokens.accept("NOT", "EXISTS");
-    if (!tokens.accept("TOPIC")) {
+    if (tokens.accept("TOPIC")) {
+      return new Statement.AssertTopic(tokens.topic(), exists, properties(), timeoutMs());
+    } else if (!tokens.accept("SCHEMA")) {
       throw SqlRefusal.unsupported("ASSERT " + tokens.name());
     }
-    return new Statement.AssertTopic(
-        tokens.topic(),
-        exists,
-        properties(),
-        tokens.accept("TIMEOUT") ? Durations.read(tokens) : 1_000);
+    String subject = tokens.accept("SUBJECT") ? tokens.topic() : null;
+    Integer id = tokens.accept("ID") ? tokens.count() : null;
+    if (subject == null && id == null) {
+      throw tokens.expected("SUBJECT or ID");
+    }
+    return new Statement.AssertSchema(subject, id, exists, timeoutMs());
+  }
+
+  private long timeoutMs() {
+    return tokens.accept("TIMEOUT") ? Durations.read(tokens) : ASSERT_TIMEOUT_MS;
   }
 
   private boolean isTable() {

@@ -1,10 +1,13 @@
 package barnabas.sql.syntax;
 
 import barnabas.sql.syntax.Select.Emit;
+import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +15,33 @@ import org.jspecify.annotations.Nullable;
 record SelectParser(Tokens tokens, ExpressionParser expressions) {
   private static final int JOINS_MAX = 16;
 
+  /// A source's name qualifies its columns even if it has an alias. The aliases follow the select
+  /// list, so such a query is parsed twice.
   Select select() {
+    Runnable rewind = tokens.mark();
+    Select select = clauses();
+    Map<String, String> aliases = aliases(select.sources());
+    if (aliases.isEmpty() || !tokens.language().isAtLeast(Language.V3)) {
+      return select;
+    }
+    rewind.run();
+    tokens.useAliases(aliases);
+    return clauses();
+  }
+
+  /// The aliases by the names that can mean only one source.
+  private static Map<String, String> aliases(List<Select.From> sources) {
+    Map<String, String> aliases = new HashMap<>();
+    for (Select.From from : sources) {
+      if (sources.stream().noneMatch(it -> it.alias().equalsIgnoreCase(from.name()))
+          && sources.stream().filter(it -> it.name().equals(from.name())).count() == 1) {
+        aliases.put(from.name(), from.alias());
+      }
+    }
+    return aliases;
+  }
+
+  private Select clauses() {
     tokens.expect("SELECT");
     boolean distinct = tokens.accept("DISTINCT");
     List<Select.Item> items = tokens.list(this::item);
@@ -49,7 +78,7 @@ record SelectParser(Tokens tokens, ExpressionParser expressions) {
     if (tokens.accept("*")) {
       return new Select.All("");
     } else if (tokens.peek(1).is(".") && tokens.peek(2).is("*")) {
-      var all = new Select.All(tokens.name());
+      var all = new Select.All(tokens.qualifier(tokens.name()));
       tokens.expect(".", "*");
       return all;
     }

@@ -26,7 +26,7 @@ public sealed interface Statement
         Statement.ExplainQuery,
         Statement.Print,
         Statement.Assign,
-        Statement.AssertTopic {
+        Statement.Assertion {
 
   /// CREATE STREAM or TABLE, with columns or with a query.
   record Create(
@@ -40,11 +40,12 @@ public sealed interface Statement
       Language language)
       implements Statement {
 
-    /// @param formats for KEY_FORMAT and VALUE_FORMAT, unless it has these or FORMAT
-    public Create withDefaultFormats(Map<String, String> formats) {
+    /// Sets KEY_FORMAT and VALUE_FORMAT, unless it has these or FORMAT.
+    public Create withDefaultFormats(@Nullable String key, @Nullable String value) {
       Map<String, String> all = new LinkedHashMap<>(properties);
       if (!properties.containsKey("FORMAT")) {
-        formats.forEach(all::putIfAbsent);
+        all.computeIfAbsent("KEY_FORMAT", _ -> key);
+        all.computeIfAbsent("VALUE_FORMAT", _ -> value);
       }
       return new Create(table, readOnly, existing, name, columns, all, query, language);
     }
@@ -128,6 +129,16 @@ public sealed interface Statement
   /// SET and UNSET, or DEFINE and UNDEFINE.
   record Assign(boolean variable, String name, @Nullable String value) implements Statement {}
 
+  /// An ASSERT statement, which waits at most `timeoutMs` for its condition.
+  sealed interface Assertion extends Statement {
+    long timeoutMs();
+  }
+
   record AssertTopic(String topic, boolean exists, Map<String, String> properties, long timeoutMs)
-      implements Statement {}
+      implements Assertion {}
+
+  /// ASSERT SCHEMA, with a subject, an id or both.
+  record AssertSchema(
+      @Nullable String subject, @Nullable Integer id, boolean exists, long timeoutMs)
+      implements Assertion {}
 }

@@ -75,6 +75,7 @@ final class Tokens {
   private int at;
   private int depth;
   private int expansion;
+  private Map<String, String> aliases = Map.of();
 
   Tokens(String text) {
     this(text, Language.NEWEST);
@@ -88,6 +89,28 @@ final class Tokens {
 
   Language language() {
     return language;
+  }
+
+  /// Gives an action that returns to the current position.
+  Runnable mark() {
+    int markedAt = at;
+    int markedDepth = depth;
+    int markedExpansion = expansion;
+    return () -> {
+      at = markedAt;
+      depth = markedDepth;
+      expansion = markedExpansion;
+    };
+  }
+
+  /// @param byName the aliases of the query's sources
+  void useAliases(Map<String, String> byName) {
+    aliases = byName;
+  }
+
+  /// The alias of the source that a name before a dot refers to.
+  String qualifier(String name) {
+    return aliases.getOrDefault(name, name);
   }
 
   Token peek(int ahead) {

@@ -10,6 +10,7 @@ import barnabas.sql.format.Codecs;
 import barnabas.sql.format.Format;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;
+import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +47,27 @@ class LanguageTest {
     assertThat(Sources.parse(RIDES).language()).isEqualTo(Language.V1);
     assertThatThrownBy(() -> Sources.parse("/* language 4 */ " + RIDES))
         .hasMessageContaining("later release");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT ELT(1, ARRAY[f]) FROM s",
+        "SELECT FIELD(k, ARRAY[f]) FROM s",
+        "SELECT k, MAX() FROM s GROUP BY k",
+        "SELECT s.n FROM s x"
+      })
+  void whatEarlierReleasesCannotPlanNeedsTheThirdVersion(String query) {
+    assertThat(Script.job(query, Language.V3).planner().isTable()).isEqualTo(query.contains("BY"));
+    assertThatThrownBy(() -> Script.job(query, Language.V2).planner())
+        .isInstanceOf(SqlRefusal.class);
+  }
+
+  @Test
+  void aReplacementWithoutAKeyKeepsItsKeyFormat() {
+    String query = COPY + " PARTITION BY NULL";
+
+    assertThat(replace(query, query).target().keyFormat().name()).isEqualTo("KAFKA");
   }
 
   @Test

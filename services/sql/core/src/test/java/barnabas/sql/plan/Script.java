@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.engine.Job;
 import barnabas.sql.expression.Source;
+import barnabas.sql.expression.SourceDefaults;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.syntax.Statement;
@@ -52,7 +53,9 @@ final class Script {
     List<Source> sources = new ArrayList<>();
     select.sources().forEach(from -> sources.add(requireNonNull(known.get(from.name()))));
     if (statement instanceof Statement.Create create) {
-      sources.add(Sources.derived(create, new Planner(select, List.copyOf(sources), true)));
+      sources.add(
+          Sources.derived(
+              create, new Planner(select, List.copyOf(sources), true), SourceDefaults.NONE));
     }
     List<String> texts = Jobs.statements(last, language, Map.of(), sources);
     return new Job("Q", texts, statement instanceof Statement.Create, List.of());

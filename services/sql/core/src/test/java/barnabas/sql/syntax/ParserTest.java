@@ -40,6 +40,7 @@ class ParserTest {
       PRINT Order-events.v1 FROM BEGINNING INTERVAL 2 LIMIT 3 ¦ topic=Order-events.v1, fromBeginning=true, interval=2, limit=3
       SET 'auto.offset.reset' = 'earliest' ¦ name=auto.offset.reset, value=earliest
       ASSERT NOT EXISTS TOPIC t TIMEOUT 2 SECONDS ¦ timeoutMs=2000
+      ASSERT SCHEMA SUBJECT 's-value' ID 5 ¦ subject=s-value, id=5, exists=true, timeoutMs=1000
       SELECT * FROM order-events o LIMIT 10 ¦ topic=order-events, alias=O
       SELECT a->*, s.* FROM s ¦ All[source=S]
       SELECT k FROM s WINDOW HOPPING (SIZE 1 HOUR, ADVANCE BY 1 MINUTE, RETENTION 1 DAY, GRACE PERIOD 5 SECONDS) GROUP BY k ¦ sizeMs=3600000, advanceMs=60000, retentionMs=86400000, graceMs=5000
@@ -75,7 +76,8 @@ class ParserTest {
       WITH a AS (SELECT 1) SELECT * FROM a ¦ UNSUPPORTED ¦ WITH
       UPDATE t SET a = 1 ¦ UNSUPPORTED ¦ UPDATE
       ALTER SYSTEM 'a'='b' ¦ UNSUPPORTED ¦ ALTER SYSTEM
-      ASSERT SCHEMA SUBJECT 's' ¦ UNSUPPORTED ¦ ASSERT SCHEMA
+      ASSERT VALUES s (a) VALUES (1) ¦ UNSUPPORTED ¦ ASSERT VALUES
+      ASSERT SCHEMA TIMEOUT 1 SECOND ¦ SYNTAX ¦ SUBJECT or ID
       SELEC 1 ¦ SYNTAX ¦ line 1:1: expected a statement
       SELECT FROM s ¦ SYNTAX ¦ line 1:8: expected an expression, but found FROM
       SELECT 'a FROM s ¦ SYNTAX ¦ not closed

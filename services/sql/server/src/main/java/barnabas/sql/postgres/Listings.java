@@ -48,6 +48,11 @@ final class Listings {
       case Answer.TypeList it -> pairs("name type", it.types());
       case Answer.Asserted it ->
           table("topic exists?", List.of(it), each -> row(each.topic(), each.exists()));
+      case Answer.SchemaAsserted it ->
+          table(
+              "subject id# exists?",
+              List.of(it),
+              each -> row(each.subject(), each.id(), each.exists()));
     };
   }
 

@@ -85,6 +85,16 @@ final class Entities {
       }
       case Answer.Asserted it ->
           object("@type", "assert_topic", "topicName", it.topic(), "exists", it.exists());
+      case Answer.SchemaAsserted it ->
+          object(
+              "@type",
+              "assert_schema",
+              "subject",
+              it.subject(),
+              "id",
+              it.id(),
+              "exists",
+              it.exists());
       case Answer.Rows rows -> {
         rows.cursor().close();
         throw new IllegalStateException("a statement other than a query returned rows");

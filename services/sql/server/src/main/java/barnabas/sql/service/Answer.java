@@ -79,6 +79,10 @@ public sealed interface Answer {
   /// The result of a successful ASSERT TOPIC.
   record Asserted(String topic, boolean exists) implements Answer {}
 
+  /// The result of a successful ASSERT SCHEMA.
+  record SchemaAsserted(@Nullable String subject, @Nullable Integer id, boolean exists)
+      implements Answer {}
+
   /// The description of a stream or table.
   ///
   /// @param statement the statement that created it

@@ -52,10 +52,9 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
                   create.name(),
                   before.source().kind().toLowerCase(Locale.ROOT));
       if (create.existing() == Existing.KEEP) {
+        String usual = Settings.sourceDefaults(session).topicPrefix() + create.name();
         Access.requireExpected(
-            session.caller(),
-            before,
-            create.properties().getOrDefault("KAFKA_TOPIC", create.name()));
+            session.caller(), before, create.properties().getOrDefault("KAFKA_TOPIC", usual));
         return Answer.Done.existing(command, message, catalog.sequence());
       }
       throw SqlRefusal.invalid(message);
@@ -277,7 +276,7 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
             .declare(
                 before == null ? null : before.source(),
                 this::inferredColumns,
-                Settings.defaultFormats(session));
+                Settings.sourceDefaults(session));
     Source source = checked.target();
     session.caller().require(Permission.READ, source.topic());
     if (before == null) {
@@ -300,7 +299,8 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
             .create(
                 sources,
                 before == null ? null : before.source(),
-                replaced == null ? null : replaced.parsed());
+                replaced == null ? null : replaced.parsed(),
+                Settings.sourceDefaults(session));
     Source sink = checked.target();
     String name = sink.name().toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9_]", "_");
     String id =

@@ -7,20 +7,15 @@ import barnabas.sql.plan.Sources;
 import barnabas.sql.service.Caller.Permission;
 import barnabas.sql.service.Catalog.QueryEntry;
 import barnabas.sql.service.Catalog.SourceEntry;
-import barnabas.sql.syntax.Durations;
 import barnabas.sql.syntax.Statement;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Executes SHOW, DESCRIBE and ASSERT. A caller sees only objects on topics that it may describe.
+/// Executes SHOW and DESCRIBE. A caller sees only objects on topics that it may describe.
 record Listings(
     Catalog catalog,
     Topics topics,
@@ -28,8 +23,6 @@ record Listings(
     ClientQueries clients,
     Views views,
     Session session) {
-  private static final long ASSERT_PAUSE_NANOS = 50_000_000;
-  private static final long ASSERT_MS_MAX = 300_000;
 
   Answer show(Statement.Show show) {
     return switch (show.what()) {
@@ -77,40 +70,6 @@ record Listings(
                 SqlRefusal.unknown(
                     SqlRefusal.Missing.OTHER,
                     "Query with id:" + id + " does not exist. SHOW QUERIES lists them."));
-  }
-
-  Answer assertTopic(Statement.AssertTopic wanted) {
-    session.caller().require(Permission.DESCRIBE, wanted.topic());
-    if (!Set.of("PARTITIONS", "REPLICAS").containsAll(wanted.properties().keySet())
-        || wanted.timeoutMs() > ASSERT_MS_MAX) {
-      throw SqlRefusal.invalid(
-          "ASSERT TOPIC supports only PARTITIONS and REPLICAS, and waits at most "
-              + Durations.text(ASSERT_MS_MAX)
-              + ".");
-    }
-    long endNanos = System.nanoTime() + wanted.timeoutMs() * 1_000_000;
-    while (true) {
-      Topics.Topic topic = topics.find(wanted.topic());
-      Map<String, String> found =
-          topic == null
-              ? Map.of()
-              : Map.of(
-                  "PARTITIONS",
-                  Integer.toString(topic.replicas().size()),
-                  "REPLICAS",
-                  topic.replicas().getFirst().toString());
-      if (wanted.exists()
-          ? topic != null && found.entrySet().containsAll(wanted.properties().entrySet())
-          : topic == null) {
-        return new Answer.Asserted(wanted.topic(), wanted.exists());
-      } else if (System.nanoTime() - endNanos >= 0) {
-        throw topic == null
-            ? Topics.missing(wanted.topic())
-            : SqlRefusal.invalid(
-                "The topic '" + wanted.topic() + "' exists, with " + new TreeMap<>(found) + ".");
-      }
-      LockSupport.parkNanos(ASSERT_PAUSE_NANOS);
-    }
   }
 
   private Answer sources(Statement.Show show) {

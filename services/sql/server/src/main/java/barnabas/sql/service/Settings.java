@@ -1,6 +1,7 @@
 package barnabas.sql.service;
 
 import barnabas.sql.expression.Source;
+import barnabas.sql.expression.SourceDefaults;
 import barnabas.sql.plan.Position;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Statement;
@@ -34,11 +35,14 @@ public final class Settings {
   private static final String RESET = "auto.offset.reset";
   private static final String SUBSTITUTION = "ksql.variable.substitution.enable";
 
-  /// The settings for default formats, and the properties that they stand in for.
-  private static final Map<String, String> FORMATS =
-      Map.of(
-          "ksql.persistence.default.format.key", "KEY_FORMAT",
-          "ksql.persistence.default.format.value", "VALUE_FORMAT");
+  private static final String KEY_FORMAT = "ksql.persistence.default.format.key";
+  private static final String VALUE_FORMAT = "ksql.persistence.default.format.value";
+  private static final String WRAP = "ksql.persistence.wrap.single.values";
+  private static final String TOPIC_PREFIX = "ksql.output.topic.name.prefix";
+
+  /// The keys of [SourceDefaults]. A system property applies to sessions that don't set one.
+  private static final List<String> DEFAULTS =
+      List.of(KEY_FORMAT, VALUE_FORMAT, WRAP, TOPIC_PREFIX);
 
   /// ksqlDB's own keys that only tune it, or ask for what Barnabas always does.
   private static final Pattern HARMLESS_OF_KSQL =
@@ -68,7 +72,7 @@ public final class Settings {
     Pattern harmless = plain.startsWith("ksql.") ? HARMLESS_OF_KSQL : HARMLESS_OF_KAFKA;
     if (!plain.equals(RESET)
         && !plain.equals(SUBSTITUTION)
-        && !FORMATS.containsKey(plain)
+        && !DEFAULTS.contains(plain)
         && !harmless.matcher(plain).matches()) {
       throw SqlRefusal.unsupported("The property '" + key + "'");
     }
@@ -78,8 +82,9 @@ public final class Settings {
     check(key);
     if (plain(key).equals(RESET) && !value.matches("(?i)earliest|latest")) {
       throw SqlRefusal.invalid(RESET + " must be 'earliest' or 'latest', not '" + value + "'.");
-    } else if (plain(key).equals(SUBSTITUTION) && !value.matches("(?i)true|false")) {
-      throw SqlRefusal.invalid(SUBSTITUTION + " must be 'true' or 'false', not '" + value + "'.");
+    } else if (List.of(SUBSTITUTION, WRAP).contains(plain(key))
+        && !value.matches("(?i)true|false")) {
+      throw SqlRefusal.invalid(plain(key) + " must be 'true' or 'false', not '" + value + "'.");
     } else if (plain(key).equals(TIMEOUT) && !value.matches("[1-9]\\d{0,11}")) {
       throw SqlRefusal.invalid(TIMEOUT + " needs a number above 0, not '" + value + "'.");
     }
@@ -108,21 +113,22 @@ public final class Settings {
     return off ? statement : Parser.substitute(statement, session.variables());
   }
 
-  /// KEY_FORMAT and VALUE_FORMAT for a CREATE without them: from the session, or else from the
-  /// server's system properties.
-  static Map<String, String> defaultFormats(Session session) {
-    Map<String, String> formats = new TreeMap<>();
-    FORMATS.forEach(
-        (key, property) -> formats.compute(property, (_, _) -> System.getProperty(key)));
-    session
-        .properties()
-        .forEach(
-            (key, value) -> {
-              if (FORMATS.get(plain(key)) instanceof String property) {
-                formats.put(property, value);
-              }
-            });
-    return formats;
+  static SourceDefaults sourceDefaults(Session session) {
+    Map<String, String> all = withServerDefaults(session);
+    String wrap = all.getOrDefault(WRAP, "true");
+    check(WRAP, wrap);
+    return new SourceDefaults(
+        all.get(KEY_FORMAT),
+        all.get(VALUE_FORMAT),
+        Boolean.parseBoolean(wrap),
+        all.getOrDefault(TOPIC_PREFIX, ""));
+  }
+
+  private static Map<String, String> withServerDefaults(Session session) {
+    Map<String, String> all = new TreeMap<>();
+    DEFAULTS.forEach(key -> all.computeIfAbsent(key, System::getProperty));
+    session.properties().forEach((key, value) -> all.put(plain(key), value));
+    return all;
   }
 
   /// `earliest`, `latest`, or empty if it is not set.
@@ -158,8 +164,8 @@ public final class Settings {
   }
 
   static Answer.PropertyList list(Session session) {
-    Map<String, String> all = new TreeMap<>(Map.of(RESET, "latest"));
-    session.properties().forEach((key, value) -> all.put(plain(key), value));
+    Map<String, String> all = withServerDefaults(session);
+    all.putIfAbsent(RESET, "latest");
     all.put("processing.guarantee", "exactly_once_v2");
     return new Answer.PropertyList(
         all,

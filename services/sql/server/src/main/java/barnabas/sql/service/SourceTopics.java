@@ -85,7 +85,9 @@ record SourceTopics(Topics topics, Caller caller) {
         !source.table() ? "delete" : source.window() == null ? "compact" : "compact,delete";
     configs.put("cleanup.policy", properties.getOrDefault("CLEANUP_POLICY", policy));
     if (properties.containsKey("RETENTION_MS")) {
-      configs.put("retention.ms", properties.get("RETENTION_MS"));
+      String given = properties.get("RETENTION_MS");
+      boolean shorter = given.matches("\\d{1,18}") && Long.parseLong(given) < windowRetentionMs;
+      configs.put("retention.ms", shorter ? Long.toString(windowRetentionMs) : given);
     } else if (windowRetentionMs >= 0) {
       configs.put("retention.ms", Long.toString(windowRetentionMs));
     } else if (like != null && !policy.equals("compact")) {

@@ -155,7 +155,7 @@ public final class SqlService implements Sql, AutoCloseable {
           Statement.DescribeFunction _,
           Statement.Explain _,
           Statement.ExplainQuery _,
-          Statement.AssertTopic _ ->
+          Statement.Assertion _ ->
           Effect.DESCRIBE;
       case Statement.Create _,
           Statement.InsertSelect _,
@@ -196,7 +196,7 @@ public final class SqlService implements Sql, AutoCloseable {
           new Answer.Explained(
               explain(explain.statement(), text.replaceFirst("(?i)^EXPLAIN\\s*", ""), session));
       case Statement.ExplainQuery explain -> listings.explain(explain.id());
-      case Statement.AssertTopic wanted -> listings.assertTopic(wanted);
+      case Statement.Assertion wanted -> new Assertions(topics, session.caller()).execute(wanted);
       case Statement.Create create -> {
         Answer done = change(() -> changes.create(create));
         atDefinition.run();

@@ -96,6 +96,31 @@ record Subjects(Registry registry, Caller caller) implements RegisteredColumns {
     return warnings;
   }
 
+  /// Whether a subject that is not deleted has a schema. Without a subject, only those count that
+  /// the caller may describe.
+  ///
+  /// @param id null for any schema of the subject
+  boolean has(@Nullable String subject, @Nullable Integer id) {
+    if (subject == null) {
+      return registry
+          .call(client -> found(client, "/schemas/ids/" + id + "/subjects"))
+          .valueStream()
+          .anyMatch(it -> caller.may(Permission.DESCRIBE, topicOf(it.asText())));
+    }
+    require(Permission.DESCRIBE, subject);
+    return registry.call(
+        client ->
+            found(client, path(subject) + "/versions")
+                .valueStream()
+                .anyMatch(
+                    version ->
+                        id == null
+                            || id
+                                == found(client, path(subject) + "/versions/" + version.asInt())
+                                    .path("id")
+                                    .asInt(-1)));
+  }
+
   /// The schema that an id names.
   ///
   /// @throws SqlRefusal INVALID alike if there is none, and if the caller may not read it

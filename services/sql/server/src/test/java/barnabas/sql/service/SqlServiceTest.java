@@ -330,6 +330,7 @@ class SqlServiceTest {
             "DESCRIBE orders",
             "EXPLAIN SELECT * FROM orders",
             "ASSERT TOPIC orders",
+            "ASSERT SCHEMA SUBJECT 'orders-value'",
             "INSERT INTO orders VALUES ('a', 1)",
             "CREATE STREAM mine AS SELECT * FROM orders",
             ORDERS.replace("STREAM orders", "STREAM mine"),
@@ -434,7 +435,7 @@ class SqlServiceTest {
     return rows;
   }
 
-  private record User(String principal, BiPredicate<Permission, String> rights) implements Caller {
+  record User(String principal, BiPredicate<Permission, String> rights) implements Caller {
     @Override
     public boolean may(Permission right, String topic) {
       return rights.test(right, topic);
