@@ -12,13 +12,14 @@
   <artifactId>compat</artifactId>
   <description>Compatibility tests with other projects' clients, and tests of the packages</description>
   <properties>
-    <!-- Tests with these tags need large downloads and take minutes: ./check TAG runs them. -->
-    <excludedGroups>connectors,serializers,sql</excludedGroups>
+    <!-- Tests with these tags need large downloads and take minutes: ./check TAG or ./check clients TAG runs them. -->
+    <excludedGroups>connectors,serializers,sql,postgres</excludedGroups>
   </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version><scope>test</scope></dependency>
+    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version><scope>test</scope></dependency>
     <dependency>
       <!-- Only for the build order: its jar duplicates the classes of other modules. -->
       <groupId>dev.barnabas</groupId><artifactId>testkit</artifactId><version>${project.version}</version>

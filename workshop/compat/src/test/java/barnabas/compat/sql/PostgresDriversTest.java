@@ -1,0 +1,65 @@
+package barnabas.compat.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Program;
+import barnabas.compat.harness.Suite.Preparation;
+import barnabas.compat.harness.Suites;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/// Runs the suites of psycopg and node-postgres. [PostgresJdbcTest] is that of pgJDBC.
+@Tag("postgres")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PostgresDriversTest {
+  private final DriverServer server = new DriverServer();
+
+  PostgresDriversTest() throws IOException {}
+
+  @AfterAll
+  void stop() {
+    server.close();
+  }
+
+  @Test
+  void theSuiteOfPsycopgPasses() {
+    Path home = BuiltBroker.TARGET.resolve("psycopg").toAbsolutePath();
+    Path python = home.resolve("bin/python");
+    List<String> create =
+        List.of(
+            "micromamba",
+            "create",
+            "-qy",
+            "-c",
+            "conda-forge",
+            "-p",
+            home.toString(),
+            "psycopg=3.3.3",
+            "psycopg-pool=3.3.0",
+            "libpq=18.6");
+    new Preparation(python, create).prepare();
+
+    Program.Ended ended =
+        server.run(Suites.CLIENTS.resolve("psycopg"), python.toString(), "-B", "test_psycopg.py");
+
+    assertThat(ended.code()).as("%s", ended.output()).isZero();
+    assertThat(ended.output()).containsPattern("Ran [1-9]\\d* tests");
+  }
+
+  @Test
+  void theSuiteOfNodePostgresPasses() {
+    Path folder = Suites.CLIENTS.resolve("node-postgres");
+    Suites.packages(folder, "pg").prepare();
+
+    Program.Ended ended = server.run(folder, "node", "--test-reporter=spec", "suite.mjs");
+
+    assertThat(ended.code()).as("%s", ended.output()).isZero();
+    assertThat(ended.output()).containsPattern("pass [1-9]");
+  }
+}
