@@ -22,7 +22,7 @@ final class Catalogue {
           pg_am pg_attrdef pg_collation pg_constraint pg_depend pg_description pg_enum pg_extension
           pg_foreign_table pg_index pg_indexes pg_inherits pg_matviews pg_partitioned_table
           pg_policy pg_publication pg_publication_namespace pg_publication_rel pg_range pg_rewrite
-          pg_sequence pg_shdescription pg_statistic_ext pg_trigger pg_views pg_opclass
+          pg_sequence pg_shdescription pg_statistic_ext pg_trigger pg_views pg_opclass pg_proc
           information_schema.key_column_usage information_schema.referential_constraints
           information_schema.table_constraints information_schema.views\
           """
@@ -34,12 +34,14 @@ final class Catalogue {
   private static final int OIDS = 1 << 30;
 
   private final Settings settings;
+  private final List<String> cursors;
   private final Supplier<List<Source>> visible;
   private final Map<Relation, List<List<@Nullable Object>>> filled = new EnumMap<>(Relation.class);
   private @Nullable Map<Long, Source> sources;
 
-  Catalogue(Settings settings, Supplier<List<Source>> visible) {
+  Catalogue(Settings settings, List<String> cursors, Supplier<List<Source>> visible) {
     this.settings = settings;
+    this.cursors = cursors;
     this.visible = visible;
   }
 
@@ -102,6 +104,7 @@ final class Catalogue {
       case PG_DATABASE -> out.add(database);
       case PG_TABLESPACE -> out.add("pg_default");
       case PG_SETTINGS -> settings.all().forEach((name, value) -> out.add(name, value));
+      case PG_CURSORS -> cursors.forEach(name -> out.add(name));
       case PG_TYPE -> {
         for (PgType type : PgType.values()) {
           String name = type.shortName();

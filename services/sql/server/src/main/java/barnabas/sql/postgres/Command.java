@@ -33,15 +33,16 @@ sealed interface Command {
       }
       case "declare" -> declare(in, statement);
       case "fetch" -> fetch(in);
+      case "move" -> new Move(fetch(in));
       case "close" -> new Close(nameOrAll(in));
       case "insert", "update", "delete", "merge", "truncate", "create", "alter", "drop" ->
           throw PostgresError.readOnly();
-      case "copy", "listen", "notify", "prepare", "execute", "move", "call", "do", "lock" ->
+      case "copy", "listen", "notify", "prepare", "execute", "call", "do", "lock" ->
           throw new PostgresError(PostgresError.UNSUPPORTED, tag + " is not supported.");
       default ->
           Catalogue.isAskedBy(all)
               ? new OfCatalogue(CatalogueParser.parse(all))
-              : new Dialect(statement);
+              : new Dialect(ArrayLiterals.withLists(statement, all));
     };
   }
 
@@ -121,7 +122,7 @@ sealed interface Command {
     return new Declare(name, statement.substring(in.peek().start()), hold);
   }
 
-  private static Command fetch(Tokens in) {
+  private static Fetch fetch(Tokens in) {
     in.takeAny("forward", "next");
     long count = in.take("all") ? Long.MAX_VALUE : 1;
     if (in.peek().kind() == Token.Kind.NUMBER && in.peek().text().matches("[1-9]\\d{0,17}")) {
@@ -181,6 +182,9 @@ sealed interface Command {
   record Declare(String name, String query, boolean hold) implements Command {}
 
   record Fetch(String name, long count) implements Command {}
+
+  /// MOVE, which skips the rows of a FETCH.
+  record Move(Fetch skipped) implements Command {}
 
   /// CLOSE of a cursor.
   ///

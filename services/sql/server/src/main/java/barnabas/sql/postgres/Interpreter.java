@@ -137,6 +137,8 @@ final class Interpreter {
       case Command.DiscardAll _ -> discard();
       case Command.Deallocate it -> deallocate(it.name());
       case Command.Declare declare -> declare(declare);
+      case Command.Move(Command.Fetch(String name, long count)) ->
+          "MOVE " + sender.skip(cursor(name), count);
       case Command.Close it -> close(it.name());
       case Command.Dialect(String statement) -> {
         queries.changeSession(statement);

@@ -76,12 +76,13 @@ final class Literals {
       // A parameter compared with ROWTIME is inferred as a number, but may be a time.
       case NUMERIC -> plain.matches("\\d{4}-.*") ? string(plain) : decimal(plain);
       case BYTEA -> "TO_BYTES('" + Base64.getEncoder().encodeToString(hex(plain)) + "', 'base64')";
-      // JDBC puts a zone after dates and times.
-      case DATE -> cast(plain.replaceFirst(" [+-][\\d:]+$", ""), Simple.DATE);
+      // JDBC puts a zone after dates and times, and node-postgres a local time after a date.
+      case DATE -> cast(plain.replaceFirst("[ T][\\d:.+Z -]+$", ""), Simple.DATE);
       case TIME -> cast(plain.replaceFirst("[+-][\\d:]+$", ""), Simple.TIME);
       case TIMESTAMP, TIMESTAMPTZ ->
           "TIMESTAMP " + string(Values.text(Casts.parse(plain, Simple.TIMESTAMP), Simple.STRING));
-      case NAME, TEXT, JSON, UNKNOWN, BPCHAR, VARCHAR, UUID -> string(text);
+      case UUID -> string(uuid(plain));
+      case NAME, TEXT, JSON, UNKNOWN, BPCHAR, VARCHAR -> string(text);
     };
   }
 
@@ -164,6 +165,12 @@ final class Literals {
       case "0", "off" -> false;
       default -> (Boolean) Casts.parse(text, Simple.BOOLEAN);
     };
+  }
+
+  /// The usual form. psycopg omits the hyphens.
+  private static String uuid(String text) {
+    ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(text.replaceAll("[-{}]", "")));
+    return toText(PgType.UUID, bytes);
   }
 
   private static byte[] hex(String text) {

@@ -8,31 +8,34 @@ import org.jspecify.annotations.Nullable;
 
 /// The PostgreSQL types of results and parameters.
 enum PgType {
-  BOOL(16, 1, "boolean"),
-  BYTEA(17, -1, "bytea"),
-  NAME(19, 64, "name"),
-  INT8(20, 8, "bigint"),
-  INT2(21, 2, "smallint"),
-  INT4(23, 4, "integer"),
-  TEXT(25, -1, "text"),
-  OID(26, 4, "oid"),
-  JSON(114, -1, "json"),
-  FLOAT4(700, 4, "real"),
-  FLOAT8(701, 8, "double precision"),
-  UNKNOWN(705, -2, "unknown"),
-  BPCHAR(1042, -1, "character"),
-  VARCHAR(1043, -1, "character varying"),
-  DATE(1082, 4, "date"),
-  TIME(1083, 8, "time without time zone"),
-  TIMESTAMP(1114, 8, "timestamp without time zone"),
-  TIMESTAMPTZ(1184, 8, "timestamp with time zone"),
-  NUMERIC(1700, -1, "numeric"),
-  UUID(2950, 16, "uuid");
+  BOOL(16, 1000, 1, "boolean"),
+  BYTEA(17, 1001, -1, "bytea"),
+  NAME(19, 1003, 64, "name"),
+  INT8(20, 1016, 8, "bigint"),
+  INT2(21, 1005, 2, "smallint"),
+  INT4(23, 1007, 4, "integer"),
+  TEXT(25, 1009, -1, "text"),
+  OID(26, 1028, 4, "oid"),
+  JSON(114, 199, -1, "json"),
+  FLOAT4(700, 1021, 4, "real"),
+  FLOAT8(701, 1022, 8, "double precision"),
+  UNKNOWN(705, -1, -2, "unknown"),
+  BPCHAR(1042, 1014, -1, "character"),
+  VARCHAR(1043, 1015, -1, "character varying"),
+  DATE(1082, 1182, 4, "date"),
+  TIME(1083, 1183, 8, "time without time zone"),
+  TIMESTAMP(1114, 1115, 8, "timestamp without time zone"),
+  TIMESTAMPTZ(1184, 1185, 8, "timestamp with time zone"),
+  NUMERIC(1700, 1231, -1, "numeric"),
+  UUID(2950, 2951, 16, "uuid");
 
   /// PostgreSQL adds the size of a length to each modifier.
   private static final int MODIFIER_BASE = 4;
 
   final int oid;
+
+  /// Of an array of this type; -1 if there is none.
+  final int arrayOid;
 
   /// Negative if it varies.
   final int bytes;
@@ -40,8 +43,9 @@ enum PgType {
   /// As the SQL standard calls it.
   final String title;
 
-  PgType(int oid, int bytes, String title) {
+  PgType(int oid, int arrayOid, int bytes, String title) {
     this.oid = oid;
+    this.arrayOid = arrayOid;
     this.bytes = bytes;
     this.title = title;
   }
@@ -76,6 +80,14 @@ enum PgType {
 
   static @Nullable PgType withOid(long oid) {
     return Stream.of(values()).filter(type -> type.oid == oid).findFirst().orElse(null);
+  }
+
+  /// The type of an array's elements; null if the OID is not that of a known array.
+  static @Nullable PgType withArrayOid(int oid) {
+    return Stream.of(values())
+        .filter(type -> oid > 0 && type.arrayOid == oid)
+        .findFirst()
+        .orElse(null);
   }
 
   /// @param name in lower case

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs a session's read-only statements. Owned by the connection's thread.
 ///
 /// @param process the process id by which the client knows its session
-record Queries(Sql sql, Session session, Settings settings, int process) {
+record Queries(Sql sql, Session session, Settings settings, SessionObjects workspace, int process) {
 
   /// Null for a command without rows, which is not run.
   @Nullable Rows open(Command command) {
@@ -69,7 +69,7 @@ record Queries(Sql sql, Session session, Settings settings, int process) {
   }
 
   private CatalogueRun catalogue() {
-    var catalogue = new Catalogue(settings, this::sources);
+    var catalogue = new Catalogue(settings, workspace.cursorNames(), this::sources);
     return new CatalogueRun(
         catalogue, new CatalogueFunctions(catalogue, settings, sql.info().release(), process));
   }

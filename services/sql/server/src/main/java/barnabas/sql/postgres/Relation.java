@@ -44,6 +44,7 @@ enum Relation {
       """),
   PG_TABLESPACE("spcname oid#=1663 spcowner#=10"),
   PG_SETTINGS("name setting"),
+  PG_CURSORS("name is_scrollable?=f"),
   PG_TABLES(
       """
       tablename tableowner schemaname=public tablespace= hasindexes?=f hasrules?=f hastriggers?=f

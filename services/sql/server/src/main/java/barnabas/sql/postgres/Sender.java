@@ -52,6 +52,15 @@ final class Sender {
 
   /// @return how many were sent; fewer than `rowsMax` only at the end
   long send(Rows rows, List<Field> columns, Formats formats, long rowsMax) throws IOException {
+    return read(rows, rowsMax, row -> wire.replies().row(columns, row.values(), formats));
+  }
+
+  /// Like [#send], but sends only the problems.
+  long skip(Rows rows, long rowsMax) throws IOException {
+    return read(rows, rowsMax, _ -> {});
+  }
+
+  private long read(Rows rows, long rowsMax, RowAction action) throws IOException {
     long count = 0;
     while (count < rowsMax && !rows.hasEnded()) {
       try {
@@ -66,7 +75,7 @@ final class Sender {
         result = rows.next(CHECK_EVERY);
       }
       if (result instanceof Result.Row row) {
-        wire.replies().row(columns, row.values(), formats);
+        action.accept(row);
         count++;
       } else if (result instanceof Result.Problem problem) {
         wire.replies().warning(problem.toString());
@@ -79,5 +88,9 @@ final class Sender {
       wire.replies().warning(hidden + " more records had problems.");
     }
     return count;
+  }
+
+  private interface RowAction {
+    void accept(Result.Row row) throws IOException;
   }
 }

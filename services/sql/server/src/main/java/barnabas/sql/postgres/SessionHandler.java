@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Handles a session's messages after authentication, following the chapter "Message Flow" of
 /// PostgreSQL's manual. Owned by the connection's thread, except for [#cancel].
@@ -38,7 +39,11 @@ final class SessionHandler implements AutoCloseable {
     this.sender = new Sender(wire, settings);
     var queries =
         new Queries(
-            sql, new Session(login.caller(), sender::checkCancelled), settings, key.process());
+            sql,
+            new Session(login.caller(), sender::checkCancelled),
+            settings,
+            workspace,
+            key.process());
     this.interpreter = new Interpreter(queries, settings, workspace, sender, replies);
   }
 
@@ -106,7 +111,7 @@ final class SessionHandler implements AutoCloseable {
     }
     for (String statement : statements) {
       sender.beginStatement();
-      Command command = Command.of(new Prepared(statement, List.of()).bound(List.of()));
+      Command command = Command.of(new Prepared(statement, List.of(), Set.of()).bound(List.of()));
       try (var portal = new Portal(command, Formats.TEXT, null, false)) {
         List<Field> columns = interpreter.start(portal);
         if (columns != null) {
@@ -142,13 +147,13 @@ final class SessionHandler implements AutoCloseable {
               .formatted(count, statement.oids().size()));
     }
     List<String> literals = new ArrayList<>();
+    int letters = 0;
     for (int i = 0; i < count; i++) {
       int length = body.integer();
       literals.add(
-          Literals.of(
-              statement.oids().get(i),
-              length == -1 ? null : body.bytes(length),
-              formats.isBinary(i)));
+          statement.literal(i, length == -1 ? null : body.bytes(length), formats.isBinary(i)));
+      letters += literals.getLast().length();
+      Prepared.requireBounded(letters);
     }
     Command command = Command.of(statement.bound(literals));
     workspace.open(
@@ -163,7 +168,7 @@ final class SessionHandler implements AutoCloseable {
       if (columns != null) {
         workspace.promise(name, columns);
       }
-      replies.parameters(statement.oids());
+      replies.parameters(statement.described());
       replies.columns(columns, Formats.TEXT);
     } else {
       Portal portal = workspace.portal(name);

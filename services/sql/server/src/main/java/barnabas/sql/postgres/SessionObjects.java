@@ -87,6 +87,10 @@ final class SessionObjects {
     return portal;
   }
 
+  List<String> cursorNames() {
+    return portals.keySet().stream().filter(name -> !name.isEmpty()).sorted().toList();
+  }
+
   void close(String name) {
     Portal portal = portals.remove(name);
     if (portal != null) {

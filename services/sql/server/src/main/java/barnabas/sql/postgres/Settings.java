@@ -64,6 +64,8 @@ final class Settings {
           """);
 
   private static final Pattern DURATION = Pattern.compile("(\\d{1,10}) ?(ms|s|min|h|d|)");
+  private static final Pattern SWITCH =
+      Pattern.compile("(?:^|\\s)(?:-c\\s*+|--)([\\w-]++)=((?:[^\\s\\\\]++|\\\\.)*+)");
   private static final int COUNT_MAX = 128;
   private static final int LETTERS_MAX = 1_024;
 
@@ -81,7 +83,9 @@ final class Settings {
     this.database = named.isEmpty() ? user : named;
     values.putAll(FIXED);
     values.put("session_authorization", user);
-    options.forEach(
+    Map<String, String> given = switches(options.getOrDefault("options", ""));
+    given.putAll(options);
+    given.forEach(
         (name, value) -> {
           if (FREE.containsKey(name)) {
             check(name, value);
@@ -168,6 +172,19 @@ final class Settings {
     } else if (name.equalsIgnoreCase("statement_timeout") && millis(value) < 0) {
       throw new PostgresError("22023", "\"" + value + "\" is not a valid duration.");
     }
+  }
+
+  /// The settings in the startup option `options`: `-c name=value` or `--name=value`, where a
+  /// backslash escapes a space.
+  private static Map<String, String> switches(String text) {
+    Map<String, String> found = copy(Map.of());
+    SWITCH
+        .matcher(text)
+        .results()
+        .forEach(
+            it ->
+                found.put(it.group(1).replace('-', '_'), it.group(2).replaceAll("\\\\(.)", "$1")));
+    return found;
   }
 
   /// -1 if it is no duration.

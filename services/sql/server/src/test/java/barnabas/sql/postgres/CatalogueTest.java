@@ -19,7 +19,12 @@ import org.junit.jupiter.api.Test;
 final class CatalogueTest {
   private final ScriptedSql sql = new ScriptedSql();
   private final Queries queries =
-      new Queries(sql, new Session(sql), new Settings("ann", Map.of("database", "shop")), 7);
+      new Queries(
+          sql,
+          new Session(sql),
+          new Settings("ann", Map.of("database", "shop")),
+          new SessionObjects(),
+          7);
 
   @Test
   void theSessionIsDescribed() {
