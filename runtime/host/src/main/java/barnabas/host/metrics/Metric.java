@@ -211,6 +211,7 @@ enum Metric {
   CONNECT_DEAD_LETTERS(METER_GAUGE, "connector", "Records in a sink's dead-letter topic."),
   SQL_SERVER_UP(METER_GAUGE, "Whether the SQL server runs: 1 or 0; only where it should."),
   SQL_SERVER_RESTARTS(METER_COUNTER, "Unexpected exits of the SQL server."),
+  SQL_SERVER_LEADER(METER_GAUGE, "Whether this SQL server runs the persistent queries: 1 or 0."),
   SQL_QUERY_STATE(METER_GAUGE, "query state", "A persistent query in that state: 1."),
   SQL_QUERY_ROWS(METER_COUNTER, "query", "Rows that a persistent query has written."),
   SQL_QUERY_PROBLEMS(
