@@ -1,5 +1,6 @@
-/// Compares the persistent queries of SQL with the same topologies in Kafka Streams. Start at
-/// [SqlBench].
+/// Compares the persistent queries of SQL with the same topologies in Kafka Streams.
+///
+/// Start with [SqlBench].
 @NullMarked
 package barnabas.bench.sql;
 
