@@ -22,15 +22,27 @@ import org.apache.avro.util.internal.Accessor;
 import org.jspecify.annotations.Nullable;
 
 /// Converts JSON to a generic datum. It accepts Avro's JSON encoding and that of [DatumToJson].
-///
-/// @param budget counts values, also those of union branches that turn out not to match
-/// @param inDefault whether the JSON is a field's default, where a string is never a number
-record JsonToDatum(Budget budget, boolean inDefault) {
+/// Owned by one call of [#convert].
+final class JsonToDatum {
   private static final Set<String> NON_FINITE = Set.of("NaN", "Infinity", "-Infinity");
   private static final Pattern NUMBER = Pattern.compile("-?\\d{1,900}(\\.\\d{1,900})?");
 
   /// A mismatch costs as much time as this many values.
   private static final int MISMATCH_COST = 10;
+
+  /// Counts values, also those of union branches that turn out not to match.
+  private final Budget budget;
+
+  /// Whether the JSON is a field's default, where a string is never a number.
+  private final boolean inDefault;
+
+  /// The coarsest rounding so far, within the union branch that is being tried.
+  private Rounding rounding = Rounding.NONE;
+
+  private JsonToDatum(Budget budget, boolean inDefault) {
+    this.budget = budget;
+    this.inDefault = inDefault;
+  }
 
   static @Nullable Object convert(Schema schema, JsonNode json) {
     try {
@@ -62,8 +74,16 @@ record JsonToDatum(Budget budget, boolean inDefault) {
         yield (int) number;
       }
       case LONG -> integer(schema, json);
-      case FLOAT -> Float.parseFloat(fraction(json, Float.isFinite(json.floatValue())));
-      case DOUBLE -> Double.parseDouble(fraction(json, Double.isFinite(json.doubleValue())));
+      case FLOAT -> {
+        float number = Float.parseFloat(fraction(json, Float.isFinite(json.floatValue())));
+        noteRounding(json, number, Rounding.TO_FLOAT);
+        yield number;
+      }
+      case DOUBLE -> {
+        double number = Double.parseDouble(fraction(json, Double.isFinite(json.doubleValue())));
+        noteRounding(json, number, Rounding.TO_DOUBLE);
+        yield number;
+      }
       case STRING -> expect(json.isTextual(), "a string", json).textValue();
       case ENUM -> {
         if (!json.isTextual() || !schema.hasEnumSymbol(json.textValue())) {
@@ -134,8 +154,10 @@ record JsonToDatum(Budget budget, boolean inDefault) {
   }
 
   /// Tries the branch that the value names, then the branches of the value's kind, then the others.
+  /// Unless the named branch matches, it takes the first of those that round the value least.
   private @Nullable Object union(Schema union, JsonNode json, int depth) {
     record Candidate(Schema branch, JsonNode json) {}
+    record Match(@Nullable Object datum, Rounding rounding) {}
     budget.spend(union.getTypes().size() / 4);
     List<Candidate> candidates = new ArrayList<>();
     Schema named = inDefault ? null : namedBranch(union, json);
@@ -147,19 +169,56 @@ record JsonToDatum(Budget budget, boolean inDefault) {
         .sorted(Comparator.comparing(each -> !inDefault && !hasKindOf(each, json)))
         .forEach(branch -> candidates.add(new Candidate(branch, json)));
     InvalidPayloadException first = null;
+    Match best = null;
+    Rounding outside = rounding;
     for (Candidate candidate : candidates) {
+      if (best != null && !mayHoldExactly(candidate.branch, json)) {
+        continue;
+      }
+      rounding = Rounding.NONE;
       try {
-        return value(candidate.branch, candidate.json, depth);
+        Object datum = value(candidate.branch, candidate.json, depth);
+        if (best == null || rounding.compareTo(best.rounding) < 0) {
+          best = new Match(datum, rounding);
+        }
+        if (rounding == Rounding.NONE || (named != null && first == null)) {
+          break;
+        }
       } catch (InvalidPayloadException e) {
         budget.spend(MISMATCH_COST);
         first = first == null ? e : first;
       }
+    }
+    if (best != null) {
+      rounding = outside.coarser(best.rounding);
+      return best.datum;
     }
     long plausible = candidates.stream().filter(each -> hasKindOf(each.branch, json)).count();
     if (first != null && (named != null || plausible == 1 || candidates.size() == 1)) {
       throw first;
     }
     throw mismatch("one of " + union.getTypes().stream().map(Schema::getName).toList(), json);
+  }
+
+  /// A double counts as the fraction that it is printed as, such as 0.1. A float does not, since
+  /// most readers widen it to a double.
+  private void noteRounding(JsonNode json, double number, Rounding kind) {
+    if (inDefault || !json.isNumber()) {
+      return;
+    }
+    boolean asPrinted = kind == Rounding.TO_DOUBLE && !json.canConvertToExactIntegral();
+    BigDecimal given = json.decimalValue();
+    if (!(asPrinted && given.compareTo(BigDecimal.valueOf(number)) == 0)
+        && given.compareTo(new BigDecimal(number)) != 0) {
+      rounding = rounding.coarser(kind);
+    }
+  }
+
+  /// Saves the cost of a certain mismatch.
+  private static boolean mayHoldExactly(Schema branch, JsonNode json) {
+    return branch.getType() == Type.INT || branch.getType() == Type.LONG
+        ? json.canConvertToExactIntegral()
+        : hasKindOf(branch, json);
   }
 
   private static boolean hasKindOf(Schema branch, JsonNode json) {
@@ -216,5 +275,16 @@ record JsonToDatum(Budget budget, boolean inDefault) {
   private static InvalidPayloadException mismatch(String expected, JsonNode json) {
     String found = json.isObject() ? "an object" : json.isArray() ? "an array" : json.toString();
     return new InvalidPayloadException("expected " + expected + ", but found " + found);
+  }
+
+  /// From fine to coarse.
+  private enum Rounding {
+    NONE,
+    TO_DOUBLE,
+    TO_FLOAT;
+
+    Rounding coarser(Rounding other) {
+      return compareTo(other) >= 0 ? this : other;
+    }
   }
 }

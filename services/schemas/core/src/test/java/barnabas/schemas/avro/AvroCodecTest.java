@@ -138,6 +138,35 @@ class AvroCodecTest {
     assertThatThrownBy(() -> field(type).toJson(hex(bytes))).hasMessageContaining(message);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ['float','int'] | 16777217 | {'int':16777217}
+          ['float','double'] | 1700000000000 | {'double':1.7E12}
+          ['float','double'] | 3.141592653589793 | {'double':3.141592653589793}
+          ['float','double'] | 3.14159265358979323846 | {'double':3.141592653589793}
+          ['double','float'] | 3.14159265358979323846 | {'double':3.141592653589793}
+          ['float','double'] | 0.1 | {'double':0.1}
+          ['float','double'] | 0.5 | {'float':0.5}
+          ['float','double'] | {'float':0.1} | {'float':0.1}
+          ['null','float','int'] | 0.1 | {'float':0.1}
+          ['double','long'] | 9007199254740993 | {'long':9007199254740993}
+          ['double','long'] | 1 | {'double':1.0}
+          ['double',DECIMAL] | 12345678901234567.89 | {'bytes':12345678901234567.89}
+          ['double',DECIMAL] | 0.1 | {'double':0.1}
+          ['float',{'type':'long','logicalType':'timestamp-millis'}] | 1700000000123 | '2023-11-14T22:13:20.123Z'
+          [{'type':'map','values':['null','float']},{'type':'record','name':'R','fields':[{'name':'n','type':'int'}]}] | {'n':16777217} | {'R':{'n':16777217}}
+          """)
+  void aNumberGoesToTheFirstBranchThatRoundsItLeast(String type, String json, String read) {
+    byte[] payload = field(type).fromJson(quoted("{'v':" + json + "}"));
+
+    assertThat(field(type).toJson(ByteBuffer.wrap(payload)))
+        .isEqualTo(quoted("{'v':" + read + "}"));
+  }
+
   @Test
   void blocksWithSizesAreRead() {
     assertThat(field("{'type':'array','items':'int'}").toJson(hex("03 04 02 04 02 06 00")))
