@@ -40,7 +40,8 @@ public record SchemaReference(String name, String subject, int version) {
     return List.copyOf(references);
   }
 
-  /// Collects [SchemaSource#imports]. Of two references with the same name, the first counts.
+  /// Collects [SchemaSource#imports]. Of two references with the same name, the first counts: the
+  /// registry refuses such a schema if they differ, but an imported one must stay readable.
   ///
   /// @throws InvalidSchemaException if there are more than [#IMPORTS_MAX]
   public static SequencedMap<String, String> resolve(

@@ -13,8 +13,15 @@ import barnabas.schemas.store.SchemaVersion;
 import barnabas.schemas.store.VersionKey;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 
 /// Parses schemas with their references, and caches the results for stored versions. Thread-safe.
@@ -64,6 +71,31 @@ public final class ParsedSchemas {
         });
   }
 
+  /// Describes a name that stands for two different schemas among the direct and indirect
+  /// references. A parser sees only the first of them.
+  Optional<String> nameConflict(SchemaContent content, RegistryState state) {
+    Map<String, SchemaVersion> byName = new HashMap<>();
+    Set<VersionKey> visited = new HashSet<>();
+    Queue<SchemaReference> pending = new ArrayDeque<>(content.references());
+    while (!pending.isEmpty()) {
+      SchemaReference reference = pending.remove();
+      SchemaVersion version = state.versions().find(VersionKey.of(reference));
+      if (version == null) {
+        continue;
+      }
+      SchemaVersion other = byName.putIfAbsent(reference.name(), version);
+      if (other != null && !haveSameText(other, version, state)) {
+        return Optional.of(
+            "the reference '%s' stands for both %s and %s; use one of them, or two names"
+                .formatted(reference.name(), other.key(), version.key()));
+      }
+      if (visited.add(version.key())) {
+        pending.addAll(version.content().references());
+      }
+    }
+    return Optional.empty();
+  }
+
   static Forms formsOf(SchemaContent content, ParsedSchema schema) {
     SchemaContent bare = content.withOthers(Json.object());
     return new Forms(
@@ -81,6 +113,11 @@ public final class ParsedSchemas {
             .distinct()
             .toList();
     return content.withSchema(schema.normalizedText(), sorted);
+  }
+
+  private boolean haveSameText(SchemaVersion one, SchemaVersion other, RegistryState state) {
+    return one.content().text().equals(other.content().text())
+        || formsOf(one, state).normalized().equals(formsOf(other, state).normalized());
   }
 
   private static Weighed parseWeighed(SchemaContent content, RegistryState state) {

@@ -37,6 +37,7 @@ public final class Registration {
   private final Lookup live;
   private final ParsedSchema parsed;
   private final SchemaContent content;
+  private final Optional<String> nameConflict;
   private final boolean normalize;
 
   /// @param request the body, with `schema` and optionally `schemaType`, `references`, `metadata`,
@@ -57,7 +58,13 @@ public final class Registration {
     this.normalize = normalize || config.path("normalize").asBoolean();
     SchemaContent given = withSchema(SchemaContent.read(request, subject.context()));
     this.parsed = ParsedSchemas.parse(given, state);
-    this.content = ParsedSchemas.formatted(given, parsed, this.normalize);
+    this.nameConflict = schemas.nameConflict(given, state);
+    SchemaContent formatted = ParsedSchemas.formatted(given, parsed, this.normalize);
+    // In a conflict, the order of the references decides what the schema means.
+    this.content =
+        nameConflict.isEmpty()
+            ? formatted
+            : formatted.withSchema(formatted.text(), given.references());
   }
 
   /// The newest version of the subject that has this schema; if possible, with exactly these
@@ -92,6 +99,9 @@ public final class Registration {
 
   /// The conflicts with some versions, in the directions of the subject's compatibility level.
   public List<String> problemsWith(Stream<SchemaVersion> versions) {
+    if (nameConflict.isPresent() && find(false).isEmpty()) {
+      throw new InvalidSchemaException(nameConflict.get());
+    }
     CompatibilityLevel level = settings.level(subject);
     return level == CompatibilityLevel.NONE
         ? List.of()
