@@ -212,6 +212,23 @@ class RestApiTest {
   }
 
   @Test
+  void aRegistrationIsAnsweredInTheFormOfItsRequestUnlessItNamesAFormat() {
+    ObjectNode text = schema("PROTOBUF", "syntax='proto3'; message M { int32 n = 1; }");
+    JsonNode asText = rest.offer("a", text).ok();
+    String descriptor = rest.get("/schemas/ids/1?format=serialized").ok().path("schema").asText();
+
+    JsonNode known = rest.offer("a", schema("PROTOBUF", descriptor)).ok();
+    JsonNode added = rest.offer("b", schema("PROTOBUF", descriptor)).ok();
+    JsonNode asked = rest.post("/subjects/a/versions?format=serialized", text).ok();
+
+    assertThat(asText.path("schema").asText()).contains("message M");
+    assertThat(known).isEqualTo(asText.<ObjectNode>deepCopy().put("schema", descriptor));
+    assertThat(added.path("schema").asText()).isEqualTo(descriptor);
+    assertThat(asked).isEqualTo(known);
+    assertThat(rest.get("/subjects/b/versions/1").body()).contains("message M");
+  }
+
+  @Test
   void normalizationIgnoresTheOrderOfProperties() {
     ObjectNode one = schema("JSON", "{'type':'object','title':'T'}");
     ObjectNode other = schema("JSON", "{'title':'T','type':'object'}");

@@ -50,6 +50,11 @@ public final class ProtobufSchema implements ParsedSchema {
     return viaText(linker.link(FILE_NAME, file), linker);
   }
 
+  /// Whether a schema is given as a descriptor in Base64.
+  public static boolean isDescriptor(String text) {
+    return !text.isBlank() && ProtoParser.isBase64(text);
+  }
+
   /// Whether a schema can import this file without a reference.
   public static boolean isBuiltIn(String importPath) {
     return BuiltInFiles.contains(importPath);

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 /// The routes below `/schemas`. An id that this node knows is answered without asking another.
 record SchemaRoutes(SchemaStore store, ParsedSchemas schemas) {
+  static final String SERIALIZED = "serialized";
 
   Object list(Call call) {
     RegistryState state = store.latest();
@@ -82,10 +83,13 @@ record SchemaRoutes(SchemaStore store, ParsedSchemas schemas) {
 
   /// A version as a response, with its schema in the requested `format`.
   ObjectNode format(Call call, SchemaVersion version, RegistryState state) {
+    return format(call.text("format"), version, state);
+  }
+
+  ObjectNode format(String format, SchemaVersion version, RegistryState state) {
     ObjectNode json = version.toJson();
-    String format = call.text("format");
     SchemaType type = version.content().type();
-    if (format.equalsIgnoreCase("serialized") && type == SchemaType.PROTOBUF) {
+    if (format.equalsIgnoreCase(SERIALIZED) && type == SchemaType.PROTOBUF) {
       json.put("schema", ((ProtobufSchema) schemas.of(version, state)).base64Descriptor());
     } else if (format.equalsIgnoreCase("resolved") && type == SchemaType.AVRO) {
       json.put("schema", ((AvroSchema) schemas.of(version, state)).resolvedText());

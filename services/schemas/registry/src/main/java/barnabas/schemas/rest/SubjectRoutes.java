@@ -2,6 +2,7 @@ package barnabas.schemas.rest;
 
 import barnabas.metadata.acl.Operation;
 import barnabas.schemas.format.SchemaReference;
+import barnabas.schemas.protobuf.ProtobufSchema;
 import barnabas.schemas.registry.Contracts;
 import barnabas.schemas.registry.Deletion;
 import barnabas.schemas.registry.Lookup;
@@ -109,22 +110,30 @@ record SubjectRoutes(SchemaStore store, SchemaRoutes schemas) {
         .orElseThrow(() -> RegistryError.SCHEMA_NOT_FOUND.refusal("Schema not found"));
   }
 
+  /// Without a `format`, a Protobuf descriptor is answered with a descriptor: confluent-kafka for
+  /// Python caches the answer under the id, and its deserializer cannot read text.
   Object register(Call call) {
-    record Registered(SchemaVersion version, boolean isNew) {}
+    record Registered(SchemaVersion version, boolean isNew, RegistryState state) {}
     Registered result =
         store.change(
             state -> {
               Change<SchemaVersion> change =
                   offer(call, state, subject(call, state, Operation.WRITE))
                       .register(System.currentTimeMillis());
-              return new Change<>(
-                  change.events(), new Registered(change.answer(), !change.events().isEmpty()));
+              boolean isNew = !change.events().isEmpty();
+              return new Change<>(change.events(), new Registered(change.answer(), isNew, state));
             });
     if (result.isNew) {
       call.caller()
           .changed("registered " + result.version.key() + " with id " + result.version.id());
     }
-    return result.version.toJson().remove(List.of("subject", "deleted"));
+    String format = call.text("format");
+    if (format.isEmpty() && ProtobufSchema.isDescriptor(call.body().path("schema").asText(""))) {
+      format = SchemaRoutes.SERIALIZED;
+    }
+    return schemas
+        .format(format, result.version, result.state)
+        .remove(List.of("subject", "deleted"));
   }
 
   /// Checks against one version, or as a registration would.
