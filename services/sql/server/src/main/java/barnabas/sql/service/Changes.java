@@ -136,6 +136,7 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
         List.of(
             new SourceEntry(Sources.parse(definition), Language.text(definition), before.owner()));
     requireSpace(altered);
+    subjects().requireOneofsDeclared(altered.getFirst().source(), old);
     return store(
             command(old.kind(), old.name(), "alter"),
             word(old) + " " + old.name() + " altered.",
@@ -283,6 +284,7 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
       access.requireName(session.caller(), source);
     }
     requireSpace(List.of(entry(source, before)));
+    subjects().requireOneofsDeclared(source, before == null ? null : before.source());
     Supplier<Source> registration = subjects().plan(source, Subjects.Use.DECLARATION);
     new SourceTopics(topics, session.caller()).prepare(source, create.properties(), null, -1);
     var _ = registration.get();

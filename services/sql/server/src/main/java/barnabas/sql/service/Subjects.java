@@ -9,6 +9,7 @@ import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.format.SubjectNames;
 import barnabas.sql.expression.Source;
 import barnabas.sql.format.Format;
+import barnabas.sql.format.Oneofs;
 import barnabas.sql.format.Registry;
 import barnabas.sql.format.SchemaCodec;
 import barnabas.sql.plan.RegisteredColumns;
@@ -71,6 +72,22 @@ record Subjects(Registry registry, Caller caller) implements RegisteredColumns {
     Supplier<Format> key = plan(source, true, use);
     Supplier<Format> value = plan(source, false, use);
     return () -> source.withFormats(key.get(), value.get());
+  }
+
+  /// Checks the columns that a statement adds against the oneofs of the registered schemas.
+  void requireOneofsDeclared(Source source, @Nullable Source before) {
+    for (boolean key : List.of(true, false)) {
+      Format format = key ? source.keyFormat() : source.valueFormat();
+      Source.Place place = key ? Source.Place.KEY : Source.Place.VALUE;
+      List<Field> added = new ArrayList<>(source.fields(place));
+      added.removeAll(before == null ? List.of() : before.fields(place));
+      if (format.isProtobuf()
+          && format.usesRegistry()
+          && !added.isEmpty()
+          && registered(source.topic(), key, format) instanceof ParsedSchema schema) {
+        Oneofs.requireDeclared(added, schema, format);
+      }
+    }
   }
 
   /// Deletes the subjects of a topic softly, so that copies of its records stay readable.
@@ -139,6 +156,21 @@ record Subjects(Registry registry, Caller caller) implements RegisteredColumns {
 
   private ParsedSchema readable(int id, String subject) {
     return readable(new SchemaId.Numeric(id), subject);
+  }
+
+  /// Null also if it can't be read now, since declared columns need no schema.
+  private @Nullable ParsedSchema registered(String topic, boolean key, Format format) {
+    try {
+      String subject = subject(topic, key);
+      require(Permission.DESCRIBE, subject);
+      Integer id = format.schemaId();
+      if (id != null) {
+        return readable(id, subject);
+      }
+      return latest(subject) instanceof RegistryClient.Version latest ? latest.schema() : null;
+    } catch (SqlRefusal _) {
+      return null;
+    }
   }
 
   private Supplier<Format> plan(Source source, boolean key, Use use) {
