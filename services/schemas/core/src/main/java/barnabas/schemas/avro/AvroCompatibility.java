@@ -94,11 +94,13 @@ final class AvroCompatibility {
       report(path, "NAME_MISMATCH", "the reader's field matches each of the writer's " + written);
     } else if (written.size() == 1) {
       add(field.schema(), writer.getField(written.getFirst()).schema(), path);
-    } else if (!field.hasDefaultValue()) {
+    } else if (!new AvroDefaults(budget).hasValidDefault(field)) {
       report(
           path,
           "READER_FIELD_MISSING_DEFAULT_VALUE",
-          "the writer lacks this field, and the reader has no default for it");
+          field.hasDefaultValue()
+              ? "the writer lacks this field, and the reader's default does not match its type"
+              : "the writer lacks this field, and the reader has no default for it");
     }
   }
 

@@ -73,6 +73,39 @@ class AvroCompatibilityTest {
     assertThat(verdict(user("NAME,NUMBER"), user(fields))).isEqualTo(forward);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          'int' | 1 | 'abc'
+          'int' | -2147483648 | 2147483648
+          'long' | 2147483648 | 1.5
+          'double' | 'NaN' | null
+          'float' | 0 | true
+          'boolean' | false | 'false'
+          'string' | '' | null
+          'bytes' | 'a' | 0
+          ['int','null'] | null | 'null'
+          {'type':'int','logicalType':'date'} | 0 | '1970-01-01'
+          {'type':'enum','name':'E','symbols':['A']} | 'A' | 'B'
+          {'type':'array','items':'int'} | [1] | [1,'a']
+          {'type':'map','values':'int'} | {'a':1} | {'a':null}
+          {'type':'record','name':'R','fields':[{'name':'q','type':'int'}]} | {'q':1} | {}
+          {'type':'record','name':'R','fields':[{'name':'q','type':'int','default':1}]} | {} | {'q':''}
+          {'type':'record','name':'R','fields':[{'name':'r','type':['null','R'],'default':{}}]} | {'r':null} | {}
+          """)
+  void aDefaultCountsOnlyIfItHasTheFieldsType(String type, String valid, String invalid) {
+    String fields = "NAME,{'name':'n','type':" + type + ",'default':%s}";
+    AvroSchema faulty = user(fields.formatted(invalid));
+
+    assertThat(verdict(user(fields.formatted(valid)), user("NAME"))).isEqualTo("ok");
+    assertThat(verdict(faulty, user("NAME")))
+        .isEqualTo("READER_FIELD_MISSING_DEFAULT_VALUE at user.n");
+    assertThat(verdict(faulty, user(fields.formatted(valid)))).isEqualTo("ok");
+  }
+
   @Test
   void aProblemWithinAUnionNamesItsField() {
     String order =
@@ -103,7 +136,7 @@ class AvroCompatibilityTest {
     Random random = new Random(1);
     List<AvroSchema> schemas = new ArrayList<>();
     while (schemas.size() < 150) {
-      schemas.add(avro(randomType(random, 0, true)));
+      schemas.add(avro(randomType(random, 0, true).text));
     }
 
     for (AvroSchema reader : schemas) {
@@ -117,22 +150,29 @@ class AvroCompatibilityTest {
     }
   }
 
-  private static String randomType(Random random, int depth, boolean mayBeUnion) {
+  private static Type randomType(Random random, int depth, boolean mayBeUnion) {
     return switch (depth == 3 ? 0 : random.nextInt(mayBeUnion ? 6 : 4)) {
-      case 0 -> List.of("'int'", "'long'", "'string'", "'bytes'").get(random.nextInt(4));
-      case 1 -> "{'type':'array','items':" + randomType(random, depth + 1, true) + "}";
-      case 2, 3 ->
-          record(
-              "R" + depth,
-              "{'name':'f%d','type':%s%s}"
-                  .formatted(
-                      random.nextInt(2),
-                      randomType(random, depth + 1, true),
-                      random.nextBoolean() ? "" : ",'default':null"));
-      default ->
-          "[%s,%s]"
-              .formatted(
-                  random.nextBoolean() ? "'null'" : "'double'", randomType(random, depth, false));
+      case 0 -> {
+        int index = random.nextInt(4);
+        yield new Type(
+            List.of("'int'", "'long'", "'string'", "'bytes'").get(index), index < 2 ? "0" : "''");
+      }
+      case 1 ->
+          new Type(
+              "{'type':'array','items':" + randomType(random, depth + 1, true).text + "}", "[]");
+      case 2, 3 -> {
+        String name = "'f" + random.nextInt(2) + "'";
+        Type type = randomType(random, depth + 1, true);
+        String rest = random.nextBoolean() ? "" : ",'default':" + type.value;
+        yield new Type(
+            record("R" + depth, "{'name':%s,'type':%s%s}".formatted(name, type.text, rest)),
+            "{%s:%s}".formatted(name, type.value));
+      }
+      default -> {
+        Type first = random.nextBoolean() ? new Type("'null'", "null") : new Type("'double'", "0");
+        yield new Type(
+            "[%s,%s]".formatted(first.text, randomType(random, depth, false).text), first.value);
+      }
     };
   }
 
@@ -144,4 +184,7 @@ class AvroCompatibilityTest {
                 .replace("NAME", "{'name':'name','type':'string'}")
                 .replace("NUMBER", "{'name':'favorite_number','type':'int'}")));
   }
+
+  /// @param value a valid default, since Avro's own check takes any
+  private record Type(String text, String value) {}
 }
