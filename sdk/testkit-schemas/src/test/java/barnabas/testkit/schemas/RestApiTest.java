@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestApiTest {
   private static final String ID = "{'name':'id','type':'long'}";
@@ -303,6 +304,48 @@ class RestApiTest {
         .isEqualTo(json("{'team':'x','tier':'1'}"));
     assertThat(rest.get("/subjects/a/metadata?key=team&value=x").ok().path("id").asInt())
         .isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'metadata':{},'ruleSet':{}}",
+        "{'metadata':{'tags':null,'properties':{},'sensitive':[]}}",
+        "{'ruleSet':{'migrationRules':null,'domainRules':[]}}"
+      })
+  void emptyMetadataAndRulesEqualNone(String empty) {
+    ObjectNode request = avro(ID).setAll(json(empty));
+    rest.register("a", avro(ID));
+
+    assertThat(rest.post("/subjects/a", request).ok().path("id").asInt()).isOne();
+    assertThat(rest.offer("a", request).ok().path("version").asInt()).isOne();
+    assertThat(rest.register("b", request)).isOne();
+  }
+
+  @Test
+  void emptyMembersOfARuleAreIgnoredAndAnEmptyRuleSetEndsInheritance() {
+    String rules = "{'ruleSet':{'domainRules':[{'name':'r'%s}]}}";
+    rest.register("a", avro(ID).setAll(json(rules.formatted(""))));
+
+    int same = rest.register("a", avro(ID).setAll(json(rules.formatted(",'doc':null,'tags':[]"))));
+    JsonNode cleared = rest.offer("a", json("{'ruleSet':{}}")).ok();
+
+    assertThat(same).isOne();
+    assertThat(cleared.path("version").asInt()).isEqualTo(2);
+    assertThat(cleared.path("ruleSet")).isEmpty();
+  }
+
+  @Test
+  void versionsThatWereStoredWithEmptyMetadataKeepTheirIds() {
+    ObjectNode empty = avro(ID).setAll(json("{'metadata':{}}"));
+    rest.put("/mode", "{'mode':'IMPORT'}").ok();
+    rest.register("a", avro(ID).put("id", 1));
+    rest.register("a", empty.deepCopy().put("id", 2));
+    rest.put("/mode", "{'mode':'READWRITE'}").ok();
+
+    assertThat(rest.register("a", avro(ID))).isOne();
+    assertThat(rest.register("a", empty)).isEqualTo(2);
+    assertThat(rest.register("b", empty)).isEqualTo(2);
   }
 
   @Test

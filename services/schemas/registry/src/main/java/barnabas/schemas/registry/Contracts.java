@@ -47,7 +47,38 @@ public final class Contracts {
     return same(asked, stored) || same(completed(asked, stored, config), stored);
   }
 
-  static boolean same(SchemaContent one, SchemaContent other) {
+  /// 0 for identical contracts, 1 if they differ only in null and empty members, and else 2.
+  static int distance(SchemaContent one, SchemaContent other) {
+    return identical(one, other) ? 0 : same(one, other) ? 1 : 2;
+  }
+
+  /// Leaves out the null and empty members of the metadata and rules. Clients differ in which of
+  /// these they send.
+  static SchemaContent pruned(SchemaContent content) {
+    ObjectNode others = content.others();
+    for (String field : List.of(METADATA, RULE_SET)) {
+      if (prune(others.path(field))) {
+        others.remove(field);
+      }
+    }
+    return content.withOthers(others);
+  }
+
+  /// @return whether nothing is left. The elements of an array all stay.
+  private static boolean prune(JsonNode node) {
+    if (node instanceof ObjectNode object) {
+      object.removeIf(Contracts::prune);
+    } else {
+      node.forEach(Contracts::prune);
+    }
+    return node.isNull() || (node.isContainerNode() && node.isEmpty());
+  }
+
+  private static boolean same(SchemaContent one, SchemaContent other) {
+    return identical(pruned(one), pruned(other));
+  }
+
+  private static boolean identical(SchemaContent one, SchemaContent other) {
     return one.others()
         .retain(METADATA, RULE_SET)
         .equals(other.others().retain(METADATA, RULE_SET));

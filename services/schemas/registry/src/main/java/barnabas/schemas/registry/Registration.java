@@ -78,7 +78,7 @@ public final class Registration {
             .newestFirst(subject)
             .filter(each -> schemas.formsOf(each, state).normalized().equals(own.normalized()))
             .filter(each -> Contracts.matches(content, each.content(), config))
-            .sorted(Comparator.comparing(each -> !Contracts.same(content, each.content())))
+            .sorted(Comparator.comparing(each -> Contracts.distance(content, each.content())))
             .toList();
     return similar.stream()
         .filter(each -> schemas.formsOf(each, state).canonical().equals(own.canonical()))
@@ -146,17 +146,24 @@ public final class Registration {
     return added(newVersion(nowMs));
   }
 
-  /// A schema has one id in a context, whatever its subjects.
+  /// A schema has one id in a context, whatever its subjects. An imported one may have empty
+  /// members in its contract.
   private SchemaVersion newVersion(long nowMs) {
     SchemaContent whole = completed();
+    SchemaContent pruned = Contracts.pruned(whole);
     var key = new VersionKey(subject, nextVersion());
+    return withContent(whole)
+        .or(() -> withContent(pruned))
+        .map(same -> SchemaVersion.of(key, same.id(), same.guid(), same.content(), nowMs))
+        .orElseGet(() -> SchemaVersion.of(key, nextId(), null, pruned, nowMs));
+  }
+
+  private Optional<SchemaVersion> withContent(SchemaContent wanted) {
     return state
         .versions()
-        .withHash(subject.context(), whole.fingerprint())
-        .filter(each -> each.content().equals(whole))
-        .findFirst()
-        .map(same -> SchemaVersion.of(key, same.id(), same.guid(), whole, nowMs))
-        .orElseGet(() -> SchemaVersion.of(key, nextId(), null, whole, nowMs));
+        .withHash(subject.context(), wanted.fingerprint())
+        .filter(each -> each.content().equals(wanted))
+        .findFirst();
   }
 
   private Change<SchemaVersion> imported(int id, int version, long nowMs) {
