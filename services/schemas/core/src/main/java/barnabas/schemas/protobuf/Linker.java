@@ -58,8 +58,17 @@ final class Linker {
       FileDescriptor draft = FileDescriptor.buildFrom(file.build(), imports);
       new Completion(new Options(draft)).file(file, draft);
       return FileDescriptor.buildFrom(file.build(), imports);
-    } catch (DescriptorValidationException
-        | IllegalArgumentException
+    } catch (DescriptorValidationException e) {
+      // Within a oneof, Wire reads `optional .a.B` as the type `optional.a.B`.
+      if (e.getProblemProto() instanceof FieldDescriptorProto field
+          && field.hasOneofIndex()
+          && !field.getProto3Optional()
+          && field.getTypeName().matches("(optional|required|repeated)\\..*")) {
+        throw refusal(
+            e.getProblemSymbolName(), "a field in a oneof can't be optional, required or repeated");
+      }
+      throw new InvalidSchemaException(Limits.abbreviate(e.getMessage()), e);
+    } catch (IllegalArgumentException
         | IllegalStateException
         | IndexOutOfBoundsException
         | NullPointerException e) {

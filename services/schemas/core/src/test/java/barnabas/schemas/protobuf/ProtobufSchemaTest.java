@@ -252,6 +252,7 @@ class ProtobufSchemaTest {
           message M { map<double, int32> a = 1; } | a map needs
           message M { int32 a = 1 [deprecated = 7]; } | M.a: an option's value is invalid
           message M { required group G = 1 {} } | groups are not supported
+          message M { oneof o { optional .M m = 1; } } | M.m: a field in a oneof can't be optional
           message M {} /* | a comment has no end
           """)
   void aMalformedSchemaIsRefused(String text, String message) {
