@@ -52,7 +52,11 @@ final class JsonMapper {
       };
     }
 
-    long propertiesIn(Object datum) {
+    /// How much of the datum it keeps: its properties, or the digits that a double would lose.
+    long fit(Object datum) {
+      if (datum instanceof Long whole && (whole > 1L << 53 || whole < -(1L << 53))) {
+        return type.equals("integer") ? 1 : 0;
+      }
       return datum instanceof Map<?, ?> map
           ? properties.stream().filter(map::containsKey).count()
           : 0;
@@ -288,7 +292,7 @@ final class JsonMapper {
   }
 
   /// The index of a datum's alternative. Of several with its type, that is a valid one, and then
-  /// the one that has most of its properties.
+  /// the one that keeps most of it.
   private int choose(List<Branch> branches, Object datum) {
     List<Branch> typed = branches.stream().filter(each -> each.hasTypeOf(datum)).toList();
     if (typed.size() > 1) {
@@ -296,7 +300,7 @@ final class JsonMapper {
       typed = typed.stream().filter(each -> schema.accepts(each.node, value)).toList();
     }
     return typed.stream()
-        .max(Comparator.comparingLong(each -> each.propertiesIn(datum)))
+        .max(Comparator.comparingLong(each -> each.fit(datum)))
         .map(branches::indexOf)
         .orElseThrow(() -> new DataException("no alternative matches"));
   }

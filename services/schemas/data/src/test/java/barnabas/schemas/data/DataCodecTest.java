@@ -302,6 +302,7 @@ class DataCodecTest {
           """
           {'oneOf':[{'properties':{'k':{'enum':['a','c']},'x':{}}},{'properties':{'k':{'enum':['b','d']},'y':TEXT}}]} | {'k':'b','y':'kept'} | 1=Struct{k=b,y=kept}
           {'anyOf':[{'properties':{'k':TEXT}},{'properties':{'k':TEXT,'y':TEXT}}]} | {'k':'b','y':'kept'} | 1=Struct{k=b,y=kept}
+          {'anyOf':[{'type':'number'},{'type':'integer'}]} | 9007199254740993 | 1=9007199254740993
           {'oneOf':[{'type':'array','items':TEXT},{'type':'array','items':{'type':'integer'}}]} | [1] | 1=[1]
           {'properties':{'k':TEXT},'anyOf':[{'properties':{'x':TEXT}},{'properties':{'y':TEXT}}]} | {'k':'b','y':'kept'} | Struct{k=b,y=kept}
           {'$ref':'#/definitions/a','properties':{'y':TEXT},'definitions':{'a':{'properties':{'k':TEXT}}}} | {'k':'b','y':'kept'} | Struct{y=kept,k=b}
