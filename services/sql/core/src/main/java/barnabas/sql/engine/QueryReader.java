@@ -24,6 +24,11 @@ public interface QueryReader extends AutoCloseable {
   /// Whether all that was there a moment ago has been read.
   boolean isIdle();
 
+  /// Whether so much is unread that throughput matters more than latency.
+  default boolean isCatchingUp() {
+    return false;
+  }
+
   /// The read positions for a checkpoint, one string per partition.
   List<String> positions();
 

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// The JSON format: columns as the fields of an object, or a single unwrapped column as a bare
 /// value.
 final class JsonCodec implements Codec {
+  private static final ThreadLocal<Writer> WRITERS = ThreadLocal.withInitial(Writer::new);
+
   private final List<Field> columns;
   private final boolean wrapped;
   private final SqlType type;
@@ -59,13 +61,11 @@ final class JsonCodec implements Codec {
     if (value == null) {
       return null;
     }
-    var bytes = new ByteArrayOutputStream(128);
-    try (JsonGenerator out = Json.FACTORY.createGenerator(bytes)) {
-      Json.write(out, value, type, Json.Times.NUMBERS);
+    try {
+      return ByteBuffer.wrap(WRITERS.get().write(value, type));
     } catch (IOException e) {
       throw Json.refusal(e);
     }
-    return ByteBuffer.wrap(bytes.toByteArray());
   }
 
   private @Nullable Object[] readWrapped(JsonParser in, JsonToken first) throws IOException {
@@ -91,5 +91,35 @@ final class JsonCodec implements Codec {
       case Struct(List<Field> fields) -> fields.stream().allMatch(field -> holds(field.type()));
       case Simple _, Decimal _ -> true;
     };
+  }
+
+  /// Reuses a generator, which costs more to create than a usual record does to write.
+  private static final class Writer {
+    private static final int KEPT_BYTES_MAX = 16 << 10;
+
+    private ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+    /// Null before the first value, and after a large one or a failure.
+    private @Nullable JsonGenerator idle;
+
+    byte[] write(Object value, SqlType type) throws IOException {
+      JsonGenerator out = idle;
+      idle = null;
+      if (out == null) {
+        bytes = new ByteArrayOutputStream();
+        out = Json.FACTORY.createGenerator(bytes).setRootValueSeparator(null);
+      }
+      bytes.reset();
+      Json.write(out, value, type, Json.Times.NUMBERS);
+      out.flush();
+      byte[] written = bytes.toByteArray();
+      if (written.length <= KEPT_BYTES_MAX) {
+        idle = out;
+      } else {
+        out.close();
+        bytes = new ByteArrayOutputStream();
+      }
+      return written;
+    }
   }
 }

@@ -36,6 +36,7 @@ final class TopicQueryReader implements QueryReader {
 
   private static final int STEP_RECORDS_MAX = 256;
   private static final int STEP_BYTES_MAX = 256 << 10;
+  private static final int CATCH_UP_OFFSETS = 50_000;
   private static final String DEAD = "__sql.errors.";
 
   private final List<Flow.Input> inputs;
@@ -48,7 +49,15 @@ final class TopicQueryReader implements QueryReader {
 
   /// One record as decoded by each input that reads its topic; null for the other inputs.
   private record Reads(List<Records.@Nullable Read> reads, long timeMs)
-      implements TimestampMerge.Timed {}
+      implements TimestampMerge.Timed {
+    long bytes() {
+      long bytes = 0;
+      for (Records.Read read : reads) {
+        bytes += read == null ? 0 : Values.size(read.key()) + Values.size(Event.list(read.row()));
+      }
+      return bytes;
+    }
+  }
 
   TopicQueryReader(
       Topics topics,
@@ -88,6 +97,7 @@ final class TopicQueryReader implements QueryReader {
               return position.offset();
             },
             this::read);
+    follower.merge().decodeAhead(Reads::bytes);
   }
 
   @Override
@@ -138,6 +148,11 @@ final class TopicQueryReader implements QueryReader {
   @Override
   public boolean isIdle() {
     return watermark.isIdle();
+  }
+
+  @Override
+  public boolean isCatchingUp() {
+    return follower.merge().lag() > CATCH_UP_OFFSETS;
   }
 
   @Override

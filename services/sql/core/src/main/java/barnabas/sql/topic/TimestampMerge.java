@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Merges the records of several partitions in timestamp order. Like Kafka Streams, it waits for a
@@ -58,6 +59,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   private final Map<TopicPartition, Gap> gaps = new TreeMap<>();
   private final PriorityQueue<Head<T>> heads = new PriorityQueue<>();
   private Poll poll;
+  private @Nullable ToLongFunction<T> sizes;
 
   /// The number of lanes that are empty but have not reached their end.
   private int starving;
@@ -149,6 +151,13 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
             Result.Problem.Kind.UNREADABLE, record.partition(), record.offset(), reason);
   }
 
+  /// From now on, other threads decode a backlog. Decoding must then be thread-safe.
+  ///
+  /// @param sizes gives the heap bytes of a decoded record
+  public void decodeAhead(ToLongFunction<T> sizes) {
+    this.sizes = sizes;
+  }
+
   /// Reads further partitions.
   public void add(Map<TopicPartition, Long> starts) {
     starts.forEach(
@@ -217,6 +226,15 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   public long position(TopicPartition partition) {
     Lane lane = lane(partition);
     return lane.records.isEmpty() ? lane.fetched : lane.records.element().offset();
+  }
+
+  /// How many offsets are known to be there, and have not been fetched.
+  public long lag() {
+    long lag = 0;
+    for (Lane lane : lanes.values()) {
+      lag += Math.max(0, lane.end - lane.fetched);
+    }
+    return lag;
   }
 
   /// Whether it has given all up to these offsets.
@@ -334,7 +352,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       starving += lane.fetched < lane.end ? 1 : 0;
     } else if (!lane.offered && (ending != Ending.WAITS || first.offset() < lane.end)) {
       lane.offered = true;
-      T value = reading.apply(first);
+      T value = sizes == null ? reading.apply(first) : lane.decoder.first(lane.records, sizes);
       heads.add(new Head<>(lane, value, value.timeMs()));
     }
   }
@@ -405,10 +423,11 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   }
 
   /// One partition and its buffered records.
-  private static final class Lane {
+  private final class Lane {
     private final TopicPartition partition;
     private final int rank;
     private final ArrayDeque<Received> records = new ArrayDeque<>();
+    private final PartitionDecoder<T> decoder = new PartitionDecoder<>(reading, fetchBytes);
     private long bytes;
     private long fetched;
     private long end;
@@ -427,7 +446,8 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   }
 
   /// The first record of a lane.
-  private record Head<T>(Lane lane, T value, long timeMs) implements Comparable<Head<T>> {
+  private record Head<T extends Timed>(TimestampMerge<T>.Lane lane, T value, long timeMs)
+      implements Comparable<Head<T>> {
     @Override
     public int compareTo(Head<T> other) {
       return timeMs == other.timeMs

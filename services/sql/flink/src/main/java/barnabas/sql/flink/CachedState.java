@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.engine.Stage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,7 @@ final class CachedState implements Stage.State {
   private static final Semaphore SHARES = new Semaphore(64);
 
   /// The approximate heap overhead of a key and of a slot.
-  private static final int KEY_BYTES = 224;
+  private static final int KEY_BYTES = 256;
 
   private static final int SLOT_BYTES = 112;
 
@@ -115,16 +116,16 @@ final class CachedState implements Stage.State {
 
   @Override
   public byte @Nullable [] get(byte[] slot) {
-    String name = StageOperator.text(slot);
-    Slot known = current.slots.get(name);
+    Slot known = current.find(slot);
     if (known != null) {
       return known.value;
     }
     if (current.complete) {
       return null;
     }
+    String name = StageOperator.text(slot);
     byte[] value = stored(() -> Optional.ofNullable(store.get(current.name, name))).orElse(null);
-    keep(name, value).stored = value != null;
+    keep(slot, value).stored = value != null;
     // A key that keeps getting new slots, such as windows, is worth a search of the store.
     if (value == null && ++current.misses > 1 && Integer.bitCount(current.misses) == 1) {
       current.complete = stored(() -> store.isEmpty(current.name));
@@ -148,7 +149,7 @@ final class CachedState implements Stage.State {
     if (!current.complete) {
       for (Map.Entry<String, byte[]> entry : stored(() -> store.all(current.name))) {
         if (!current.slots.containsKey(entry.getKey())) {
-          keep(entry.getKey(), entry.getValue());
+          keep(entry.getKey().getBytes(ISO_8859_1), entry.getValue());
         }
       }
       current.complete = true;
@@ -189,12 +190,12 @@ final class CachedState implements Stage.State {
   }
 
   private void change(byte[] slot, byte @Nullable [] value) {
-    String name = StageOperator.text(slot);
-    Slot kept = keep(name, value);
+    Slot kept = keep(slot, value);
     kept.changed = true;
     if (value == null && !kept.stored && current.complete) {
-      current.slots.remove(name);
-      grow(-SLOT_BYTES - name.length());
+      current.slots.remove(StageOperator.text(slot));
+      current.last = null;
+      grow(-SLOT_BYTES - slot.length);
     }
     if (!current.changed) {
       current.changed = true;
@@ -202,13 +203,13 @@ final class CachedState implements Stage.State {
     }
   }
 
-  private Slot keep(String name, byte @Nullable [] value) {
-    Slot slot = current.slots.get(name);
+  private Slot keep(byte[] name, byte @Nullable [] value) {
+    Slot slot = current.find(name);
     if (slot == null) {
       slot = new Slot();
       slot.stored = !current.complete;
-      current.slots.put(name, slot);
-      grow(SLOT_BYTES + name.length());
+      current.slots.put(StageOperator.text(name), slot);
+      grow(SLOT_BYTES + name.length);
     }
     grow(length(value) - length(slot.value));
     slot.value = value;
@@ -255,6 +256,7 @@ final class CachedState implements Stage.State {
         key.bytes -= freed;
         bytes -= freed;
         slots.remove();
+        key.last = null;
       }
     }
   }
@@ -308,8 +310,21 @@ final class CachedState implements Stage.State {
 
     long wakeMs;
 
+    /// The slot that was found last, and its name. Stages mostly read a slot and then write it.
+    @Nullable Slot last;
+
+    byte @Nullable [] lastName;
+
     Key(String name) {
       this.name = name;
+    }
+
+    @Nullable Slot find(byte[] slot) {
+      if (last == null || !Arrays.equals(lastName, slot)) {
+        last = slots.get(StageOperator.text(slot));
+        lastName = slot;
+      }
+      return last;
     }
   }
 

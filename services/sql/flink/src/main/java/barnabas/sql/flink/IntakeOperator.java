@@ -9,6 +9,7 @@ import barnabas.sql.engine.QueryReader;
 import barnabas.sql.plan.Jobs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.flink.api.common.operators.MailboxExecutor;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.runtime.state.StateInitializationContext;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("NullAway.Init")
 final class IntakeOperator extends AbstractStreamOperator<Packet>
     implements OneInputStreamOperator<Packet, Packet> {
+  /// While a query catches up, checkpoints are this far apart. Each costs a write of all state that
+  /// has changed, and the results are late anyway.
+  private static final long CATCH_UP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final Recipe recipe;
   private final MailboxExecutor mailbox;
   private final Clients clients;
@@ -36,6 +41,7 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
   private @Nullable Dataflow dataflow;
   private @Nullable QueryReader intake;
   private long watermarkMs = Long.MIN_VALUE;
+  private long snapshotNanos = System.nanoTime() - CATCH_UP_INTERVAL_NANOS;
   private boolean alone;
   private boolean begun;
   private boolean idle;
@@ -79,6 +85,7 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
     positions.update(requireNonNull(intake).positions());
     group.reached(context.getCheckpointId(), intake.offsets());
     progressReported = false;
+    snapshotNanos = System.nanoTime();
   }
 
   @Override
@@ -114,6 +121,7 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
       return;
     }
     QueryReader reader = requireNonNull(intake);
+    deferCheckpoint(reader);
     boolean any = reader.advance(out);
     if (reader.watermarkMs() > watermarkMs) {
       watermarkMs = reader.watermarkMs();
@@ -130,6 +138,18 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
     } else {
       markIdle(!alone && reader.isIdle());
       var _ = reader.available().whenComplete((_, _) -> advanceSoon());
+    }
+  }
+
+  private void deferCheckpoint(QueryReader reader) {
+    boolean was = progress.isDeferred();
+    progress.defer(
+        recipe.job().persistent()
+            && requireNonNull(dataflow).stageCount() > 0
+            && System.nanoTime() - snapshotNanos < CATCH_UP_INTERVAL_NANOS
+            && reader.isCatchingUp());
+    if (was && !progress.isDeferred()) {
+      emit(progress.packet());
     }
   }
 

@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 final class Progress implements Packet.Content {
   private CompletableFuture<?> written = CompletableFuture.completedFuture(true);
 
+  private boolean deferred;
+
   Packet packet() {
     return new Packet(Packet.DONE - 1, bytes(), this);
   }
@@ -20,6 +22,15 @@ final class Progress implements Packet.Content {
 
   void expect(CompletableFuture<?> write) {
     written = write;
+  }
+
+  /// Whether the sink should not ask for a checkpoint yet. Another packet follows when this ends.
+  boolean isDeferred() {
+    return deferred;
+  }
+
+  void defer(boolean now) {
+    deferred = now;
   }
 
   @Override

@@ -102,7 +102,7 @@ final class TopicSink extends AbstractStreamOperator<Packet>
     } else if (element.getValue().content() instanceof Progress reader) {
       progress = reader;
     }
-    if (!checkpointAsked) {
+    if (!checkpointAsked && (progress == null || !progress.isDeferred())) {
       checkpointAsked = true;
       var _ = Desk.ask(this, new Desk.Checkpoint(false));
     }
