@@ -31,6 +31,8 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
   /// has changed, and the results are late anyway.
   private static final long CATCH_UP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final long STATELESS_CATCH_UP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final Recipe recipe;
   private final MailboxExecutor mailbox;
   private final Clients clients;
@@ -143,10 +145,13 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
 
   private void deferCheckpoint(QueryReader reader) {
     boolean was = progress.isDeferred();
+    long intervalNanos =
+        requireNonNull(dataflow).stageCount() == 0
+            ? STATELESS_CATCH_UP_INTERVAL_NANOS
+            : CATCH_UP_INTERVAL_NANOS;
     progress.defer(
         recipe.job().persistent()
-            && requireNonNull(dataflow).stageCount() > 0
-            && System.nanoTime() - snapshotNanos < CATCH_UP_INTERVAL_NANOS
+            && System.nanoTime() - snapshotNanos < intervalNanos
             && reader.isCatchingUp());
     if (was && !progress.isDeferred()) {
       emit(progress.packet());
