@@ -1,7 +1,7 @@
 package barnabas.tools.connect;
 
-import barnabas.host.text.PropertiesText;
-import barnabas.host.text.SecretKeys;
+import barnabas.process.text.PropertiesText;
+import barnabas.process.text.SecretKeys;
 import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
 import barnabas.tools.output.JsonText;
 import barnabas.tools.output.JsonValue;

@@ -3,8 +3,8 @@ package barnabas.tools.connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.Secret;
-import barnabas.host.text.SecretKeys;
-import barnabas.host.text.Utf8Input;
+import barnabas.process.text.SecretKeys;
+import barnabas.process.text.Utf8Input;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import java.io.Console;

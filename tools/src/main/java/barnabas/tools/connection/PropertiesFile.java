@@ -1,7 +1,7 @@
 package barnabas.tools.connection;
 
-import barnabas.host.text.PropertiesText;
 import barnabas.metadata.config.NameSuggestion;
+import barnabas.process.text.PropertiesText;
 import barnabas.tools.output.ToolFailure;
 import barnabas.world.InvalidSetting;
 import java.io.IOException;

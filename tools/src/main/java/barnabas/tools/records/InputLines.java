@@ -1,7 +1,7 @@
 package barnabas.tools.records;
 
 import barnabas.client.ProducerRecord;
-import barnabas.host.text.Utf8Input;
+import barnabas.process.text.Utf8Input;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import barnabas.tools.output.Utf8;

@@ -2,7 +2,7 @@ package barnabas.tools.schemas;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 
-import barnabas.host.text.Utf8Input;
+import barnabas.process.text.Utf8Input;
 import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;

@@ -1,6 +1,6 @@
 package barnabas.tools.schemas;
 
-import barnabas.host.text.Utf8Input;
+import barnabas.process.text.Utf8Input;
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.JsonText;
 import barnabas.schemas.format.SchemaType;

@@ -1,6 +1,6 @@
 package barnabas.tools.sql;
 
-import barnabas.host.text.Utf8Input;
+import barnabas.process.text.Utf8Input;
 import barnabas.tools.output.ToolFailure;
 import barnabas.tools.output.Utf8;
 import barnabas.tools.sql.SqlSplitter.Statement;

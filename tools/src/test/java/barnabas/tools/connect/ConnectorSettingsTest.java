@@ -3,7 +3,7 @@ package barnabas.tools.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.host.text.SecretKeys;
+import barnabas.process.text.SecretKeys;
 import barnabas.tools.CommandResult;
 import barnabas.tools.connection.PropertiesFile;
 import java.io.IOException;

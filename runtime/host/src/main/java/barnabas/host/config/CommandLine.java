@@ -1,6 +1,6 @@
 package barnabas.host.config;
 
-import barnabas.host.text.SecretKeys;
+import barnabas.process.text.SecretKeys;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

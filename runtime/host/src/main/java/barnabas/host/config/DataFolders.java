@@ -1,8 +1,8 @@
 package barnabas.host.config;
 
 import barnabas.host.disk.DataDirectory;
-import barnabas.host.text.SettingText;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.process.text.SettingText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

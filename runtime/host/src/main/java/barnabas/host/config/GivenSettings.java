@@ -1,9 +1,9 @@
 package barnabas.host.config;
 
-import barnabas.host.text.KeyHeuristics;
-import barnabas.host.text.SettingText;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
+import barnabas.process.text.PropertiesText;
+import barnabas.process.text.SettingText;
 import barnabas.security.ConfigProviders;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,7 +66,7 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
             (name, value) -> {
               String key = Setting.key(name, catalogue);
               if (!KeyHeuristics.isKey(key, value, catalogue)) {
-                warnings.add("--override: " + KeyHeuristics.IGNORED);
+                warnings.add("--override: " + PropertiesText.IGNORED);
                 return;
               }
               Setting setting = setting(key, value, "--override", catalogue);

@@ -1,7 +1,7 @@
 package barnabas.host.config;
 
 import barnabas.auth.InitialUser;
-import barnabas.host.text.PropertiesText;
+import barnabas.process.text.PropertiesText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package barnabas.host.config;
 
-import barnabas.host.text.SettingText;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
+import barnabas.process.text.SettingText;
 import barnabas.security.ConfigProviders;
 import java.util.Locale;
 

@@ -1,8 +1,7 @@
 package barnabas.host.config;
 
-import barnabas.host.text.KeyHeuristics;
-import barnabas.host.text.PropertiesText;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.process.text.PropertiesText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ public final class SettingsFile {
     for (PropertiesText.Entry entry : entries(path)) {
       Setting setting = setting(entry, catalogue);
       if (setting == null) {
-        warnings.add(entry.place() + ": " + KeyHeuristics.IGNORED);
+        warnings.add(entry.place() + ": " + PropertiesText.IGNORED);
         continue;
       }
       settings.add(setting);

@@ -1,4 +1,4 @@
-package barnabas.host.text;
+package barnabas.process.text;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

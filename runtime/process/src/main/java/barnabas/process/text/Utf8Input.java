@@ -1,4 +1,4 @@
-package barnabas.host.text;
+package barnabas.process.text;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,4 +2,4 @@
 ///
 /// Start with [PropertiesText].
 @org.jspecify.annotations.NullMarked
-package barnabas.host.text;
+package barnabas.process.text;

@@ -1,18 +1,13 @@
-package barnabas.host.text;
+package barnabas.host.config;
 
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.NameSuggestion;
+import barnabas.process.text.PropertiesText;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /// Decides whether text in a key's position looks like a config key, even a mistyped or foreign
 /// one. Other text may be a password that lost its line or its quotes, so no message may repeat it.
-public final class KeyHeuristics {
-
-  /// The warning to show instead of such text.
-  public static final String IGNORED =
-      "this is not a setting, and is ignored; it is not shown, since it may be part of a"
-          + " secret";
+final class KeyHeuristics {
 
   /// Keys of other brokers, of older versions of Kafka and of clients begin with these.
   private static final List<String> OTHER_PREFIXES =
@@ -26,14 +21,12 @@ public final class KeyHeuristics {
           "reserved.",
           "zookeeper.");
 
-  private static final Pattern DOTTED = Pattern.compile("[a-z][a-z0-9]*\\.[\\w.$-]+");
-
   private KeyHeuristics() {}
 
   /// Whether a message may show the name.
   ///
   /// @param value the text after its `=` or `:`; empty if there is neither
-  public static boolean isKey(String name, String value, ConfigCatalogue catalogue) {
+  static boolean isKey(String name, String value, ConfigCatalogue catalogue) {
     if (catalogue.broker(name) != null
         || catalogue.topic(name) != null
         || name.startsWith(ConfigCatalogue.LISTENER_PREFIX)
@@ -42,7 +35,7 @@ public final class KeyHeuristics {
     }
     // Base64 ends with = or ==.
     boolean hasValue = !value.replace("=", "").isBlank();
-    if (hasValue && isDotted(name)) {
+    if (hasValue && PropertiesText.isDotted(name)) {
       return true;
     }
     return (hasValue || name.contains("."))
@@ -51,7 +44,7 @@ public final class KeyHeuristics {
 
   /// The same for a line of a file, where a password such as `a.b=c` may stand alone. Dots and a
   /// value are not enough there: the first word must be known, or the whole be near a known key.
-  public static boolean isKeyInFile(String name, String value, ConfigCatalogue catalogue) {
+  static boolean isKeyInFile(String name, String value, ConfigCatalogue catalogue) {
     if (!isKey(name, value, catalogue)) {
       return false;
     }
@@ -61,10 +54,5 @@ public final class KeyHeuristics {
         || OTHER_PREFIXES.stream().anyMatch(name::startsWith)
         || catalogue.brokerNames().stream().anyMatch(known -> known.startsWith(prefix))
         || !NameSuggestion.question(catalogue.brokerNames(), name).isEmpty();
-  }
-
-  /// Whether it has the form of Kafka's keys.
-  static boolean isDotted(String name) {
-    return DOTTED.matcher(name).matches();
   }
 }

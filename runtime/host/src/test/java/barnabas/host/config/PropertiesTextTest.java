@@ -1,12 +1,12 @@
-package barnabas.host.text;
+package barnabas.host.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.host.config.Setting;
-import barnabas.host.config.SettingsFile;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
+import barnabas.process.text.PropertiesText;
+import barnabas.process.text.SecretKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

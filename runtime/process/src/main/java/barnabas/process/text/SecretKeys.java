@@ -1,4 +1,4 @@
-package barnabas.host.text;
+package barnabas.process.text;
 
 import java.util.regex.Pattern;
 
@@ -29,7 +29,7 @@ public final class SecretKeys {
   private SecretKeys() {}
 
   /// Whether the value of this key is a secret, or usually contains one.
-  static boolean isSecret(String key) {
+  public static boolean isSecret(String key) {
     return WHOLLY_SECRET.matcher(key).matches() || PARTLY_SECRET.matcher(key).matches();
   }
 

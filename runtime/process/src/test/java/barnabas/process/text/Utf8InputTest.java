@@ -1,4 +1,4 @@
-package barnabas.host.text;
+package barnabas.process.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package barnabas.host.text;
+package barnabas.process.text;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

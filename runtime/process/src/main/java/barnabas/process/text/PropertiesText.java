@@ -1,4 +1,4 @@
-package barnabas.host.text;
+package barnabas.process.text;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +25,13 @@ import org.jspecify.annotations.Nullable;
 public final class PropertiesText {
   public static final String REMEDY = "; write key=value, one setting a line";
 
+  /// The warning to show instead of text that is in a key's position, but is no key.
+  public static final String IGNORED =
+      "this is not a setting, and is ignored; it is not shown, since it may be part of a"
+          + " secret";
+
   private static final int BYTES_MAX = 1 << 20;
+  private static final Pattern DOTTED = Pattern.compile("[a-z][a-z0-9]*\\.[\\w.$-]+");
   private static final Pattern SEPARATED = Pattern.compile("[^\\s=:]*\\s*[=:]");
 
   /// A key with a value. A lone name may be an element of a list, and one without dots or capitals
@@ -85,6 +91,11 @@ public final class PropertiesText {
     return of(file).settings(new ArrayList<>());
   }
 
+  /// Whether a name has the form of Kafka's keys.
+  public static boolean isDotted(String name) {
+    return DOTTED.matcher(name).matches();
+  }
+
   /// The whole text, with line feeds.
   public String text() {
     return lines.stream().map(TextLines.Line::text).collect(Collectors.joining("\n"));
@@ -104,7 +115,7 @@ public final class PropertiesText {
       if (entry.foreign() != null) {
         foreign.add(entry.place() + ": " + entry.foreign());
       } else if (isStray(entry)) {
-        warnings.add(entry.place() + ": " + KeyHeuristics.IGNORED);
+        warnings.add(entry.place() + ": " + PropertiesText.IGNORED);
       } else {
         String value = SecretKeys.isSecret(entry.key()) ? text.secret() : text.freeText();
         settings.put(entry.key(), value);
@@ -129,7 +140,7 @@ public final class PropertiesText {
     boolean lone = !entry.separated() && entry.value().whole().isEmpty();
     return entry.key().isEmpty()
         || !Character.isUnicodeIdentifierPart(entry.key().charAt(0))
-        || (lone && !KeyHeuristics.isDotted(entry.key()));
+        || (lone && !isDotted(entry.key()));
   }
 
   /// All logical lines but comments, in the file's order.
