@@ -20,8 +20,8 @@ final class RemoteFlink implements Flink {
   /// The names of the jars that every Flink has.
   private static final Pattern FLINKS =
       Pattern.compile(
-          "(org\\.apache\\.|com\\.ververica\\.|com\\.esotericsoftware\\.|commons-|org\\.javassist\\."
-              + "|org\\.objenesis\\.|org\\.roaringbitmap\\.|org\\.snakeyaml\\.|.*slf4j|.*jsr305).*");
+          "(org\\.apache\\.(flink|commons)\\.|com\\.ververica\\.|com\\.esotericsoftware\\.|commons-"
+              + "|org\\.javassist\\.|org\\.objenesis\\.|org\\.roaringbitmap\\.|org\\.snakeyaml\\.|.*slf4j|.*jsr305).*");
 
   private final RestClusterClient<String> client;
   private final List<File> jars;
