@@ -139,6 +139,10 @@ record SqlSettings(ChildSettings keys) implements SqlPlan.Source {
       flink.put("rest.address", address.host());
       flink.put("rest.port", Integer.toString(address.port()));
     }
+    String client = keys.text(CLIENT_CONFIG);
+    if (!client.isEmpty() && flink.getOrDefault(SqlStartup.CLIENT_FILE, "").isEmpty()) {
+      flink.put(SqlStartup.CLIENT_FILE, Path.of(client).toAbsolutePath().toString());
+    }
     return flink;
   }
 }

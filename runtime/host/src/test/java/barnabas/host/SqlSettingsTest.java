@@ -10,6 +10,7 @@ import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.sql.SqlPlan;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.process.SqlStartup;
 import barnabas.security.pki.Authority;
 import barnabas.world.Certificate;
 import barnabas.world.Network.Address;
@@ -19,10 +20,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SqlSettingsTest {
+  private static final String REGISTRY = "http://127.0.0.1:32401";
+
   @TempDir private Path folder;
 
   @Test
@@ -115,6 +119,35 @@ class SqlSettingsTest {
   }
 
   @Test
+  void taskManagersReadTheBrokersClientFileUnlessFlinksSettingsNameAnother() throws Exception {
+    Path client = Files.writeString(folder.resolve("client"), "");
+    Path flink = Files.writeString(folder.resolve("flink"), "barnabas.client.config=/other");
+
+    SqlPlan usual = plan(Map.of("sql.client.config", "" + client));
+    SqlPlan other = plan(Map.of("sql.client.config", "" + client, "sql.flink.config", "" + flink));
+
+    assertThat(usual.flink()).containsEntry(SqlStartup.CLIENT_FILE, "" + client);
+    assertThat(other.flink()).containsEntry(SqlStartup.CLIENT_FILE, "/other");
+  }
+
+  @Test
+  void aRegistrysSettingLeadsBackToItsKeyInTheFile() throws Exception {
+    String passwords = "ssl.key.password=a\nschema.registry.ssl.key.password=b\n";
+    Path own = Files.writeString(folder.resolve("own"), passwords);
+    Path other = Files.writeString(folder.resolve("other"), passwords + "schema.registry.url=x");
+    String setting = "registry:schema.registry.ssl.key.password";
+
+    Map<String, String> ofOwn = plan(Map.of("sql.client.config", "" + own), REGISTRY).client();
+    Map<String, String> ofOther = plan(Map.of("sql.client.config", "" + other), REGISTRY).client();
+
+    assertThat(ofOwn).containsEntry(setting, "a");
+    assertThat(SqlStartup.keyInFile(ofOwn, setting)).isEqualTo("ssl.key.password");
+    assertThat(ofOther).containsEntry(setting, "b");
+    assertThat(SqlStartup.keyInFile(ofOther, setting))
+        .isEqualTo("schema.registry.ssl.key.password");
+  }
+
+  @Test
   void bothProcessesGetTheFolderOfFunctions() throws Exception {
     Path jars = folder.resolve("my functions");
 
@@ -130,10 +163,17 @@ class SqlSettingsTest {
   }
 
   private SqlPlan plan(Map<String, String> own) throws IOException, StartRefused {
+    return plan(own, null);
+  }
+
+  private SqlPlan plan(Map<String, String> own, @Nullable String registryUrl)
+      throws IOException, StartRefused {
     var values = new TreeMap<>(own);
     values.put("log.dirs", folder.toString());
     values.putIfAbsent("listeners", "PLAINTEXT://127.0.0.1:32400");
     ServerSettings settings = ServerSettings.checked(values, ConfigCatalogue.load());
-    return new SqlSettings(new ChildSettings(settings, GivenSettings.of(values), List::of)).read();
+    return new SqlSettings(
+            new ChildSettings(settings, GivenSettings.of(values), List::of, registryUrl))
+        .read();
   }
 }

@@ -48,10 +48,27 @@ public final class SqlStartup {
   /// Among Flink's settings: the replication factor of new checkpoint topics, or 0 for none.
   public static final String CHECKPOINT_REPLICAS = "barnabas.checkpoint.replicas";
 
+  /// Among Flink's settings: the path of the client properties on a Flink cluster's task managers.
+  public static final String CLIENT_FILE = "barnabas.client.config";
+
   /// The system property of both SQL processes that names the folder of user-defined functions.
   public static final String EXTENSIONS = "barnabas.sql.extension.dir";
 
   private SqlStartup() {}
+
+  /// The key in the file `sql.client.config` from which the broker takes one of the client
+  /// settings.
+  ///
+  /// The broker's own registry gets the file's `ssl.` keys with the prefix `schema.registry.`.
+  /// Another registry gets all keys unchanged, so only its settings have plain `ssl.` keys.
+  public static String keyInFile(Map<String, String> client, String setting) {
+    if (!setting.startsWith(REGISTRY)) {
+      return setting;
+    }
+    String key = setting.substring(REGISTRY.length());
+    String plain = key.replaceFirst("^schema\\.registry\\.(?=ssl\\.)", "");
+    return client.containsKey(plain) && !client.containsKey(REGISTRY + plain) ? plain : key;
+  }
 
   /// The client settings without those of the schema registry.
   public static Map<String, String> ofCluster(Map<String, String> client) {

@@ -1,6 +1,8 @@
 package barnabas.sql.flink;
 
 import barnabas.process.Backoff;
+import barnabas.process.SqlStartup;
+import barnabas.process.text.SecretKeys;
 import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Signal;
@@ -20,6 +22,7 @@ import java.util.function.Consumer;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.CoreOptions;
+import org.apache.flink.configuration.GlobalConfiguration;
 import org.apache.flink.configuration.RestOptions;
 import org.apache.flink.runtime.jobgraph.JobGraph;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +95,7 @@ final class Runs {
   JobGraph graph(Job job, CheckpointFolder folder) {
     try (Clients clients = Clients.open(client);
         Dataflow dataflow = Jobs.plan(job, clients.cluster(), clients.registry())) {
-      var own = new Configuration(configuration);
+      Configuration own = jobConfiguration();
       if (dataflow.needsOneReader()) {
         own.set(CoreOptions.DEFAULT_PARALLELISM, 1);
       }
@@ -121,7 +124,34 @@ final class Runs {
   }
 
   private Recipe recipe(Job job) {
+    if (isRemote()) {
+      String file = configuration.getString(SqlStartup.CLIENT_FILE, "");
+      return new Recipe(job, JobClient.withoutSecrets(client, file), false);
+    }
     return new Recipe(job, client, Configurations.replicas(configuration) > 0);
+  }
+
+  /// Flink copies this into the job graph. The operator's secrets are for the REST client; a job's
+  /// tasks use those of their cluster.
+  private Configuration jobConfiguration() {
+    var own = new Configuration(configuration);
+    if (isRemote()) {
+      configuration.toMap().entrySet().stream()
+          .filter(each -> isSecret(each.getKey(), each.getValue()))
+          .forEach(each -> own.removeKey(each.getKey()));
+    }
+    return own;
+  }
+
+  private static boolean isSecret(String key, String value) {
+    return key.startsWith("security.")
+        || SecretKeys.WORD.matcher(key).find()
+        || SecretKeys.revealsSecret(key, value)
+        || GlobalConfiguration.isSensitive(key);
+  }
+
+  private boolean isRemote() {
+    return configuration.contains(RestOptions.ADDRESS);
   }
 
   private void start(long ticket, Job job) {

@@ -63,9 +63,10 @@ final class Transactor implements ResultLog.Topics, AutoCloseable {
   private boolean lacksTopic;
 
   Transactor(Recipe recipe, String writer) {
-    clients = Clients.open(recipe.client());
+    Map<String, String> client = recipe.client();
+    clients = Clients.open(client);
     id = Recipe.writerId(recipe.job().id(), writer);
-    compresses = !recipe.client().getOrDefault("compression.type", "none").equals("none");
+    compresses = !client.getOrDefault("compression.type", "none").equals("none");
     tallyKey = recipe.job().id() + "/" + writer;
     producer =
         clients
