@@ -1,5 +1,6 @@
 package barnabas.compat.sql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
@@ -15,6 +16,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -36,6 +38,7 @@ final class SqlUser implements AutoCloseable {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final String url;
+  private final Map<String, String> headers;
   private final Admin admin;
   private final KafkaProducer<String, String> producer;
 
@@ -44,7 +47,17 @@ final class SqlUser implements AutoCloseable {
   }
 
   SqlUser(String bootstrap, String url) {
+    this(bootstrap, url, Map.of());
+  }
+
+  /// With a password for the REST API.
+  SqlUser(String bootstrap, String url, String name, String password) {
+    this(bootstrap, url, Map.of("Authorization", basic(name + ":" + password)));
+  }
+
+  private SqlUser(String bootstrap, String url, Map<String, String> headers) {
     this.url = url;
+    this.headers = headers;
     Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap);
     admin = Admin.create(settings);
     producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
@@ -155,10 +168,14 @@ final class SqlUser implements AutoCloseable {
       String path, String textField, String propertiesField, String text, String reset) {
     Map<String, ?> body =
         Map.of(textField, text, propertiesField, Map.of("auto.offset.reset", reset));
-    HttpRequest request =
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
-            .POST(BodyPublishers.ofString(Cli.JSON.valueToTree(body).toString()))
-            .build();
-    return http.sendAsync(request, BodyHandlers.ofLines()).join();
+            .POST(BodyPublishers.ofString(Cli.JSON.valueToTree(body).toString()));
+    headers.forEach(request::header);
+    return http.sendAsync(request.build(), BodyHandlers.ofLines()).join();
+  }
+
+  private static String basic(String userInfo) {
+    return "Basic " + Base64.getEncoder().encodeToString(userInfo.getBytes(UTF_8));
   }
 }
