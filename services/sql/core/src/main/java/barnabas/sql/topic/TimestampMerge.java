@@ -151,8 +151,8 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
             Result.Problem.Kind.UNREADABLE, record.partition(), record.offset(), reason);
   }
 
-  /// From now on, other threads decode a backlog. Decoding must then be thread-safe. Queries of
-  /// the SQL server's clients stay on their own thread, where their user's quota is counted.
+  /// From now on, other threads decode a backlog. Decoding must then be thread-safe. Queries of the
+  /// SQL server's clients stay on their own thread, where their user's quota is counted.
   ///
   /// @param sizes gives the heap bytes of a decoded record
   public void decodeAhead(ToLongFunction<T> sizes) {
