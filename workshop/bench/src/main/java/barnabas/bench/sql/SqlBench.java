@@ -19,6 +19,7 @@ import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -35,7 +36,7 @@ public final class SqlBench {
   /// After one that warms the JVMs up.
   private static final int ROUNDS = Integer.getInteger("rounds", 3);
 
-  private static final int POLL_MS = 50;
+  private static final long POLL_NANOS = 50_000_000;
   private static final Duration ROUND_MAX = Duration.ofMinutes(5);
   private static final int PINGS = 20_000;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -146,7 +147,7 @@ public final class SqlBench {
     try (var streams = new KafkaStreams(builder.build(), settings)) {
       streams.start();
       while (streams.state() == KafkaStreams.State.REBALANCING) {
-        Thread.sleep(POLL_MS);
+        LockSupport.parkNanos(POLL_NANOS);
       }
       return measure(result, query, result);
     }
@@ -160,7 +161,7 @@ public final class SqlBench {
       if (System.nanoTime() - began > ROUND_MAX.toNanos()) {
         throw new IllegalStateException(group + " has not finished after " + ROUND_MAX);
       }
-      Thread.sleep(POLL_MS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
     return new Cost((System.nanoTime() - began) / 1e9, cpuSeconds() - cpuBefore, result);
   }
@@ -180,7 +181,11 @@ public final class SqlBench {
           };
       var _ = timer.scheduleAtFixedRate(ping, 0, 1, TimeUnit.MILLISECONDS);
       for (int received = 0; received < 2 * PINGS; ) {
-        for (var record : consumer.poll(Duration.ofSeconds(1))) {
+        var records = consumer.poll(ROUND_MAX);
+        if (records.isEmpty()) {
+          throw new IllegalStateException("the filter has written nothing for " + ROUND_MAX);
+        }
+        for (var record : records) {
           if (++received > PINGS) {
             long sent = JSON.readTree(record.value()).get("SENT").asLong();
             latencies.add(System.nanoTime() - sent);
