@@ -8,6 +8,7 @@ import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.topic.TableStore.Entry;
 import barnabas.sql.topic.TableStore.Stale;
 import barnabas.sql.type.Packed;
+import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.Values;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -214,7 +215,14 @@ final class TableProgress {
 
   private void resume(Topics topics, Map<TopicPartition, Long> starts) {
     resumed = true;
-    tombstoneRetentionMs = topics.tombstoneRetentionMs(topic.name());
+    try {
+      tombstoneRetentionMs = topics.tombstoneRetentionMs(topic.name());
+    } catch (SqlRefusal e) {
+      if (e.kind() != SqlRefusal.Kind.FORBIDDEN) {
+        throw e;
+      }
+      throw new Stale("the SQL server's own user lacks DESCRIBE_CONFIGS on the topic");
+    }
     marks.forEach(
         (partition, mark) -> {
           long start = starts.getOrDefault(partition, 0L);

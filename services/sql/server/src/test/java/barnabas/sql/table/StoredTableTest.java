@@ -26,6 +26,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -85,6 +86,25 @@ class StoredTableTest {
 
     assertThat(rows()).containsExactly("b=2", "c=1");
     assertThat(read).containsExactly(2L, 3L, 4L);
+  }
+
+  @Test
+  void aTableIsRebuiltIfItsTopicsSettingsMayNotBeRead() {
+    try (var broker = Barnabas.builder().user("sql", "secret").acls().topic(topic).start()) {
+      broker.allow("sql", "READ", "topic:" + topic);
+      broker.allow("sql", "WRITE", "topic:" + topic);
+      Map<String, String> settings = new HashMap<>();
+      broker.clientProperties("sql").forEach((key, value) -> settings.put(key, value.toString()));
+      try (var cluster = Cluster.of(settings);
+          Producer producer = cluster.producer()) {
+        write(producer, "a=1", "b=1");
+        withView(cluster, _ -> {});
+
+        withView(cluster, view -> assertThat(rows(view, "")).containsExactly("a=1", "b=1"));
+
+        assertThat(read).containsExactly(0L, 1L);
+      }
+    }
   }
 
   @Test
@@ -284,10 +304,14 @@ class StoredTableTest {
   }
 
   private void withView(Consumer<TableView> action) {
+    withView(CLUSTER, action);
+  }
+
+  private void withView(Cluster cluster, Consumer<TableView> action) {
     read.clear();
     try (TableStore store = folders.store(table());
         TableView view =
-            TableView.open(CLUSTER, topic, this::change, false, store, Runnable::run)) {
+            TableView.open(cluster, topic, this::change, false, store, Runnable::run)) {
       view.awaitLoaded();
       action.accept(view);
     }
