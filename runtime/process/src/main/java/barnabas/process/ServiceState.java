@@ -6,7 +6,8 @@ import java.util.Locale;
 public enum ServiceState {
   /// This broker runs none.
   DISABLED,
-  /// None is needed: there is no plugin, or `sql.node` is not set.
+  /// None is needed: there is no plugin, `sql.node` is not set, or it names another broker and this
+  /// one is no standby.
   IDLE,
   /// Plugins are being fetched. A worker may run meanwhile, without them.
   INSTALLING,

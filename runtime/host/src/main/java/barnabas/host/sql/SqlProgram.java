@@ -94,8 +94,8 @@ final class SqlProgram implements Program {
 
   @Override
   public String whyOutdated() {
-    if (!Objects.equals(role, startedRole)) {
-      return "sql.node or the number of SQL servers has changed";
+    if (role != null && startedRole != null && !role.equals(startedRole)) {
+      return startedRole.whyOutdated(role);
     }
     Map<String, String> now = plans.login();
     return now.isEmpty() || now.equals(login) ? "" : "the file of sql.client.config has changed";

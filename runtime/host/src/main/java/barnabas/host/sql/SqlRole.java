@@ -16,18 +16,31 @@ public record SqlRole(int node, boolean preferred, int replicas, int checkpointR
 
   /// Null if the broker runs no SQL server.
   public static @Nullable SqlRole of(int node, Map<String, String> configs, ClusterImage image) {
+    int level = image.features().getOrDefault(Features.BARNABAS_VERSION, (short) 0);
+    return of(node, configs, image.brokers().size(), level);
+  }
+
+  /// @param brokers the registered ones, whether live or not
+  /// @param level of the feature `barnabas.version`
+  static @Nullable SqlRole of(int node, Map<String, String> configs, int brokers, int level) {
     String chosen = configs.getOrDefault("sql.node", "").strip();
     boolean preferred = chosen.equals(Integer.toString(node));
-    int level = image.features().getOrDefault(Features.BARNABAS_VERSION, (short) 0);
-    int replicas =
-        level < Features.SQL_FAILOVER_LEVEL
-            ? 1
-            : Math.clamp(image.brokers().size(), 1, REPLICAS_MAX);
+    int replicas = level < Features.SQL_FAILOVER_LEVEL ? 1 : Math.clamp(brokers, 1, REPLICAS_MAX);
     boolean standby = !chosen.isEmpty() && replicas > 1 && isOn(configs, "sql.standby.enable");
     boolean replicated = replicas > 1 && isOn(configs, "sql.checkpoint.replication.enable");
     return preferred || standby
         ? new SqlRole(node, preferred, replicas, replicated ? replicas : 0)
         : null;
+  }
+
+  /// Why a server with this role must restart for `next`; empty if it need not.
+  String whyOutdated(SqlRole next) {
+    if (preferred != next.preferred) {
+      return "sql.node has changed";
+    } else if (replicas == 1 && next.replicas > 1) {
+      return "fail-over begins, since the upgrade was finalized or a broker was added";
+    }
+    return equals(next) ? "" : "the number of brokers has changed";
   }
 
   private static boolean isOn(Map<String, String> configs, String key) {

@@ -94,7 +94,7 @@ final class SqlSupervisor implements RestartPolicy.Owner {
     } else if (wanted) {
       server.start(program);
     } else {
-      server.stop("sql.node no longer names this broker");
+      server.stop("sql.node is cleared, or names another broker and this one is no standby");
     }
     publish.accept(status());
     if (stopped != null && !server.hasProcess()) {
