@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Time is counted in *ticks*: this server's periodic heartbeats that it has read back. So no
 /// clocks are compared, and while the topic is unavailable, no server looks silent.
 final class Election {
-  /// A leader that is silent for this long is replaced.
+  /// A leader that is silent for this long is replaced. One that has resigned is not waited for.
   static final int SESSION_TICKS = 6;
 
   /// A standby that is silent for this long is no longer waited for.
@@ -65,6 +65,11 @@ final class Election {
     return claimedEpoch;
   }
 
+  /// The epoch for a heartbeat that must not claim a new one.
+  long claimedEpoch() {
+    return claimedEpoch;
+  }
+
   @Nullable Server leader() {
     return servers.values().stream()
         .filter(it -> it.heartbeat.epoch() > 0)
@@ -84,7 +89,7 @@ final class Election {
   List<Server> others() {
     Server leader = leader();
     return servers.values().stream()
-        .filter(it -> it.id != self)
+        .filter(it -> it.id != self && !it.heartbeat.stopping())
         .filter(it -> ticks - it.tick < (it.equals(leader) ? SESSION_TICKS : STANDBY_TICKS))
         .toList();
   }
@@ -93,11 +98,12 @@ final class Election {
     if (preferred && !leader.heartbeat.preferred() && ticks >= PREFERRED_TICKS) {
       return true;
     }
-    var own = new Server(self, new ServerHeartbeat(0, preferred, 0, Map.of()), ticks);
+    var own = new Server(self, new ServerHeartbeat(0, preferred, 0, Map.of(), false), ticks);
     long ahead =
         others().stream()
             .filter(it -> it.id != leader.id && CANDIDATES.compare(it, own) < 0)
             .count();
-    return ticks - leader.tick >= SESSION_TICKS + ahead * TURN_TICKS;
+    int sessionTicks = leader.heartbeat.stopping() ? 0 : SESSION_TICKS;
+    return ticks - leader.tick >= sessionTicks + ahead * TURN_TICKS;
   }
 }

@@ -34,6 +34,12 @@ public interface Peers extends AutoCloseable {
   /// @param statuses those of this server's queries, by id
   void join(Runnable changed, Supplier<Map<String, Status>> statuses);
 
+  /// The least replication factor of a new internal topic, also while brokers are down.
+  int replicas();
+
+  /// Makes an id that this server chooses unique in the cluster. Empty for the only server.
+  String idPrefix();
+
   Role role();
 
   /// What the leader last reported; null if nothing, or if it has stopped reporting.
@@ -54,6 +60,16 @@ public interface Peers extends AutoCloseable {
   record None() implements Peers {
     @Override
     public void join(Runnable changed, Supplier<Map<String, Status>> statuses) {}
+
+    @Override
+    public int replicas() {
+      return 1;
+    }
+
+    @Override
+    public String idPrefix() {
+      return "";
+    }
 
     @Override
     public Role role() {

@@ -37,6 +37,9 @@ public final class ServerGroup implements Peers {
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
   private static final Duration POLL = Duration.ofMillis(100);
 
+  /// If the last heartbeat takes longer, the other servers notice the silence instead.
+  private static final long RESIGN_MS_MAX = 2_000;
+
   private final Settings settings;
   private final Topics topics;
   private final Producer producer;
@@ -53,6 +56,7 @@ public final class ServerGroup implements Peers {
   private Role notifiedRole = Role.WAITING;
   private long appliedSequence;
   private long readOffset = -1;
+  private boolean joined;
   private boolean closed;
 
   /// The settings of one server.
@@ -82,6 +86,7 @@ public final class ServerGroup implements Peers {
     awaitRead(end - 1);
     beat();
     synchronized (this) {
+      joined = true;
       changed = whenChanged;
       statuses = ownStatuses;
     }
@@ -89,6 +94,16 @@ public final class ServerGroup implements Peers {
     var _ =
         writer.scheduleWithFixedDelay(
             () -> beatOrWarn(true), intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public int replicas() {
+    return settings.replicas;
+  }
+
+  @Override
+  public String idPrefix() {
+    return settings.node + "_";
   }
 
   @Override
@@ -123,11 +138,21 @@ public final class ServerGroup implements Peers {
     }
   }
 
+  /// Resigns with a last heartbeat.
   @Override
   public void close() {
     synchronized (this) {
+      if (joined && !closed) {
+        writer.execute(() -> beatOrWarn(false));
+      }
       closed = true;
       notifyAll();
+    }
+    writer.shutdown();
+    try {
+      var _ = writer.awaitTermination(RESIGN_MS_MAX, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
     writer.shutdownNow();
     try (topics;
@@ -176,9 +201,9 @@ public final class ServerGroup implements Peers {
   private void beat() {
     ServerHeartbeat heartbeat;
     synchronized (this) {
+      long epoch = closed ? election.claimedEpoch() : election.nextEpoch();
       heartbeat =
-          new ServerHeartbeat(
-              election.nextEpoch(), settings.preferred, appliedSequence, statuses.get());
+          new ServerHeartbeat(epoch, settings.preferred, appliedSequence, statuses.get(), closed);
     }
     ByteBuffer key = UTF_8.encode(Integer.toString(settings.node));
     var record = ProducerRecord.of(TOPIC, key, ByteBuffer.wrap(heartbeat.bytes()));
@@ -232,6 +257,10 @@ public final class ServerGroup implements Peers {
     try {
       var heartbeat = ServerHeartbeat.of(Values.bytes(requireNonNull(record.value())));
       election.observe(Integer.parseInt(record.keyText()), heartbeat);
+      if (heartbeat.stopping() && joined && !closed) {
+        // It may claim the epoch after that of a leader that has resigned.
+        writer.execute(() -> beatOrWarn(false));
+      }
     } catch (RuntimeException e) {
       LOG.warn("skipping the unreadable record {} of the topic {}", record.offset(), TOPIC);
     }

@@ -12,8 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// @param preferred whether `sql.node` names the server's broker
 /// @param sequence of the newest catalogue that the server has acted on
 /// @param statuses of the queries that the server runs, by id
+/// @param stopping whether this is the last heartbeat before a clean stop
 record ServerHeartbeat(
-    long epoch, boolean preferred, long sequence, Map<String, Peers.Status> statuses) {
+    long epoch,
+    boolean preferred,
+    long sequence,
+    Map<String, Peers.Status> statuses,
+    boolean stopping) {
 
   /// Keeps a heartbeat with many failed queries small.
   private static final int ERROR_LENGTH_MAX = 2_000;
@@ -31,7 +36,8 @@ record ServerHeartbeat(
         Packed.at(values, 0, Long.class),
         Packed.at(values, 1, Boolean.class),
         Packed.at(values, 2, Long.class),
-        statuses);
+        statuses,
+        values.length > 4 && Packed.at(values, 4, Boolean.class));
   }
 
   byte[] bytes() {
@@ -41,7 +47,8 @@ record ServerHeartbeat(
         sequence,
         statuses.entrySet().stream()
             .map(it -> List.of(it.getKey(), it.getValue().state(), shortened(it.getValue())))
-            .toList());
+            .toList(),
+        stopping);
   }
 
   private static String shortened(Peers.Status status) {

@@ -9,7 +9,9 @@ import barnabas.application.Refused;
 import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Job;
+import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.expression.Source;
+import barnabas.sql.failover.Peers;
 import barnabas.sql.plan.Jobs;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Field;
@@ -19,6 +21,7 @@ import barnabas.sql.type.SqlType;
 import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -63,6 +66,7 @@ final class Catalog implements AutoCloseable {
   private final Topics topics;
   private final Cluster cluster;
   private final boolean shared;
+  private final int replicas;
   private @Nullable Producer producer;
 
   /// Whether the outcome of the last change is unknown.
@@ -146,22 +150,36 @@ final class Catalog implements AutoCloseable {
   }
 
   /// Reads the topic, after it has fenced any earlier server.
-  ///
-  /// @param shared whether other servers change the catalogue too
-  Catalog(Cluster cluster, Topics topics, boolean shared) {
-    this.shared = shared;
+  Catalog(Cluster cluster, Topics topics, Peers peers) {
+    shared = !peers.equals(Peers.NONE);
+    replicas = peers.replicas();
     this.cluster = cluster;
     this.topics = topics;
-    createCompacted(topics, TOPIC, 1);
+    createCompacted(topics, TOPIC, 1, replicas);
     acquire();
+    int found = Collections.min(topics.require(TOPIC).replicas());
+    if (found < replicas) {
+      LOG.warn(
+          "the topic {} has {} of {} replicas, so SQL may not survive the loss of a broker;"
+              + " `barnabas cluster replicate --execute` adds the others",
+          TOPIC,
+          found,
+          replicas);
+    }
   }
 
-  static void createCompacted(Topics topics, String name, int partitions) {
+  /// Creates the topic of the queries' counters, unless it exists.
+  void createCounters() {
+    createCompacted(topics, QueryCounters.TOPIC, QueryCounters.PARTITIONS, replicas);
+  }
+
+  /// Until an upgrade is finalized, `replicasMin` is 1 with any number of brokers.
+  static void createCompacted(Topics topics, String name, int partitions, int replicasMin) {
     if (topics.find(name) == null) {
       topics.create(
           name,
           partitions,
-          Math.min(3, topics.brokerCount()),
+          Math.max(replicasMin, Math.min(3, topics.brokerCount())),
           Map.of("cleanup.policy", "compact", "segment.bytes", Integer.toString(16 << 20)));
     }
   }
@@ -277,7 +295,11 @@ final class Catalog implements AutoCloseable {
   void change(List<? extends Entry> put, List<? extends Entry> removed) {
     // Checks that each entry can be parsed again; otherwise it would be lost at a restart.
     put.forEach(each -> CatalogFormat.read(each.key(), CatalogFormat.write(each)));
-    Producer writer = requireNonNull(producer, "a change must be validated after acquire()");
+    Producer writer = producer;
+    if (writer == null) {
+      // A refresh since acquire() has found another server's change, as at a takeover.
+      throw new Conflict();
+    }
     long sequence = state.sequence + 1;
     Map<String, Entry> entries = new TreeMap<>(state.entries);
     Map<String, Long> bytes = new HashMap<>(state.bytes);

@@ -2,7 +2,6 @@ package barnabas.sql.service;
 
 import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Job;
-import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.expression.Source;
 import barnabas.sql.format.Format;
 import barnabas.sql.plan.Definitions;
@@ -367,7 +366,7 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
             checked.language(),
             catalog.types(),
             Stream.concat(sources.stream(), Stream.of(sink)).toList());
-    Catalog.createCompacted(topics, QueryCounters.TOPIC, QueryCounters.PARTITIONS);
+    catalog.createCounters();
     Job job =
         replaced != null
             ? new Job(id, statements, true, replaced.job().starts(), replaced.job().upstream())

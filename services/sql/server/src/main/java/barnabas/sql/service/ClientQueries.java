@@ -45,6 +45,10 @@ final class ClientQueries {
   private final Engine engine;
   private final Views views;
   private final Users users;
+
+  /// Keeps the jobs of several servers apart on one Flink cluster.
+  private final String idPrefix;
+
   private final Semaphore readers = new Semaphore(READERS_MAX);
   private final Map<String, Open> open = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong(System.currentTimeMillis());
@@ -53,7 +57,14 @@ final class ClientQueries {
   private record Open(Answer.QueryInfo facts, String owner, Cursor cursor) {}
 
   ClientQueries(
-      Topics topics, Catalog catalog, Access access, Engine engine, Views views, Users users) {
+      Topics topics,
+      Catalog catalog,
+      Access access,
+      Engine engine,
+      Views views,
+      Users users,
+      String idPrefix) {
+    this.idPrefix = idPrefix;
     this.users = users;
     this.access = access;
     this.topics = topics;
@@ -89,7 +100,7 @@ final class ClientQueries {
     var planner = new Planner(select, sources, false);
     List<String> starts = Settings.starts(topics, sources, session, false);
     List<String> upstream = catalog.upstream(sources);
-    String id = "transient_" + numbers.incrementAndGet();
+    String id = "transient_" + idPrefix + numbers.incrementAndGet();
     Cursor cursor =
         reading(
             () -> {

@@ -71,7 +71,7 @@ public final class SqlService implements Sql, AutoCloseable {
       Cluster cluster, Registry registry, Engine engine, Peers peers, String release, Path tables) {
     this.peers = peers;
     topics = new Topics(cluster, registry);
-    catalog = new Catalog(cluster, topics, !peers.equals(Peers.NONE));
+    catalog = new Catalog(cluster, topics, peers);
     access = new Access(catalog, topics);
     producer =
         cluster.producer(
@@ -80,7 +80,14 @@ public final class SqlService implements Sql, AutoCloseable {
     throttle = new Throttle(new Users(topics));
     persistent = new PersistentQueries(topics, catalog, engine, producer, peers);
     clients =
-        new ClientQueries(topics.forClients(), catalog, access, engine, views, throttle.users());
+        new ClientQueries(
+            topics.forClients(),
+            catalog,
+            access,
+            engine,
+            views,
+            throttle.users(),
+            peers.idPrefix());
     info = new Info(release, topics.clusterId(), "");
   }
 
@@ -117,7 +124,8 @@ public final class SqlService implements Sql, AutoCloseable {
     return service;
   }
 
-  /// @param action runs after each CREATE of a stream or table, since a query is likely to follow
+  /// @param action runs after each CREATE of a stream or table on the leader, which is likely to
+  ///   run a query next
   public void onDefinition(Runnable action) {
     atDefinition = action;
   }
@@ -199,7 +207,9 @@ public final class SqlService implements Sql, AutoCloseable {
       case Statement.Assertion wanted -> new Assertions(topics, session.caller()).execute(wanted);
       case Statement.Create create -> {
         Answer done = change(() -> changes.create(create));
-        atDefinition.run();
+        if (leads()) {
+          atDefinition.run();
+        }
         yield done;
       }
       case Statement.InsertSelect insert ->

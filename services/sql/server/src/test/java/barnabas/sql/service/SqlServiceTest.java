@@ -84,7 +84,7 @@ class SqlServiceTest {
     String stream =
         "CREATE STREAM `S` (`N` INTEGER) WITH (KAFKA_TOPIC='s', KEY_FORMAT='KAFKA', VALUE_FORMAT='JSON')";
     String copy = stream.replace("`S`", "`C`").replace("'s'", "'c'");
-    Catalog.createCompacted(new Topics(cluster), QueryCounters.TOPIC, QueryCounters.PARTITIONS);
+    Catalog.createCompacted(new Topics(cluster), QueryCounters.TOPIC, QueryCounters.PARTITIONS, 1);
     write(Catalog.TOPIC, "source/BAD", "{{");
     write(
         Catalog.TOPIC,

@@ -44,7 +44,7 @@ class StoredLanguageTest {
   void definitionsOfRelease02KeepTheirOrderUntilTheyAreReplaced() throws IOException {
     try (var sql = new SqlFixture(Barnabas.builder().topic("pets").topic("BY_NAME").start())) {
       Catalog.createCompacted(
-          new Topics(sql.cluster()), QueryCounters.TOPIC, QueryCounters.PARTITIONS);
+          new Topics(sql.cluster()), QueryCounters.TOPIC, QueryCounters.PARTITIONS, 1);
       for (String line : Files.readAllLines(Path.of("src/test/resources/catalogue-0.2.txt"))) {
         String[] keyAndValue = line.split("\t", 2);
         sql.write(Catalog.TOPIC, keyAndValue[0], List.of(keyAndValue[1]));
