@@ -21,6 +21,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.TopologyTestDriver;
+import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.JoinWindows;
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.KTable;
@@ -138,7 +139,7 @@ final class ShopQueries {
             "finals",
             "TUMBLING (SIZE 30 SECONDS, GRACE PERIOD 60 SECONDS) GROUP BY usr EMIT FINAL",
             in ->
-                in.groupByKey()
+                in.groupByKey(Grouped.with(Serdes.String(), Serdes.String()))
                     .windowedBy(TUMBLING)
                     .count()
                     .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))),

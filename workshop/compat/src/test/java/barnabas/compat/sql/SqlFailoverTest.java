@@ -6,18 +6,20 @@ import barnabas.compat.Cli;
 import barnabas.compat.harness.ThreeNodes;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs [ShopQueries] on three nodes through kills, and compares their results with Kafka Streams.
+/// Runs [ShopQueries] on three nodes through faults, and compares their results with Kafka Streams.
 @Tag("sql")
 @Timeout(900)
 class SqlFailoverTest {
@@ -25,7 +27,11 @@ class SqlFailoverTest {
     FLINK,
     SERVER,
     /// The node dies, and its `sql.dir` is lost.
-    NODE
+    NODE,
+    /// The server stops cleanly, and resigns.
+    STOP,
+    /// The server and its Flink are suspended, and continue while another server is the leader.
+    SUSPENSION
   }
 
   static LongStream seeds() {
@@ -39,7 +45,7 @@ class SqlFailoverTest {
     var random = new Random(seed);
     var records = new ShopRecords(random);
     List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
-    faults.addAll(List.of(Fault.values()));
+    faults.addAll(List.of(Fault.FLINK, Fault.SERVER, Fault.NODE));
     Collections.shuffle(faults, random);
     try (var nodes = ThreeNodes.start()) {
       var cluster = new SqlCluster(nodes, new Cli(List.of("-b", nodes.bootstrap())));
@@ -83,9 +89,11 @@ class SqlFailoverTest {
   }
 
   private record SqlCluster(ThreeNodes nodes, Cli cli) {
-    /// Kills a process while it has results to write.
+    /// Disturbs the leader while it has results to write.
     void inject(Fault fault, ShopRecords records, Random random) throws IOException {
       JsonNode leader = leader();
+      nodes.await("two standbys", () -> standbys().size() == 2);
+      List<String> standbys = standbys();
       try (var user = new SqlUser(nodes.bootstrap(), leader.get("url").asText())) {
         awaitRunning(user);
         long before = rows(user);
@@ -95,10 +103,24 @@ class SqlFailoverTest {
         }
         ProcessHandle server = ProcessHandle.of(leader.get("pid").asLong()).orElseThrow();
         int node = leader.get("node").asInt();
-        System.out.println("killing " + fault + " of node " + node);
+        System.out.println("injecting " + fault + " at node " + node);
         switch (fault) {
           case FLINK -> kill(server.children().findFirst().orElseThrow());
           case SERVER -> kill(server);
+          case STOP -> {
+            server.destroy();
+            server.onExit().join();
+            awaitSuccessor(standbys, records);
+          }
+          case SUSPENSION -> {
+            List<ProcessHandle> both = Stream.concat(server.children(), Stream.of(server)).toList();
+            both.forEach(process -> signal("STOP", process));
+            try {
+              awaitSuccessor(standbys, records);
+            } finally {
+              both.forEach(process -> signal("CONT", process));
+            }
+          }
           case NODE -> {
             List<ProcessHandle> children = server.children().toList();
             nodes.kill(node);
@@ -115,25 +137,38 @@ class SqlFailoverTest {
           user.produce(records.nextRound());
         }
         nodes.makeWhole();
-        nodes.await(
-            "the return to the preferred server",
-            () -> leader().get("node").equals(leader.get("node")));
       }
+      nodes.await(
+          "the return to the preferred server",
+          () ->
+              standbys().containsAll(standbys) && leader().get("node").equals(leader.get("node")));
     }
 
     SqlUser userOfStandby() {
       List<String> urls = new ArrayList<>();
-      nodes.await(
-          "a standby",
-          () ->
-              urls.addAll(
-                  cli.run("sql --status")
-                      .lines()
-                      .map(line -> line.strip().split("\\s+", -1))
-                      .filter(fields -> fields.length > 2 && fields[1].equals("standby"))
-                      .map(fields -> fields[2])
-                      .toList()));
+      nodes.await("a standby", () -> urls.addAll(standbys()));
       return new SqlUser(nodes.bootstrap(), urls.getFirst());
+    }
+
+    /// Their URLs.
+    private List<String> standbys() {
+      return cli.run("sql --status")
+          .lines()
+          .map(line -> line.strip().split("\\s+", -1))
+          .filter(fields -> fields.length > 2 && fields[1].equals("standby"))
+          .map(fields -> fields[2])
+          .toList();
+    }
+
+    /// Waits until one of the former standbys leads, and new results are written.
+    private void awaitSuccessor(List<String> former, ShopRecords records) {
+      nodes.await("a takeover", () -> !standbys().containsAll(former));
+      try (var user = new SqlUser(nodes.bootstrap(), former.getFirst())) {
+        awaitRunning(user);
+        long before = rows(user);
+        user.produce(records.nextRound());
+        user.eventually(() -> assertThat(rows(user)).isGreaterThan(before));
+      }
     }
 
     private JsonNode leader() {
@@ -161,6 +196,17 @@ class SqlFailoverTest {
           .valueStream()
           .mapToLong(query -> user.explain(query.get("id").asText()).at("/tally/rows").asLong())
           .sum();
+    }
+
+    private static void signal(String name, ProcessHandle process) {
+      try {
+        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+            .start()
+            .onExit()
+            .join();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
 
     private static void kill(ProcessHandle process) {
