@@ -187,7 +187,8 @@ class SqlFailoverTest {
           () ->
               assertThat(user.run("SHOW QUERIES;").get("queries"))
                   .hasSize(ShopQueries.ALL.size())
-                  .allMatch(query -> query.get("state").asText().equals("RUNNING")));
+                  .allMatch(query -> query.get("state").asText().equals("RUNNING"))
+                  .noneMatch(query -> query.get("starting").asBoolean()));
     }
 
     private static long rows(SqlUser user) {
