@@ -9,8 +9,11 @@ import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +27,8 @@ final class PartitionDecoder<T> {
   static final int CHUNK_RECORDS_MIN = 64;
 
   private static final int CHUNK_RECORDS_MAX = 512;
-  private static final Executor POOL =
-      Executors.newFixedThreadPool(
-          Math.max(1, Runtime.getRuntime().availableProcessors() - 1),
-          Thread.ofPlatform().name("decoder-", 1).daemon().factory());
+  private static final long IDLE_SECONDS = 10;
+  private static final Executor POOL = pool();
 
   private final Function<Received, T> decoding;
   private final long chunkBytesMax;
@@ -58,6 +59,23 @@ final class PartitionDecoder<T> {
       POOL.execute(next);
     }
     return decoded.remove();
+  }
+
+  /// Idle threads end: on a Flink cluster each job loads this class, and a thread would keep the
+  /// job's class loader alive.
+  private static Executor pool() {
+    int threads = Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
+    ThreadFactory factory =
+        task -> {
+          Thread thread = Thread.ofPlatform().name("decoder").daemon().unstarted(task);
+          thread.setContextClassLoader(PartitionDecoder.class.getClassLoader());
+          return thread;
+        };
+    var pool =
+        new ThreadPoolExecutor(
+            threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   private List<Received> chunk(Queue<Received> records) {

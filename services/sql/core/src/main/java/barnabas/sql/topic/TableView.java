@@ -203,6 +203,9 @@ public final class TableView implements AutoCloseable {
         failure = SqlRefusal.invalid("The view of the topic '" + topic + "' has failed: " + e);
       }
     } finally {
+      if (failure == null) {
+        failure = SqlRefusal.invalid("The view of the topic '" + topic + "' has failed.");
+      }
       store.close();
       loaded.completeExceptionally(failure);
       waiters.forEach(waiter -> waiter.reached.completeExceptionally(failure));

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,15 +24,16 @@ import org.jspecify.annotations.Nullable;
 /// when it was idle between two checkpoints.
 final class CachedState implements Stage.State {
   static final int SHARE_BYTES = 1 << 20;
-  private static final Semaphore SHARES = new Semaphore(64);
+  static final int POOL_SHARES = 64;
+  private static final Semaphore SHARES = new Semaphore(POOL_SHARES);
+
+  /// The caches that have outgrown their own share. They divide the pool evenly.
+  private static final AtomicInteger BORROWERS = new AtomicInteger();
 
   /// The approximate heap overhead of a key and of a slot.
   private static final int KEY_BYTES = 256;
 
   private static final int SLOT_BYTES = 112;
-
-  /// Timers also reach the store when there are more than this.
-  private static final int TIMERS_MAX = 50_000;
 
   private final Store store;
   private final LinkedHashMap<String, Key> keys = new LinkedHashMap<>(16, 0.75f, true);
@@ -43,6 +45,7 @@ final class CachedState implements Stage.State {
   private Key current = new Key("");
   private long bytes;
   private int borrowed;
+  private boolean borrows;
   private boolean used;
   private boolean overdue;
   private long watermarkMs = Long.MIN_VALUE;
@@ -107,6 +110,10 @@ final class CachedState implements Stage.State {
     bytes = 0;
     SHARES.release(borrowed);
     borrowed = 0;
+    if (borrows) {
+      borrows = false;
+      BORROWERS.decrementAndGet();
+    }
   }
 
   @Override
@@ -170,7 +177,7 @@ final class CachedState implements Stage.State {
       current.wakes = true;
       current.wakeMs = timeMs;
       timers.add(current.name, timeMs);
-      if (timers.size() > TIMERS_MAX) {
+      if (timers.bytes() > bytesMax() / 2) {
         // Due timers stay, since the store may have fired its own already.
         timers.drainAfter(watermarkMs, store::wakeAt);
       }
@@ -221,9 +228,22 @@ final class CachedState implements Stage.State {
     bytes += more;
   }
 
+  /// Pending timers may take half as much again.
+  private long bytesMax() {
+    return (1L + borrowed) * SHARE_BYTES;
+  }
+
   private void makeSpace() {
-    while (bytes > (1L + borrowed) * SHARE_BYTES) {
-      if (SHARES.tryAcquire()) {
+    while (borrowed * BORROWERS.get() > POOL_SHARES) {
+      borrowed--;
+      SHARES.release();
+    }
+    while (bytes > bytesMax()) {
+      if (!borrows) {
+        borrows = true;
+        BORROWERS.incrementAndGet();
+      }
+      if ((borrowed + 1) * BORROWERS.get() <= POOL_SHARES && SHARES.tryAcquire()) {
         borrowed++;
       } else {
         Key eldest = requireNonNull(keys.pollFirstEntry()).getValue();

@@ -9,25 +9,30 @@ import org.jspecify.annotations.Nullable;
 /// The timers that were set since the last checkpoint. In a backlog most of them fire before the
 /// next one, and so never reach RocksDB. Owned by the task's thread.
 final class PendingTimers {
+  /// The approximate heap overhead of a timer, and of a time.
+  private static final int TIMER_BYTES = 48;
+
+  private static final int TIME_BYTES = 160;
+
   private final TreeMap<Long, SequencedSet<String>> keysByTime = new TreeMap<>();
-  private int size;
+  private long keyBytes;
 
   record Timer(String key, long timeMs) {}
 
-  int size() {
-    return size;
+  long bytes() {
+    return keyBytes + (long) keysByTime.size() * TIME_BYTES;
   }
 
   void add(String key, long timeMs) {
     if (keysByTime.computeIfAbsent(timeMs, _ -> new LinkedHashSet<>(2)).add(key)) {
-      size++;
+      keyBytes += bytes(key);
     }
   }
 
   void remove(String key, long timeMs) {
     SequencedSet<String> keys = keysByTime.get(timeMs);
     if (keys != null && keys.remove(key)) {
-      size--;
+      keyBytes -= bytes(key);
       if (keys.isEmpty()) {
         keysByTime.remove(timeMs);
       }
@@ -50,8 +55,12 @@ final class PendingTimers {
     var later = keysByTime.tailMap(timeMs, false);
     for (var keys : later.entrySet()) {
       keys.getValue().forEach(key -> target.accept(key, keys.getKey()));
-      size -= keys.getValue().size();
+      keyBytes -= keys.getValue().stream().mapToLong(PendingTimers::bytes).sum();
     }
     later.clear();
+  }
+
+  private static long bytes(String key) {
+    return TIMER_BYTES + key.length();
   }
 }

@@ -113,6 +113,37 @@ class CachedStateTest {
     assertThat(state.takeOverdue()).isFalse();
   }
 
+  @Test
+  void busyCacheReturnsSharesToAnother() {
+    byte[] large = new byte[CachedState.SHARE_BYTES];
+    var otherStore = new Memory();
+    var other = new CachedState(otherStore);
+    for (int i = 0; i < 2 * CachedState.POOL_SHARES; i++) {
+      state.turnTo("key" + i);
+      state.put(new byte[0], large);
+    }
+
+    for (int i = 0; i < 20; i++) {
+      other.turnTo("key" + i);
+      other.put(new byte[0], large);
+      state.turnTo("key");
+    }
+    other.release();
+
+    assertThat(otherStore.keys).hasSizeLessThan(3);
+  }
+
+  @Test
+  void manyTimersReachTheStoreWithoutAFlush() {
+    state.turnTo("key");
+
+    for (int timeMs = 0; timeMs < 10_000; timeMs++) {
+      state.wakeAt(timeMs);
+    }
+
+    assertThat(store.wakes).hasSizeGreaterThan(7_000);
+  }
+
   private Map<String, byte[]> entries() {
     Map<String, byte[]> entries = new HashMap<>();
     state
