@@ -103,7 +103,11 @@ record Event(
   }
 
   Packet to(int stage, List<@Nullable Object> by, boolean right) {
-    return new Packet(stage, Packed.of(by.toArray()), new Sent(this, right));
+    var sent = new Sent(this, right);
+    // A stage compares the values with its state, and so must get them as they would be stored.
+    boolean lossless = Packed.isLossless(key) && Packed.isLossless(list(values));
+    return new Packet(
+        stage, Packed.of(by.toArray()), lossless ? sent : new Packet.Encoded(sent.bytes()));
   }
 
   Event with(@Nullable Object @Nullable [] others) {

@@ -89,7 +89,9 @@ record PartitionDelay(int next, Rule rule) implements Stage {
       }
     }
     release(clockMs, delayed, state, out);
-    if (first == null) {
+    // The earliest mark always has a timer, at its own time or before.
+    Mark now = delayed.first();
+    if (now != null && (first == null || now.timeMs() < first.timeMs())) {
       awaitWatermark(delayed, state);
     }
   }

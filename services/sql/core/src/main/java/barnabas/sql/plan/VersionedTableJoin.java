@@ -1,5 +1,7 @@
 package barnabas.sql.plan;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Stage;
 import barnabas.sql.plan.Timeline.Mark;
@@ -14,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// start has the version. A version is its start and its row, which is NULL for a tombstone.
 ///
 /// @param historyMs how long a version is kept after the next one has replaced it
-record VersionedTableJoin(JoinOutput joined, long historyMs) implements Stage {
+/// @param delays whether the stream's rows wait for a grace period before they get here
+/// @param timeInColumn whether the table has a TIMESTAMP column. A tombstone has its record's
+///   timestamp instead, so the order of the topic decides between a tombstone and a row
+record VersionedTableJoin(JoinOutput joined, long historyMs, boolean delays, boolean timeInColumn)
+    implements Stage {
   private static final byte[] NEWEST = Packed.of();
   private static final String EARLIER = "versions";
 
@@ -37,7 +43,7 @@ record VersionedTableJoin(JoinOutput joined, long historyMs) implements Stage {
   @Override
   public void wake(long timeMs, State state, Packet.Output out) {
     var earlier = new Timeline(state, EARLIER);
-    expire(timeMs, earlier, state);
+    expire(Long.MIN_VALUE, timeMs, earlier, state);
     Mark oldest = earlier.first();
     Version newest = Version.load(state, NEWEST);
     if (oldest != null) {
@@ -57,7 +63,7 @@ record VersionedTableJoin(JoinOutput joined, long historyMs) implements Stage {
   }
 
   private void store(Event change, State state) {
-    long timeMs = change.timeMs();
+    long timeMs = timeInColumn ? orderByOffset(change, state) : change.timeMs();
     byte[] version = Packed.of(timeMs, Event.list(change.values()));
     byte[] before = state.get(NEWEST);
     long newestMs = before == null ? timeMs : Version.of(before).startMs;
@@ -81,8 +87,39 @@ record VersionedTableJoin(JoinOutput joined, long historyMs) implements Stage {
       insert(timeMs, newestMs, earlier);
       state.put(slot(timeMs), version);
     }
-    // Timers follow the stream, which may be idle while the table changes.
-    expire(change.origin().streamTimeMs(), earlier, state);
+    // Timers follow the stream, which may be idle while the table changes. The rows that wait
+    // meanwhile are less than the history ahead of the watermark.
+    long neededMs = delays ? state.watermarkMs() + historyMs : Long.MIN_VALUE;
+    expire(neededMs, change.origin().streamTimeMs(), earlier, state);
+  }
+
+  /// Lets a tombstone replace the newest row, and a row the newest tombstone, whatever their times.
+  ///
+  /// @return the start of the change's version
+  private static long orderByOffset(Event change, State state) {
+    long timeMs = change.timeMs();
+    Version newest = Version.load(state, NEWEST);
+    if (newest == null || newest.startMs <= timeMs) {
+      return timeMs;
+    } else if (change.values() == null) {
+      return newest.startMs;
+    }
+    var earlier = new Timeline(state, EARLIER);
+    while (newest.row == null && newest.startMs > timeMs) {
+      Mark replaced = earlier.firstFrom(newest.startMs);
+      if (replaced == null) {
+        state.remove(NEWEST);
+        return timeMs;
+      }
+      state.put(NEWEST, requireNonNull(state.get(slot(replaced.tag()))));
+      state.remove(slot(replaced.tag()));
+      earlier.remove(replaced);
+      newest = requireNonNull(Version.load(state, NEWEST));
+      if (newest.row != null) {
+        return Math.max(timeMs, newest.startMs);
+      }
+    }
+    return timeMs;
   }
 
   /// Makes room for a version that arrives out of order.
@@ -97,10 +134,13 @@ record VersionedTableJoin(JoinOutput joined, long historyMs) implements Stage {
     }
   }
 
-  private void expire(long clockMs, Timeline earlier, State state) {
-    for (Mark mark : earlier.from(Long.MIN_VALUE, each -> each.timeMs() + historyMs <= clockMs)) {
-      earlier.remove(mark);
-      state.remove(slot(mark.tag()));
+  /// Removes old versions, except those that began by `neededMs`.
+  private void expire(long neededMs, long clockMs, Timeline earlier, State state) {
+    for (Mark mark : earlier.from(neededMs, each -> each.timeMs() + historyMs <= clockMs)) {
+      if (mark.tag() > neededMs) {
+        earlier.remove(mark);
+        state.remove(slot(mark.tag()));
+      }
     }
   }
 

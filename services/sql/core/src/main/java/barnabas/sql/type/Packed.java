@@ -84,6 +84,27 @@ public final class Packed {
     return type.cast(requireNonNull(values[index]));
   }
 
+  /// Whether a value is sure to equal its decoded encoding. UTF-8 replaces half a surrogate pair.
+  public static boolean isLossless(@Nullable Object value) {
+    if (value instanceof String text) {
+      for (int i = 0; i < text.length(); i++) {
+        if (Character.isSurrogate(text.charAt(i))) {
+          return false;
+        }
+      }
+    } else if (value instanceof List<?> list) {
+      for (Object each : list) {
+        if (!isLossless(each)) {
+          return false;
+        }
+      }
+    } else if (value instanceof Map<?, ?> map) {
+      return map.entrySet().stream()
+          .allMatch(it -> isLossless(it.getKey()) && isLossless(it.getValue()));
+    }
+    return true;
+  }
+
   /// Exact for the usual values, whose bytes then need no copy.
   private static int likelySize(@Nullable Object value) {
     if (value == null || value instanceof Boolean) {

@@ -66,6 +66,58 @@ class StreamTimeTest {
   }
 
   @Test
+  void aRowThatIsInsertedAgainReplacesItsTombstone() {
+    var engine =
+        new MemoryEngine(
+            "CREATE TABLE prices (k STRING PRIMARY KEY, n BIGINT)"
+                + " WITH (KAFKA_TOPIC='prices', VALUE_FORMAT='JSON', TIMESTAMP='n');"
+                + " CREATE STREAM o AS SELECT s.k, p.n FROM s JOIN prices p ON s.k = p.k");
+    engine.send("prices", "tea", n(100), 150).send("prices", "tea", null, 600);
+    engine.send("prices", "tea", n(500), 610);
+
+    engine.send("s", "tea", n(1), 200).send("s", "tea", n(1), 700);
+    assertThat(engine.takeTexts()).containsExactly("[tea][100]@200", "[tea][500]@700");
+
+    engine.send("prices", "tea", n(900), 620).send("prices", "tea", null, 630);
+    assertThat(engine.send("s", "tea", n(1), 1_000).takeTexts()).isEmpty();
+  }
+
+  @Test
+  void aRowThatWaitsKeepsItsVersionWhileTheStreamIsIdle() {
+    var engine = new MemoryEngine(BILLS.formatted("GRACE PERIOD 1 SECOND"));
+    engine.send("t", "tea", n(3), 0).send("s", "tea", n(1), 5_000).catchUp();
+
+    for (int day = 1; day <= 100; day++) {
+      engine.send("t", "tea", n(day + 10), day * Planner.DAY_MS);
+    }
+
+    assertThat(engine.stateCount()).isLessThan(15);
+    engine.send("s", "tea", n(1), 100 * Planner.DAY_MS);
+    assertThat(engine.takeTexts()).containsExactly("[tea][3]@5000");
+  }
+
+  @Test
+  void theWatermarkReleasesARowThatArrivedOutOfOrder() {
+    var engine = new MemoryEngine(BILLS.formatted("GRACE PERIOD 10 SECONDS"));
+    engine.send("t", "tea", n(3), 0).send("s", "tea", n(1), 10_000).send("s", "tea", n(1), 5_000);
+
+    engine.advance(7_000);
+
+    assertThat(engine.takeTexts()).containsExactly("[tea][3]@5000");
+  }
+
+  @Test
+  void halfASurrogatePairIsCollectedOnce() {
+    var engine =
+        new MemoryEngine(
+            "SELECT k, COLLECT_SET(SUBSTRING('\uD83D\uDE00', n, 1)) FROM s GROUP BY k");
+
+    engine.send("s", "a", n(1), 0).send("s", "a", n(1), 0);
+
+    assertThat(engine.takeTexts()).containsExactly("[a, [?]]", "[a, [?]]");
+  }
+
+  @Test
   void anEarlierLanguageVersionKeepsItsPlan() {
     assertThat(Script.job(BILLS.formatted(""), Language.V2).planner().hasState()).isFalse();
     assertThatThrownBy(() -> Script.job(BILLS.formatted("GRACE PERIOD 1 SECOND"), Language.V2))
