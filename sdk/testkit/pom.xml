@@ -93,7 +93,7 @@
                     <exclude>barnabas/host/Sql*.class</exclude>
                     <exclude>barnabas/host/child/**</exclude>
                     <exclude>barnabas/host/sql/**</exclude>
-                    <exclude>barnabas/process/**</exclude>
+                    <exclude>barnabas/process/*.class</exclude>
                     <exclude>barnabas/connect/**</exclude>
                     <exclude>barnabas/host/connect/**</exclude>
                     <exclude>barnabas/host/http/**</exclude>
