@@ -52,7 +52,7 @@ final class JsonMapper {
       };
     }
 
-    /// How much of the datum it keeps: its properties, or the digits that a double would lose.
+    /// A score: the number of matching properties, or 1 if only an integer keeps all digits.
     long fit(Object datum) {
       if (datum instanceof Long whole && (whole > 1L << 53 || whole < -(1L << 53))) {
         return type.equals("integer") ? 1 : 0;

@@ -229,7 +229,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     return lane.records.isEmpty() ? lane.fetched : lane.records.element().offset();
   }
 
-  /// How many offsets are known to be there, and have not been fetched.
+  /// The number of offsets before the known ends that have not been fetched.
   public long lag() {
     long lag = 0;
     for (Lane lane : lanes.values()) {

@@ -322,7 +322,7 @@ final class CachedState implements Stage.State {
     /// Whether the store has no slot that is missing here.
     boolean complete;
 
-    /// How many slots were looked up in the store, and not found.
+    /// The number of lookups in the store that found no slot.
     int misses;
 
     /// Whether there is known to be a timer at `wakeMs`.
