@@ -36,8 +36,9 @@ final class JsonToDatum {
   /// Whether the JSON is a field's default, where a string is never a number.
   private final boolean inDefault;
 
-  /// The coarsest rounding so far, within the union branch that is being tried.
-  private Rounding rounding = Rounding.NONE;
+  /// The coarsest rounding so far, within the union branch that is being tried. Outside a union it
+  /// is the coarsest of all, so that no rounding is computed.
+  private Rounding rounding = Rounding.TO_FLOAT;
 
   private JsonToDatum(Budget budget, boolean inDefault) {
     this.budget = budget;
@@ -203,14 +204,14 @@ final class JsonToDatum {
   /// A double counts as the fraction that it is printed as, such as 0.1. A float does not, since
   /// most readers widen it to a double.
   private void noteRounding(JsonNode json, double number, Rounding kind) {
-    if (inDefault || !json.isNumber()) {
+    if (inDefault || !json.isNumber() || rounding.compareTo(kind) >= 0) {
       return;
     }
     boolean asPrinted = kind == Rounding.TO_DOUBLE && !json.canConvertToExactIntegral();
     BigDecimal given = json.decimalValue();
     if (!(asPrinted && given.compareTo(BigDecimal.valueOf(number)) == 0)
         && given.compareTo(new BigDecimal(number)) != 0) {
-      rounding = rounding.coarser(kind);
+      rounding = kind;
     }
   }
 
