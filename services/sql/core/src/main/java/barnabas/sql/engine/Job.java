@@ -25,6 +25,9 @@ public record Job(
   /// The start of the name of each [#checkpointTopic].
   public static final String CHECKPOINT_TOPICS = "_barnabas_sql_checkpoints_";
 
+  /// The folder in Flink's directory that has a checkpoint folder for each query.
+  public static final String CHECKPOINT_FOLDER = "checkpoints";
+
   /// A file in a query's checkpoint folder, which says that the folder is a copy of that topic.
   public static final String REPLICATED_MARK = "replicated";
 

@@ -94,8 +94,8 @@ final class CheckpointReplica {
       if (checkpoint == null) {
         return;
       }
-      List<Entry> files = new ArrayList<>(newest.reusable(checkpoint.sizes()));
       Map<String, Long> missing = new LinkedHashMap<>(checkpoint.sizes());
+      List<Entry> files = new ArrayList<>(newest.reusable(missing));
       files.forEach(file -> missing.remove(file.name()));
       List<CompletableFuture<Entry>> sending = new ArrayList<>();
       long sentBytes = newest.sentBytes();

@@ -1,6 +1,7 @@
 package barnabas.sql.flink;
 
 import barnabas.process.SqlStartup;
+import barnabas.sql.engine.Job;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -65,9 +66,13 @@ final class Configurations {
     return operators.containsKey(RestOptions.ADDRESS.key());
   }
 
+  static boolean isRemote(Configuration configuration) {
+    return configuration.contains(RestOptions.ADDRESS);
+  }
+
   /// The replication factor of new checkpoint topics; 0 if checkpoints are not replicated.
   static int replicas(Configuration configuration) {
-    return configuration.contains(RestOptions.ADDRESS)
+    return isRemote(configuration)
         ? 0
         : Integer.parseInt(configuration.getString(SqlStartup.CHECKPOINT_REPLICAS, "0"));
   }
@@ -79,7 +84,7 @@ final class Configurations {
         .map(line -> line.split("=", 2))
         .forEach(pair -> all.put(pair[0], pair[1]));
     if (!isRemote(operators)) {
-      all.put("execution.checkpointing.dir", "file://" + directory.resolve("checkpoints"));
+      all.put("execution.checkpointing.dir", "file://" + directory.resolve(Job.CHECKPOINT_FOLDER));
       int parallelism = Configuration.fromMap(operators).get(CoreOptions.DEFAULT_PARALLELISM);
       // It is taken at the start, and only a shuffle uses it.
       String network = parallelism == 1 ? "1 mb" : 64 * parallelism + " mb";

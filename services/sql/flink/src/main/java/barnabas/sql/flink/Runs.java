@@ -124,7 +124,7 @@ final class Runs {
   }
 
   private Recipe recipe(Job job) {
-    if (isRemote()) {
+    if (Configurations.isRemote(configuration)) {
       String file = configuration.getString(SqlStartup.CLIENT_FILE, "");
       return new Recipe(job, JobClient.withoutSecrets(client, file), false);
     }
@@ -135,7 +135,7 @@ final class Runs {
   /// tasks use those of their cluster.
   private Configuration jobConfiguration() {
     var own = new Configuration(configuration);
-    if (isRemote()) {
+    if (Configurations.isRemote(configuration)) {
       configuration.toMap().entrySet().stream()
           .filter(each -> isSecret(each.getKey(), each.getValue()))
           .forEach(each -> own.removeKey(each.getKey()));
@@ -148,10 +148,6 @@ final class Runs {
         || SecretKeys.WORD.matcher(key).find()
         || SecretKeys.revealsSecret(key, value)
         || GlobalConfiguration.isSensitive(key);
-  }
-
-  private boolean isRemote() {
-    return configuration.contains(RestOptions.ADDRESS);
   }
 
   private void start(long ticket, Job job) {

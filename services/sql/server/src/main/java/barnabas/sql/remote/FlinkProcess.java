@@ -108,7 +108,7 @@ public final class FlinkProcess implements Engine {
 
   @Override
   public void discardCopies(Predicate<String> ids) {
-    post(() -> CheckpointCopies.discard(settings.directory().resolve("checkpoints"), ids));
+    post(() -> CheckpointCopies.discard(settings.directory().resolve(Job.CHECKPOINT_FOLDER), ids));
   }
 
   /// Ends the process. Persistent jobs on a Flink cluster elsewhere keep running.
