@@ -10,8 +10,7 @@ interface Program extends Child.Starter {
   /// The client addresses of the latest process, from its READY message.
   Places places(Message ready);
 
-  /// What has changed since the last process was started, so that it must be restarted; empty if
-  /// nothing has.
+  /// The reason to restart the running process; empty if there is none.
   String whyOutdated();
 
   /// Handles an authentication or authorization request and replies to the child.

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// How far the rows in a [TableStore] reflect their topic. Decides whether a view may resume from
-/// there. The layout is in docs/format/sql.md. Owned by the view's thread.
+/// The offsets that a [TableStore] has applied from its topic. Decides whether a view may resume
+/// from there. The layout is in docs/format/sql.md. Owned by the view's thread.
 final class TableProgress {
   private static final byte[] TOPIC = {0, 0};
   private static final byte[] COMPLETE = {0, 1};
@@ -30,7 +30,7 @@ final class TableProgress {
   private static final byte[] PURGED = {0, 3};
   private static final byte[] PARTITION = {0, 4};
 
-  /// How often the time of completeness is stored while no records arrive.
+  /// The interval for storing the time at which the table was last up to date, while it is idle.
   private static final long IDLE_WRITE_INTERVAL_MS = 600_000;
 
   /// The heap decides which records are too large to read.
@@ -97,7 +97,8 @@ final class TableProgress {
     return skipped;
   }
 
-  /// Where to read from; null for the start. The last applied record is read again, to compare it.
+  /// The offset to resume at; null for the start. The last applied record is read again, to compare
+  /// it.
   ///
   /// @throws Stale if the topic is no longer the one that was described
   @Nullable Long startOffset(Topics.Topic now, TopicPartition partition) {

@@ -31,7 +31,7 @@ final class TableRows {
   /// The log start offsets, by partition.
   private volatile Map<Integer, Long> starts = Map.of();
 
-  /// Where the removal of hidden rows continues, if it is in progress.
+  /// The key at which the removal of hidden rows continues, if it is in progress.
   private byte @Nullable [] purgeFrom;
 
   TableRows(TableStore store) {

@@ -42,7 +42,8 @@ public interface Peers extends AutoCloseable {
 
   Role role();
 
-  /// What the leader last reported; null if nothing, or if it has stopped reporting.
+  /// The status in the leader's last heartbeat; null if there is none, or if it has stopped
+  /// reporting.
   @Nullable Status status(String queryId);
 
   /// Tells the other servers that this one has acted on the catalogue up to that sequence number.

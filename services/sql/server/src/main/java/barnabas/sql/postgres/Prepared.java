@@ -78,7 +78,7 @@ record Prepared(String text, List<Integer> oids, Set<Integer> arrays) {
     return new Prepared(text, oids, arrays);
   }
 
-  /// The types of the parameters, as the client is told them.
+  /// The parameter types for a ParameterDescription message.
   List<Integer> described() {
     return IntStream.range(0, oids.size())
         .mapToObj(

@@ -23,7 +23,7 @@ final class FairScheduler {
   /// longer holds up the user's other queries.
   static final long TURN_NANOS_MAX = 1_000_000_000;
 
-  /// How often the first waiting thread looks whether a thread with a turn is blocked.
+  /// The interval at which the first waiting thread checks for blocked threads that hold a turn.
   private static final long POLL_NANOS = 2_000_000;
 
   private final int cores;

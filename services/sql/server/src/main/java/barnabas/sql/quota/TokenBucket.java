@@ -8,7 +8,7 @@ final class TokenBucket {
   private final int burstSeconds;
   private final LongAdder charged = new LongAdder();
 
-  /// What was used and has not been earned yet.
+  /// The tokens that were consumed and have not been refilled yet.
   private double used;
 
   private long settledNanos;
@@ -23,7 +23,7 @@ final class TokenBucket {
     charged.add(units);
   }
 
-  /// How long it takes to pay the debt.
+  /// The throttle time: the delay until usage is within the quota again.
   ///
   /// @param rate units per second; infinite without a quota
   synchronized long delayNanos(double rate, long nowNanos) {

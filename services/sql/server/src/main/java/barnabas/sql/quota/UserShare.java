@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class UserShare {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-  /// How long a thread computes before it offers its turn.
+  /// The time slice after which a thread yields.
   private static final long SLICE_NANOS = 5_000_000;
 
   /// The time within which a waiting thread notices a changed quota.
@@ -41,7 +41,7 @@ public final class UserShare {
     users.bucket(name, Quota.FETCH).charge(bytes);
   }
 
-  /// How long the user must wait before more work.
+  /// The throttle time before the user's next work.
   ///
   /// @param bytes the quota for that work's bytes
   /// @return null if it is within that quota and [Quota#REQUEST]

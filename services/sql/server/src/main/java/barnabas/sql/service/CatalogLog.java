@@ -53,7 +53,7 @@ record CatalogLog(Topics topics) {
     return key.length() <= KEY_LENGTH_MAX ? key : key.substring(0, 100) + "…";
   }
 
-  /// Where the committed changes end.
+  /// The end offsets of the committed changes.
   Map<TopicPartition, Long> ends() {
     return Topics.await(topics.ends(topics.require(Catalog.TOPIC).partitions()));
   }

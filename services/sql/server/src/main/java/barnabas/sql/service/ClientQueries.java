@@ -279,7 +279,7 @@ final class ClientQueries {
     return users.of(caller.principal());
   }
 
-  /// What is read through them counts for the caller's quota.
+  /// Topics whose reads count against the caller's quota.
   private Topics topics(Caller caller) {
     return topics.counting(share(caller)::countRead);
   }

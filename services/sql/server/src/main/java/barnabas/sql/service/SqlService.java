@@ -43,7 +43,7 @@ public final class SqlService implements Sql, AutoCloseable {
   /// A cluster that takes longer to respond counts as unhealthy.
   private static final long ANSWER_SECONDS_MAX = 5;
 
-  /// How often a statement is executed while other servers change the catalogue.
+  /// The maximum number of attempts at a statement while other servers change the catalogue.
   private static final int ATTEMPTS_MAX = 20;
 
   private final Peers peers;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class RocksTableStore implements TableStore {
   private static final Logger LOG = LoggerFactory.getLogger(RocksTableStore.class);
 
-  /// What a kill of the server loses, and the next query reads again.
+  /// The flush interval. After a kill, the next query reads the unflushed records again.
   private static final long FLUSH_INTERVAL_NANOS = 30_000_000_000L;
 
   private static final int PAGE_BYTES_MAX = 256 << 10;
