@@ -31,6 +31,8 @@ public final class Transactions {
   /// Saves a lookup for each record of a batch.
   private @Nullable TopicPartition lastWritten;
 
+  private @Nullable Watched lastWatched;
+
   private State state = State.READY;
   private Identity identity = Identity.NONE;
   private @Nullable Reply<Identity> caller;
@@ -137,18 +139,11 @@ public final class Transactions {
 
   /// The same delivery, whose failure keeps the transaction from committing.
   Delivery watching(Delivery delivery) {
-    return Delivery.of(
-        (partition, offset) -> {
-          if (!partition.equals(lastWritten)) {
-            lastWritten = partition;
-            written.add(partition);
-          }
-          delivery.delivered(partition, offset);
-        },
-        (code, message) -> {
-          note(code, message);
-          delivery.failed(code, message);
-        });
+    // The records of a bulk send share their callback.
+    if (lastWatched == null || lastWatched.delivery != delivery) {
+      lastWatched = new Watched(delivery);
+    }
+    return lastWatched;
   }
 
   /// Adds the partitions that have records to send to the transaction.
@@ -400,4 +395,28 @@ public final class Transactions {
 
   /// A stored error.
   record Problem(ErrorCode code, String message) {}
+
+  /// A callback that also notes the outcome for the transaction.
+  private final class Watched implements Delivery {
+    private final Delivery delivery;
+
+    Watched(Delivery delivery) {
+      this.delivery = delivery;
+    }
+
+    @Override
+    public void delivered(TopicPartition partition, long offset) {
+      if (!partition.equals(lastWritten)) {
+        lastWritten = partition;
+        written.add(partition);
+      }
+      delivery.delivered(partition, offset);
+    }
+
+    @Override
+    public void failed(ErrorCode code, String message) {
+      note(code, message);
+      delivery.failed(code, message);
+    }
+  }
 }

@@ -17,9 +17,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The producer: writes records to topics. Thread-safe; records from one thread to one partition
@@ -90,8 +92,7 @@ public final class Producer implements AutoCloseable {
       }
     }
     CompletableFuture<Sent> sent =
-        thread.ask(
-            promise -> whenTaken(() -> offerAll(List.of(record), 0, new SingleDelivery(promise))));
+        thread.ask(promise -> whenTaken(() -> offer(record, new SingleDelivery(promise))));
     sent.whenComplete((_, _) -> budget.give(bytes));
     return sent;
   }
@@ -102,10 +103,18 @@ public final class Producer implements AutoCloseable {
   /// @return completes when all have succeeded or failed, and fails with the first error
   public CompletableFuture<@Nullable Void> sendAll(List<ProducerRecord> records) {
     List<ProducerRecord> all = List.copyOf(records);
-    return all.isEmpty()
+    return sendAll(all.size(), all::get);
+  }
+
+  /// As [#sendAll(List)], for records that are created only when they are added to a batch.
+  ///
+  /// @param records is called on the client's thread with each index in order, possibly more than
+  ///   once, and must not block. If it throws, the future fails and the later records are not sent
+  public CompletableFuture<@Nullable Void> sendAll(int count, IntFunction<ProducerRecord> records) {
+    return count <= 0
         ? CompletableFuture.completedFuture(null)
         : thread.<@Nullable Void>ask(
-            promise -> whenTaken(() -> offerAll(all, 0, new BulkDelivery(all.size(), promise))));
+            promise -> whenTaken(() -> offerAll(records, 0, new BulkDelivery(count, promise))));
   }
 
   /// Sends all buffered records without lingering. The future completes when all have succeeded or
@@ -250,16 +259,33 @@ public final class Producer implements AutoCloseable {
     drain();
   }
 
-  private void offerAll(List<ProducerRecord> records, int first, Delivery fates) {
-    for (int index = first; index < records.size(); index++) {
-      if (!producer.send(records.get(index), fates)) {
+  private void offer(ProducerRecord record, Delivery delivery) {
+    if (!producer.send(record, delivery)) {
+      retryOnRoom(() -> offer(record, delivery));
+    }
+  }
+
+  private void offerAll(IntFunction<ProducerRecord> records, int first, BulkDelivery delivery) {
+    for (int index = first; index < delivery.count; index++) {
+      ProducerRecord record;
+      try {
+        record = Objects.requireNonNull(records.apply(index));
+      } catch (RuntimeException e) {
+        delivery.promise.completeExceptionally(e);
+        return;
+      }
+      if (!producer.send(record, delivery)) {
         int refused = index;
-        held = true;
-        waiting.addFirst(() -> offerAll(records, refused, fates));
-        producer.onRoom(this::release);
+        retryOnRoom(() -> offerAll(records, refused, delivery));
         return;
       }
     }
+  }
+
+  private void retryOnRoom(Runnable offer) {
+    held = true;
+    waiting.addFirst(offer);
+    producer.onRoom(this::release);
   }
 
   private void release() {
@@ -294,10 +320,12 @@ public final class Producer implements AutoCloseable {
   /// Counts down the records of one [#sendAll]. Owned by the loop.
   private static final class BulkDelivery implements Delivery {
     private final CompletableFuture<@Nullable Void> promise;
+    private final int count;
     private int open;
     private @Nullable Refused first;
 
     BulkDelivery(int count, CompletableFuture<@Nullable Void> promise) {
+      this.count = count;
       this.open = count;
       this.promise = promise;
     }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -87,6 +88,28 @@ class ApplicationTest {
           .containsOnly(Map.entry(new TopicPartition("greetings", 0), 1L));
     }
     assertThat(cluster.admin().committed("readers").join()).containsValue(1L);
+  }
+
+  @Test
+  void recordsOfAFunctionAreSentUpToItsFailure() {
+    cluster.admin().createTopic("created", 1).join();
+    var broken = new IllegalStateException("broken");
+    IntFunction<ProducerRecord> records =
+        index -> {
+          if (index == 2_000) {
+            throw broken;
+          }
+          return new ProducerRecord(
+              "created", 0, ProducerRecord.NOW, null, ByteBuffer.allocate(100), List.of());
+        };
+
+    try (Producer producer = cluster.producer(Map.of("buffer.memory", "50000"))) {
+      producer.sendAll(1_000, records).join();
+      assertThatThrownBy(() -> producer.sendAll(3_000, records).join()).hasRootCause(broken);
+    }
+
+    assertThat(cluster.admin().endOffsets(List.of(new TopicPartition("created", 0))).join())
+        .containsValue(3_000L);
   }
 
   @ParameterizedTest
