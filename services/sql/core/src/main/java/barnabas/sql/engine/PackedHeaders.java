@@ -1,13 +1,15 @@
 package barnabas.sql.engine;
 
 import barnabas.record.Header;
-import java.nio.ByteBuffer;
+import barnabas.sql.type.PackedReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /// Converts record headers to and from a value that [Packed] can encode: a list of key-value pairs.
 public final class PackedHeaders {
+  private static final Object[] NONE = {};
+
   private PackedHeaders() {}
 
   public static List<?> of(List<Header> headers) {
@@ -16,12 +18,21 @@ public final class PackedHeaders {
         : headers.stream().map(each -> Arrays.asList(each.key(), each.value())).toList();
   }
 
-  /// The headers in a result of [#of].
-  public static List<Header> headers(List<?> pairs) {
-    List<Header> headers = new ArrayList<>();
-    for (Object header : pairs) {
-      List<?> pair = (List<?>) header;
-      headers.add(new Header((String) pair.get(0), (ByteBuffer) pair.get(1)));
+  /// The elements of [#of].
+  public static Object[] row(List<Header> headers) {
+    return headers.isEmpty() ? NONE : of(headers).toArray();
+  }
+
+  /// Reads the encoded result of [#of]. The values share the encoding's array.
+  public static List<Header> read(PackedReader in) {
+    int count = in.list();
+    if (count == 0) {
+      return List.of();
+    }
+    List<Header> headers = new ArrayList<>(count);
+    while (headers.size() < count) {
+      in.list();
+      headers.add(new Header(in.text(), in.view()));
     }
     return headers;
   }

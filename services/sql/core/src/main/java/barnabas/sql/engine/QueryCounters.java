@@ -27,8 +27,7 @@ public record QueryCounters(
   public QueryCounters with(Result result) {
     return switch (result) {
       case Result.Write write when write.dead() -> this;
-      case Result.Write _, Result.Row _ ->
-          new QueryCounters(rows + 1, unreadable, failed, dropped, latest);
+      case Result.Write _, Result.Row _ -> withRow();
       case Result.Problem problem ->
           plus(
               switch (problem.kind()) {
@@ -37,6 +36,10 @@ public record QueryCounters(
                 case DROPPED -> new QueryCounters(0, 0, 0, 1, List.of(problem));
               });
     };
+  }
+
+  public QueryCounters withRow() {
+    return new QueryCounters(rows + 1, unreadable, failed, dropped, latest);
   }
 
   public QueryCounters plus(QueryCounters other) {

@@ -3,7 +3,8 @@ package barnabas.sql.engine;
 import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
 import barnabas.sql.type.Packed;
-import java.nio.ByteBuffer;
+import barnabas.sql.type.PackedReader;
+import barnabas.sql.type.PackedWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -11,16 +12,50 @@ import org.jspecify.annotations.Nullable;
 
 /// An output of a query: a row, a record to write, or a processing error.
 public sealed interface Result {
+  // The first of a result's packed values.
+  int ROW = 0;
+  int WRITE = 1;
+  int PROBLEM = 2;
 
   /// A row for a client.
   ///
   /// @param tombstone whether a table's row is gone; only its key columns have values then
-  record Row(List<@Nullable Object> values, boolean tombstone) implements Result {}
+  record Row(List<@Nullable Object> values, boolean tombstone) implements Result {
+    @Override
+    public byte[] bytes() {
+      return Packed.of(ROW, values, tombstone);
+    }
+  }
 
   /// A record for a topic.
   ///
   /// @param dead whether it is a dead letter, or else a row
-  record Write(ProducerRecord record, boolean dead) implements Result {}
+  record Write(ProducerRecord record, boolean dead) implements Result {
+    private static final int VALUE_COUNT = 8;
+
+    /// All but the topic, the key, the value and the headers themselves.
+    private static final int FIXED_BYTES = 30;
+
+    @Override
+    public byte[] bytes() {
+      int size =
+          FIXED_BYTES
+              + PackedWriter.likelySize(record.topic())
+              + PackedWriter.likelySize(record.key())
+              + PackedWriter.likelySize(record.value());
+      return new PackedWriter(size)
+          .list(VALUE_COUNT)
+          .integer(WRITE)
+          .value(record.topic())
+          .integer(record.partition())
+          .bigint(record.timestampMs())
+          .value(record.key())
+          .value(record.value())
+          .row(PackedHeaders.row(record.headers()))
+          .truth(dead)
+          .bytes();
+    }
+  }
 
   /// A record that was skipped or only partly processed.
   ///
@@ -53,6 +88,11 @@ public sealed interface Result {
     }
 
     @Override
+    public byte[] bytes() {
+      return Packed.of(PROBLEM, kind.name(), topic, partition, offset, reason);
+    }
+
+    @Override
     public String toString() {
       String place =
           offset < 0 ? "" : "%s partition %d offset %d: ".formatted(topic, partition, offset);
@@ -60,48 +100,31 @@ public sealed interface Result {
     }
   }
 
-  default byte[] bytes() {
-    return switch (this) {
-      case Row row -> Packed.of(0, row.values, row.tombstone);
-      case Write(ProducerRecord record, boolean dead) ->
-          Packed.of(
-              1,
-              record.topic(),
-              record.partition(),
-              record.timestampMs(),
-              record.key(),
-              record.value(),
-              PackedHeaders.of(record.headers()),
-              dead);
-      case Problem it -> Packed.of(2, it.kind.name(), it.topic, it.partition, it.offset, it.reason);
-    };
+  /// The layout is in docs/format/sql.md.
+  byte[] bytes();
+
+  /// The result shares the array.
+  static Result of(byte[] bytes) {
+    return of(new PackedReader(bytes, 0));
   }
 
-  static Result of(byte[] bytes) {
-    @Nullable Object[] all = Packed.values(bytes);
-    return switch (Packed.at(all, 0, Integer.class)) {
-      case 0 ->
-          new Row(
-              Arrays.asList(Packed.at(all, 1, List.class).toArray()),
-              Packed.at(all, 2, Boolean.class));
-      case 1 -> new Write(record(all), Packed.at(all, 7, Boolean.class));
+  static Result of(PackedReader in) {
+    in.list();
+    return switch (in.integer()) {
+      case ROW -> new Row(Arrays.asList(in.values(in.list())), in.truth());
+      case WRITE ->
+          new Write(
+              new ProducerRecord(
+                  in.text(),
+                  in.integer(),
+                  in.bigint(),
+                  in.view(),
+                  in.view(),
+                  PackedHeaders.read(in)),
+              in.truth());
       default ->
           new Problem(
-              Problem.Kind.valueOf(Packed.at(all, 1, String.class)),
-              Packed.at(all, 2, String.class),
-              Packed.at(all, 3, Integer.class),
-              Packed.at(all, 4, Long.class),
-              Packed.at(all, 5, String.class));
+              Problem.Kind.valueOf(in.text()), in.text(), in.integer(), in.bigint(), in.text());
     };
-  }
-
-  private static ProducerRecord record(@Nullable Object[] all) {
-    return new ProducerRecord(
-        Packed.at(all, 1, String.class),
-        Packed.at(all, 2, Integer.class),
-        Packed.at(all, 3, Long.class),
-        (ByteBuffer) all[4],
-        (ByteBuffer) all[5],
-        PackedHeaders.headers(Packed.at(all, 6, List.class)));
   }
 }

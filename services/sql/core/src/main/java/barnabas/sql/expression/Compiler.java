@@ -68,6 +68,7 @@ public record Compiler(
     }
     int index = expression instanceof Literal ? -1 : scope.indexOf(expression);
     if (index >= 0) {
+      scope.reads().accept(index);
       return new TypedExpression(scope.slots().get(index).type(), row -> row[index]);
     }
     return switch (expression) {

@@ -7,6 +7,7 @@ import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param slots one per value of a row
 /// @param ungrouped after a GROUP BY, the scope before it, whose columns are reachable only through
 ///   [Slot#meaning]s
-public record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
+/// @param reads receives the position of each value that a compiled expression reads
+public record Scope(List<Slot> slots, @Nullable Scope ungrouped, IntConsumer reads) {
   public static final Scope EMPTY = new Scope(List.of(), null);
 
   /// The role of a column, which determines whether `*` includes it.
@@ -40,6 +42,10 @@ public record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
     }
   }
 
+  public Scope(List<Slot> slots, @Nullable Scope ungrouped) {
+    this(slots, ungrouped, _ -> {});
+  }
+
   /// The layout of the rows that [Records] reads.
   public static Scope of(Source source, String alias) {
     List<Slot> slots = new ArrayList<>();
@@ -61,7 +67,12 @@ public record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
   }
 
   public Scope plus(List<Slot> more) {
-    return new Scope(Stream.concat(slots.stream(), more.stream()).toList(), ungrouped);
+    return new Scope(Stream.concat(slots.stream(), more.stream()).toList(), ungrouped, reads);
+  }
+
+  /// The same scope with another [#reads], which the scopes from [#plus] inherit.
+  public Scope withReads(IntConsumer others) {
+    return new Scope(slots, ungrouped, others);
   }
 
   /// Equal for expressions that differ only in how they spell their columns.

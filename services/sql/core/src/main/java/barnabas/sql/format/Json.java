@@ -147,22 +147,34 @@ public final class Json {
 
   static void write(JsonGenerator out, @Nullable Object value, SqlType type, Times times)
       throws IOException {
+    // A switch over types is too slow for the usual values.
+    if (value == null) {
+      out.writeNull();
+    } else if (value instanceof String text) {
+      out.writeString(text);
+    } else if (value instanceof Long number) {
+      out.writeNumber(number.longValue());
+    } else if (value instanceof Integer number) {
+      out.writeNumber(number.intValue());
+    } else if (type instanceof Struct struct && value instanceof List<?> list) {
+      out.writeStartObject();
+      for (int i = 0; i < struct.fields().size(); i++) {
+        Field field = struct.fields().get(i);
+        out.writeFieldName(field.name());
+        write(out, list.get(i), field.type(), times);
+      }
+      out.writeEndObject();
+    } else {
+      writeOther(out, value, type, times);
+    }
+  }
+
+  private static void writeOther(JsonGenerator out, Object value, SqlType type, Times times)
+      throws IOException {
     switch (value) {
-      case null -> out.writeNull();
-      case String text -> out.writeString(text);
-      case Long number -> out.writeNumber(number.longValue());
       case Double number -> out.writeNumber(number.doubleValue());
-      case Integer number -> out.writeNumber(number.intValue());
       case Boolean truth -> out.writeBoolean(truth);
       case BigDecimal number -> out.writeNumber(number.toPlainString());
-      case List<?> list when type instanceof Struct(List<Field> fields) -> {
-        out.writeStartObject();
-        for (int i = 0; i < fields.size(); i++) {
-          out.writeFieldName(fields.get(i).name());
-          write(out, list.get(i), fields.get(i).type(), times);
-        }
-        out.writeEndObject();
-      }
       case List<?> list -> {
         out.writeStartArray();
         for (Object each : list) {

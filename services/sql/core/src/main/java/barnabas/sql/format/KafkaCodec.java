@@ -38,11 +38,11 @@ final class KafkaCodec implements Codec {
   @Override
   public @Nullable Object[] read(ByteBuffer bytes) {
     return new Object[] {
-      switch (column.type()) {
-        case Simple.STRING -> Scalars.utf8(bytes, lenient);
-        case Simple.INTEGER -> sized(bytes, Integer.BYTES).getInt();
-        case Simple.BIGINT -> sized(bytes, Long.BYTES).getLong();
-        case Simple.DOUBLE -> sized(bytes, Double.BYTES).getDouble();
+      switch ((Simple) column.type()) {
+        case STRING -> Scalars.utf8(bytes, lenient);
+        case INTEGER -> sized(bytes, Integer.BYTES).getInt();
+        case BIGINT -> sized(bytes, Long.BYTES).getLong();
+        case DOUBLE -> sized(bytes, Double.BYTES).getDouble();
         default -> ByteBuffer.wrap(Values.bytes(bytes));
       }
     };

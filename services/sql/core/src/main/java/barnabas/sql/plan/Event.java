@@ -8,6 +8,8 @@ import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Result;
 import barnabas.sql.expression.TypedExpression;
 import barnabas.sql.type.Packed;
+import barnabas.sql.type.PackedReader;
+import barnabas.sql.type.PackedWriter;
 import barnabas.sql.type.Values;
 import java.time.Instant;
 import java.util.Arrays;
@@ -57,62 +59,92 @@ record Event(
   /// An event as a stage receives it.
   ///
   /// @param right whether it comes from the right side of a join, or is a retraction
-  record Sent(Event event, boolean right, long heapBytes) implements Packet.Content {
-    Sent(Event event, boolean right) {
-      this(event, right, Values.size(list(event.values)));
-    }
+  record Sent(Event event, boolean right) implements Packet.Content {
+    /// With headers there is one more.
+    private static final int VALUE_COUNT = 9;
+
+    private static final int LIKELY_BYTES = 256;
 
     static Sent of(Packet packet) {
-      if (packet.content() instanceof Sent sent) {
+      if (packet.content() instanceof Retimed retimed) {
+        return decode(retimed.encoded, retimed);
+      } else if (packet.content() instanceof Sent sent
+          // A stage compares the values with its state, and so must get them as they are stored.
+          && Packed.isLossless(sent.event.key)
+          && Packed.isLossless(list(sent.event.values))) {
         return sent;
       }
-      @Nullable Object[] all = Packed.values(packet.payload());
-      var origin =
-          new Origin(
-              Packed.at(all, 3, String.class),
-              Packed.at(all, 4, Integer.class),
-              Packed.at(all, 5, Long.class),
-              Packed.at(all, 6, Long.class),
-              Packed.at(all, 7, Long.class),
-              all.length > 9 ? PackedHeaders.headers(Packed.at(all, 9, List.class)) : List.of());
-      return new Sent(
-          new Event(
-              Arrays.asList(Packed.at(all, 0, List.class).toArray()),
-              row(all[1]),
-              Packed.at(all, 2, Long.class),
-              origin),
-          Packed.at(all, 8, Boolean.class));
+      return decode(packet.payload(), null);
     }
 
     /// The layout is in docs/format/sql.md.
     @Override
     public byte[] bytes() {
       Origin origin = event.origin;
-      @Nullable Object[] all = {
-        event.key,
-        list(event.values),
-        event.timeMs,
-        origin.topic,
-        origin.partition,
-        origin.offset,
-        origin.streamTimeMs,
-        origin.readMs,
-        right
-      };
-      if (!origin.headers.isEmpty()) {
-        all = Arrays.copyOf(all, all.length + 1);
-        all[all.length - 1] = PackedHeaders.of(origin.headers);
-      }
-      return Packed.of(all);
+      boolean hasHeaders = !origin.headers.isEmpty();
+      PackedWriter out =
+          new PackedWriter(LIKELY_BYTES)
+              .list(hasHeaders ? VALUE_COUNT + 1 : VALUE_COUNT)
+              .row(event.key.toArray())
+              .row(event.values)
+              .bigint(event.timeMs)
+              .value(origin.topic)
+              .integer(origin.partition)
+              .bigint(origin.offset)
+              .bigint(origin.streamTimeMs)
+              .bigint(origin.readMs)
+              .truth(right);
+      return (hasHeaders ? out.row(PackedHeaders.row(origin.headers)) : out).bytes();
+    }
+
+    @Override
+    public long heapBytes() {
+      return Values.size(list(event.values));
+    }
+
+    /// @param times replaces those in the bytes
+    private static Sent decode(byte[] bytes, @Nullable Retimed times) {
+      var in = new PackedReader(bytes, 0);
+      boolean hasHeaders = in.list() > VALUE_COUNT;
+      List<@Nullable Object> key = Arrays.asList(in.values(in.list()));
+      @Nullable Object @Nullable [] values = in.row();
+      long timeMs = in.bigint();
+      String topic = in.text();
+      int partition = in.integer();
+      long offset = in.bigint();
+      long streamTimeMs = in.bigint();
+      long readMs = in.bigint();
+      boolean right = in.truth();
+      var origin =
+          new Origin(
+              topic,
+              partition,
+              offset,
+              times == null ? streamTimeMs : times.streamTimeMs,
+              times == null ? readMs : times.readMs,
+              hasHeaders ? PackedHeaders.read(in) : List.of());
+      return new Sent(new Event(key, values, timeMs, origin), right);
+    }
+  }
+
+  /// An event that was encoded before the times of its origin were known.
+  ///
+  /// @param encoded of [Sent#bytes]
+  @SuppressWarnings("ArrayRecordComponent")
+  record Retimed(byte[] encoded, long streamTimeMs, long readMs) implements Packet.Content {
+    @Override
+    public byte[] bytes() {
+      return Sent.decode(encoded, this).bytes();
+    }
+
+    @Override
+    public long heapBytes() {
+      return encoded.length;
     }
   }
 
   Packet to(int stage, List<@Nullable Object> by, boolean right) {
-    var sent = new Sent(this, right);
-    // A stage compares the values with its state, and so must get them as they would be stored.
-    boolean lossless = Packed.isLossless(key) && Packed.isLossless(list(values));
-    return new Packet(
-        stage, Packed.of(by.toArray()), lossless ? sent : new Packet.Encoded(sent.bytes()));
+    return new Packet(stage, Packed.of(by.toArray()), new Sent(this, right));
   }
 
   Event with(@Nullable Object @Nullable [] others) {

@@ -7,16 +7,19 @@ import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.QueryReader;
 import barnabas.sql.engine.Stage;
 import barnabas.sql.expression.Records;
+import barnabas.sql.expression.Scope;
 import barnabas.sql.expression.Source;
 import barnabas.sql.topic.TableView;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.topic.Upstream;
 import barnabas.sql.type.Language;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The builder to which planners add a query's inputs and stages. Owned by one thread.
@@ -26,6 +29,7 @@ final class Flow {
   private final List<String> lines = new ArrayList<>();
   private final List<Lookup> lookups = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  private final BitSet firstInputReads = new BitSet();
   private final Language language;
   private @Nullable Topics topics;
 
@@ -36,6 +40,7 @@ final class Flow {
   private boolean rekeyed;
 
   private long delayMs;
+  private boolean delaysRows;
 
   /// The input topics that persistent queries write.
   private Set<String> resultTopics = Set.of();
@@ -44,7 +49,10 @@ final class Flow {
   ///
   /// @param tombstones whether records with a null value are passed on too
   /// @param lookedUp whether it is the table of a stream-table join, which has no stream time
-  record Input(Records records, Event.Step next, boolean tombstones, boolean lookedUp) {
+  /// @param unread the positions in its rows that no step needs, and that are set to NULL
+  @SuppressWarnings("ArrayRecordComponent")
+  record Input(
+      Records records, Event.Step next, boolean tombstones, boolean lookedUp, int[] unread) {
     String topic() {
       return records.source().topic();
     }
@@ -75,7 +83,10 @@ final class Flow {
 
   private Relation read(Source source, String alias, boolean tombstones, boolean lookedUp) {
     Relation relation = Relation.of(source, alias);
-    inputs.add(new Input(records(source), relation.end(), tombstones, lookedUp));
+    if (inputs.isEmpty()) {
+      relation = relation.after(relation.scope().withReads(firstInputReads::set), false);
+    }
+    inputs.add(new Input(records(source), relation.end(), tombstones, lookedUp, new int[0]));
     addExplanation(
         "read " + source.kind() + " " + source.name() + " from topic '" + source.topic() + "'");
     return relation;
@@ -121,6 +132,7 @@ final class Flow {
   /// Adds a stage that delays the rows for the next one, and holds the watermark back for them.
   Event.Step addDelay(long graceMs) {
     delayMs += graceMs;
+    delaysRows = true;
     var delay = new PartitionDelay(stages.size() + 1, new PartitionDelay.Rows(graceMs));
     return PartitionDelay.input(add(delay, "delay the stream's rows by " + graceMs + " ms"), false);
   }
@@ -128,6 +140,22 @@ final class Flow {
   /// The watermark is behind the partitions by this much.
   long delayMs() {
     return delayMs;
+  }
+
+  /// Leaves the columns that no expression reads out of the packets of a stream that is joined with
+  /// tables. Stored rows stay whole, because CREATE OR REPLACE may select other columns of them.
+  /// Called once all expressions are compiled.
+  void pruneColumns() {
+    Input first = inputs.getFirst();
+    Source source = first.records().source();
+    if (inputs.size() > 1
+        && !source.table()
+        && !delaysRows
+        && inputs.stream().skip(1).allMatch(Input::lookedUp)) {
+      int width = Scope.of(source, "").slots().size();
+      int[] unread = IntStream.range(0, width).filter(at -> !firstInputReads.get(at)).toArray();
+      inputs.set(0, new Input(first.records, first.next, first.tombstones, false, unread));
+    }
   }
 
   /// Notes that the rows get a key other than that of their records.
@@ -181,7 +209,12 @@ final class Flow {
   ///
   /// @param atClose other resources to close with it
   /// @param queries as in [Job#upstream]
-  Dataflow on(Topics given, List<String> queries, Runnable atClose) {
+  /// @param planner plans the same query again, for another thread; null to use only one
+  Dataflow on(
+      Topics given, List<String> queries, Runnable atClose, @Nullable Supplier<Flow> planner) {
+    // A table view belongs to the reader's thread.
+    Supplier<List<Input>> copies =
+        planner == null || !lookups.isEmpty() ? null : () -> planner.get().inputsOn(given);
     Set<String> tables = inputs.stream().filter(Input::lookedUp).map(Input::topic).collect(toSet());
     var upstream =
         tables.isEmpty()
@@ -210,6 +243,7 @@ final class Flow {
         return new TopicQueryReader(
             given,
             inputs,
+            copies,
             upstream,
             clocks(),
             new Watermark(waitsForIdle, delayMs),
@@ -223,6 +257,11 @@ final class Flow {
         atClose.run();
       }
     };
+  }
+
+  private List<Input> inputsOn(Topics given) {
+    topics = given;
+    return inputs;
   }
 
   private final class Lookup implements Supplier<TableView> {

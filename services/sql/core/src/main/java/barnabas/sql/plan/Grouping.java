@@ -13,6 +13,8 @@ import barnabas.sql.syntax.Select;
 import barnabas.sql.type.Evaluation;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.Packed;
+import barnabas.sql.type.PackedReader;
+import barnabas.sql.type.PackedWriter;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import java.util.ArrayList;
@@ -28,6 +30,8 @@ final class Grouping {
   /// A group is read and written whole for each of its rows, so a larger one would stall Flink, and
   /// then fill its heap.
   private static final int GROUP_BYTES_MAX = 4 << 20;
+
+  private static final int LIKELY_GROUP_BYTES = 64;
 
   private final List<TypedExpression> keys;
   private final List<Aggregate> aggregates = new ArrayList<>();
@@ -124,11 +128,9 @@ final class Grouping {
   }
 
   Group unpack(byte[] bytes) {
-    @Nullable Object[] all = Packed.values(bytes);
-    return new Group(
-        Packed.at(all, 0, List.class).toArray(),
-        Packed.at(all, 1, Long.class),
-        Packed.at(all, 2, Long.class));
+    var in = new PackedReader(bytes, 0);
+    in.list();
+    return new Group(in.values(in.list()), in.bigint(), in.bigint());
   }
 
   /// The state of the aggregates of one group.
@@ -198,7 +200,13 @@ final class Grouping {
     }
 
     byte[] bytes() {
-      byte[] bytes = Packed.of(Arrays.asList(states), timeMs, count);
+      byte[] bytes =
+          new PackedWriter(LIKELY_GROUP_BYTES)
+              .list(3)
+              .row(states)
+              .bigint(timeMs)
+              .bigint(count)
+              .bytes();
       if (bytes.length > GROUP_BYTES_MAX) {
         throw SqlRefusal.limit(
             "The aggregates "

@@ -47,9 +47,9 @@ public final class Jobs {
   }
 
   public static Dataflow plan(Job job, Cluster cluster, Registry registry) {
-    Flow flow = parse(job).flow();
+    Parsed parsed = parse(job);
     var topics = new Topics(cluster, registry);
-    return flow.on(topics, job.upstream(), topics::close);
+    return parsed.flow().on(topics, job.upstream(), topics::close, parsed::flow);
   }
 
   /// A persistent job with another definition of its sink.

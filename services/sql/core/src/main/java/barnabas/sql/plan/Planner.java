@@ -42,6 +42,9 @@ public final class Planner {
 
   private Relation relation;
 
+  /// The wall clock, which is read again only for a result with a later timestamp.
+  private long nowMs;
+
   /// @param sources one for each of [Select#sources]
   /// @param persistent whether its rows go to a topic
   public Planner(Select select, List<Source> sources, boolean persistent) {
@@ -99,6 +102,7 @@ public final class Planner {
       keyColumns.add(
           meanings.indexOf(relation.scope().meaning(new Expression.Name(owner, bound.name()))));
     }
+    flow.pruneColumns();
   }
 
   public List<Field> columns() {
@@ -136,7 +140,7 @@ public final class Planner {
   ///
   /// @param upstream as [Job#upstream] has it
   public Dataflow toClient(Topics topics, List<String> upstream) {
-    return toClient().on(topics, upstream, () -> {});
+    return toClient().on(topics, upstream, () -> {}, null);
   }
 
   Flow toClient() {
@@ -281,9 +285,11 @@ public final class Planner {
   }
 
   /// Brokers refuse such a timestamp, and a group that has had one keeps it.
-  private static ProducerRecord notFromFuture(ProducerRecord it) {
-    long nowMs = System.currentTimeMillis();
-    return it.timestampMs() <= nowMs + TopicQueryReader.FUTURE_MS_MAX
+  private ProducerRecord notFromFuture(ProducerRecord it) {
+    if (it.timestampMs() > nowMs) {
+      nowMs = System.currentTimeMillis();
+    }
+    return !TopicQueryReader.isFuture(it.timestampMs(), nowMs)
         ? it
         : new ProducerRecord(it.topic(), it.partition(), nowMs, it.key(), it.value(), it.headers());
   }

@@ -39,18 +39,21 @@ final class StreamClocks {
       return timeMs;
     }
 
-    /// The highest ROWTIME in this partition and those that it is joined with.
-    long sharedTimeMs() {
-      return shared.timeMs;
-    }
-
     void raise(long rowTimeMs) {
       timeMs = Math.max(timeMs, rowTimeMs);
       shared.timeMs = Math.max(shared.timeMs, rowTimeMs);
     }
 
-    void markActive() {
+    /// Counts a record of this partition.
+    ///
+    /// @param readMs when it was read, by the wall clock
+    /// @return the highest ROWTIME in this partition and those that it is joined with
+    long advance(long rowTimeMs, long readMs) {
+      if (!TopicQueryReader.isFuture(rowTimeMs, readMs)) {
+        raise(rowTimeMs);
+      }
       active = true;
+      return shared.timeMs;
     }
 
     /// Whether the partition has had a record since the last call.

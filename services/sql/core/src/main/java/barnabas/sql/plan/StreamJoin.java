@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import barnabas.sql.engine.Packet;
 import barnabas.sql.plan.Timeline.Mark;
 import barnabas.sql.type.Packed;
+import barnabas.sql.type.PackedReader;
+import barnabas.sql.type.PackedWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -51,7 +53,7 @@ record StreamJoin(
     }
     var mark = new Mark(timeMs, rows.nextNumber());
     rows.add(mark);
-    state.put(slot(right, mark), Packed.of(Event.list(event.row()), settled));
+    state.put(slot(right, mark), new Row(event.row(), settled).bytes());
   }
 
   @Override
@@ -127,10 +129,9 @@ record StreamJoin(
   /// @return the row as it was before
   private static Row settle(State state, boolean right, Mark mark) {
     byte[] slot = slot(right, mark);
-    @Nullable Object[] all = Packed.values(requireNonNull(state.get(slot)));
-    var row = new Row(requireNonNull(Event.row(all[0])), Packed.at(all, 1, Boolean.class));
+    Row row = Row.of(requireNonNull(state.get(slot)));
     if (!row.settled) {
-      state.put(slot, Packed.of(all[0], true));
+      state.put(slot, new Row(row.values, true).bytes());
     }
     return row;
   }
@@ -144,5 +145,17 @@ record StreamJoin(
   }
 
   @SuppressWarnings("ArrayRecordComponent")
-  private record Row(@Nullable Object[] values, boolean settled) {}
+  private record Row(@Nullable Object[] values, boolean settled) {
+    private static final int LIKELY_BYTES = 192;
+
+    static Row of(byte[] bytes) {
+      var in = new PackedReader(bytes, 0);
+      in.list();
+      return new Row(in.values(in.list()), in.truth());
+    }
+
+    byte[] bytes() {
+      return new PackedWriter(LIKELY_BYTES).list(2).row(values).truth(settled).bytes();
+    }
+  }
 }

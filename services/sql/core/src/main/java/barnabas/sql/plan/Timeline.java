@@ -2,8 +2,11 @@ package barnabas.sql.plan;
 
 import barnabas.sql.engine.Stage;
 import barnabas.sql.type.Packed;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -19,19 +22,23 @@ final class Timeline {
   private static final int ENTRY_BYTES = 3 * Long.BYTES;
   private static final long ROOT = 0;
   private static final long NO_CHILD = -1;
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private final Stage.State state;
   private final String name;
-  private List<Entry> root = new ArrayList<>();
+  private final byte[] rootSlot;
+  private Node root = Node.EMPTY;
   private long lastNumber;
 
   Timeline(Stage.State state, String name) {
     this.state = state;
     this.name = name;
-    byte[] bytes = state.get(slot(ROOT));
+    rootSlot = Packed.of(name, ROOT);
+    byte[] bytes = state.get(rootSlot);
     if (bytes != null) {
-      lastNumber = ByteBuffer.wrap(bytes).getLong();
-      root = entries(bytes);
+      root = new Node(bytes);
+      lastNumber = (long) LONG.get(bytes, 0);
     }
   }
 
@@ -41,11 +48,11 @@ final class Timeline {
   }
 
   @Nullable Mark first() {
-    List<Entry> node = root;
-    while (isInner(node)) {
-      node = load(node.getFirst().child);
+    Node node = root;
+    while (node.isInner()) {
+      node = load(node.child(0));
     }
-    return node.isEmpty() ? null : node.getFirst().mark;
+    return node.size() == 0 ? null : node.mark(0);
   }
 
   /// The first mark from a time on.
@@ -64,30 +71,36 @@ final class Timeline {
 
   /// @param mark one that it does not have
   void add(Mark mark) {
-    add(ROOT, root, mark);
+    root = with(root, mark);
     if (root.size() > ENTRIES_MAX) {
-      Entry upper = split(root);
-      root = new ArrayList<>(List.of(newNode(root), upper));
+      Node upper = root.upperHalf();
+      Node lower = root.lowerHalf();
+      long upperNumber = create(upper);
+      root = Node.EMPTY.with(0, lower.mark(0), create(lower)).with(1, upper.mark(0), upperNumber);
     }
     store(ROOT, root);
   }
 
   void remove(Mark mark) {
-    remove(ROOT, root, mark);
-    while (root.size() == 1 && isInner(root)) {
-      long only = root.getFirst().child;
+    Node before = root;
+    root = without(root, mark);
+    while (root.size() == 1 && root.isInner()) {
+      long only = root.child(0);
       root = load(only);
       state.remove(slot(only));
+    }
+    if (root != before) {
       store(ROOT, root);
     }
   }
 
-  private boolean visit(List<Entry> node, Mark from, Predicate<Mark> visitor) {
-    for (Entry entry : node.subList(indexOf(node, from), node.size())) {
+  private boolean visit(Node node, Mark from, Predicate<Mark> visitor) {
+    for (int index = node.indexOf(from); index < node.size(); index++) {
+      Mark mark = node.mark(index);
       boolean more =
-          entry.child == NO_CHILD
-              ? entry.mark.isBefore(from) || visitor.test(entry.mark)
-              : visit(load(entry.child), from, visitor);
+          node.isInner()
+              ? visit(load(node.child(index)), from, visitor)
+              : mark.isBefore(from) || visitor.test(mark);
       if (!more) {
         return false;
       }
@@ -95,99 +108,71 @@ final class Timeline {
     return true;
   }
 
-  /// Leaves it to the caller to split a node that has become too large, and to store the root.
-  private void add(long number, List<Entry> node, Mark mark) {
-    int index = indexOf(node, mark);
-    if (isInner(node)) {
-      long childNumber = node.get(index).child;
-      List<Entry> child = load(childNumber);
-      add(childNumber, child, mark);
-      if (child.size() <= ENTRIES_MAX) {
-        return;
-      }
-      node.add(index + 1, split(child));
-      store(childNumber, child);
-    } else {
-      boolean behind = !node.isEmpty() && node.get(index).mark.isBefore(mark);
-      node.add(behind ? index + 1 : index, new Entry(mark, NO_CHILD));
+  /// @return the node afterwards, which the caller splits if it is too large, and stores
+  private Node with(Node node, Mark mark) {
+    int index = node.indexOf(mark);
+    if (!node.isInner()) {
+      boolean behind = node.size() > 0 && node.mark(index).isBefore(mark);
+      return node.with(behind ? index + 1 : index, mark, NO_CHILD);
     }
-    if (number != ROOT && node.size() <= ENTRIES_MAX) {
-      store(number, node);
-    }
-  }
-
-  private void remove(long number, List<Entry> node, Mark mark) {
-    int index = indexOf(node, mark);
-    if (isInner(node)) {
-      List<Entry> child = load(node.get(index).child);
-      remove(node.get(index).child, child, mark);
-      if (!child.isEmpty()) {
-        return;
-      }
-    } else if (node.isEmpty() || !node.get(index).mark.equals(mark)) {
-      throw new IllegalStateException("the timeline " + name + " lacks " + mark);
-    }
-    node.remove(index);
-    store(number, node);
-  }
-
-  /// Moves the upper half to a new node.
-  private Entry split(List<Entry> node) {
-    List<Entry> upper = node.subList(node.size() / 2, node.size());
-    Entry entry = newNode(upper);
-    upper.clear();
-    return entry;
-  }
-
-  private Entry newNode(List<Entry> node) {
-    long number = nextNumber();
-    store(number, node);
-    return new Entry(node.getFirst().mark, number);
-  }
-
-  /// The last entry that is not after the mark, or else the first.
-  private static int indexOf(List<Entry> node, Mark mark) {
-    int index = 0;
-    while (index + 1 < node.size() && !mark.isBefore(node.get(index + 1).mark)) {
-      index++;
-    }
-    return index;
-  }
-
-  private static boolean isInner(List<Entry> node) {
-    return !node.isEmpty() && node.getFirst().child != NO_CHILD;
-  }
-
-  private List<Entry> load(long number) {
-    byte[] bytes = state.get(slot(number));
-    if (bytes == null) {
-      throw new IllegalStateException("the timeline " + name + " lacks node " + number);
-    }
-    return entries(bytes);
-  }
-
-  private static List<Entry> entries(byte[] bytes) {
-    ByteBuffer in = ByteBuffer.wrap(bytes).position(Long.BYTES);
-    List<Entry> node = new ArrayList<>(in.remaining() / ENTRY_BYTES + 1);
-    while (in.hasRemaining()) {
-      node.add(new Entry(new Mark(in.getLong(), in.getLong()), in.getLong()));
+    Node before = load(node.child(index));
+    Node child = with(before, mark);
+    if (child.size() > ENTRIES_MAX) {
+      Node upper = child.upperHalf();
+      long upperNumber = create(upper);
+      store(node.child(index), child.lowerHalf());
+      return node.with(index + 1, upper.mark(0), upperNumber);
+    } else if (child != before) {
+      store(node.child(index), child);
     }
     return node;
   }
 
-  private void store(long number, List<Entry> node) {
-    if (node.isEmpty()) {
-      state.remove(slot(number));
-      return;
+  /// @return the node afterwards, which the caller stores
+  private Node without(Node node, Mark mark) {
+    int index = node.indexOf(mark);
+    if (node.isInner()) {
+      Node before = load(node.child(index));
+      Node child = without(before, mark);
+      if (child != before) {
+        store(node.child(index), child);
+      }
+      if (child.size() > 0) {
+        return node;
+      }
+    } else if (node.size() == 0 || !node.mark(index).equals(mark)) {
+      throw new IllegalStateException("the timeline " + name + " lacks " + mark);
     }
-    ByteBuffer out = ByteBuffer.allocate(Long.BYTES + node.size() * ENTRY_BYTES);
-    out.putLong(lastNumber);
-    node.forEach(each -> out.putLong(each.mark.timeMs).putLong(each.mark.tag).putLong(each.child));
-    state.put(slot(number), out.array());
+    return node.without(index);
+  }
+
+  /// @return the number of the new node
+  private long create(Node node) {
+    long number = nextNumber();
+    store(number, node);
+    return number;
+  }
+
+  private Node load(long number) {
+    byte[] bytes = state.get(slot(number));
+    if (bytes == null) {
+      throw new IllegalStateException("the timeline " + name + " lacks node " + number);
+    }
+    return new Node(bytes);
+  }
+
+  private void store(long number, Node node) {
+    if (node.size() == 0) {
+      state.remove(slot(number));
+    } else {
+      byte[] bytes = node.bytes.clone();
+      LONG.set(bytes, 0, lastNumber);
+      state.put(slot(number), bytes);
+    }
   }
 
   private byte[] slot(long number) {
-    return Packed.of(name, number);
+    return number == ROOT ? rootSlot : Packed.of(name, number);
   }
 
   /// One entry of the index.
@@ -199,7 +184,73 @@ final class Timeline {
     }
   }
 
-  /// An entry of a tree node. In an inner node, the child has the marks from this one on; the first
-  /// child also has all earlier ones.
-  private record Entry(Mark mark, long child) {}
+  /// An immutable tree node as it is stored: the last number, and entries of a mark and a child. In
+  /// an inner node, a child has the marks from its entry's on; the first also has all earlier ones.
+  private static final class Node {
+    static final Node EMPTY = new Node(new byte[Long.BYTES]);
+
+    private final byte[] bytes;
+
+    Node(byte[] bytes) {
+      this.bytes = bytes;
+    }
+
+    int size() {
+      return bytes.length / ENTRY_BYTES;
+    }
+
+    boolean isInner() {
+      return size() > 0 && child(0) != NO_CHILD;
+    }
+
+    Mark mark(int index) {
+      return new Mark(
+          (long) LONG.get(bytes, start(index)), (long) LONG.get(bytes, start(index) + Long.BYTES));
+    }
+
+    long child(int index) {
+      return (long) LONG.get(bytes, start(index) + 2 * Long.BYTES);
+    }
+
+    /// The last entry that is not after the mark, or else the first.
+    int indexOf(Mark mark) {
+      int index = 0;
+      while (index + 1 < size() && !mark.isBefore(mark(index + 1))) {
+        index++;
+      }
+      return index;
+    }
+
+    Node with(int index, Mark mark, long child) {
+      int at = start(index);
+      byte[] larger = Arrays.copyOf(bytes, bytes.length + ENTRY_BYTES);
+      System.arraycopy(bytes, at, larger, at + ENTRY_BYTES, bytes.length - at);
+      LONG.set(larger, at, mark.timeMs);
+      LONG.set(larger, at + Long.BYTES, mark.tag);
+      LONG.set(larger, at + 2 * Long.BYTES, child);
+      return new Node(larger);
+    }
+
+    Node without(int index) {
+      return without(index, index + 1);
+    }
+
+    Node lowerHalf() {
+      return without(size() / 2, size());
+    }
+
+    Node upperHalf() {
+      return without(0, size() / 2);
+    }
+
+    private Node without(int from, int to) {
+      byte[] smaller = Arrays.copyOf(bytes, bytes.length - (to - from) * ENTRY_BYTES);
+      System.arraycopy(bytes, start(to), smaller, start(from), bytes.length - start(to));
+      return new Node(smaller);
+    }
+
+    private static int start(int index) {
+      return Long.BYTES + index * ENTRY_BYTES;
+    }
+  }
 }

@@ -1,23 +1,13 @@
 package barnabas.sql.plan;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import barnabas.application.Received;
-import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
-import barnabas.record.Header;
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.QueryReader;
-import barnabas.sql.engine.Result;
 import barnabas.sql.engine.Result.Problem;
-import barnabas.sql.expression.Records;
-import barnabas.sql.expression.Source;
 import barnabas.sql.plan.StreamClocks.Clock;
-import barnabas.sql.topic.TimestampMerge;
 import barnabas.sql.topic.TopicTailer;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.topic.Upstream;
-import barnabas.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a query's input topics and tracks its [Watermark]. Owned by one thread.
@@ -38,31 +28,26 @@ final class TopicQueryReader implements QueryReader {
   private static final int STEP_RECORDS_MAX = 256;
   private static final int STEP_BYTES_MAX = 256 << 10;
   private static final int CATCH_UP_OFFSETS = 50_000;
-  private static final String DEAD = "__sql.errors.";
 
   private final List<Flow.Input> inputs;
-  private final TopicTailer<Reads> tailer;
+  private final TopicTailer<InputRecord> tailer;
   private final StreamClocks clocks;
   private final List<Problem> unreported = new ArrayList<>();
   private final Watermark watermark;
   private long stepBytes;
+  private boolean catchingUp;
+
+  /// Where the partitions ended when the backlog became small. Catching up ends there.
+  private @Nullable Map<TopicPartition, Long> backlogEnds;
+
   private Map<TopicPartition, Long> ticked = Map.of();
 
-  /// One record as decoded by each input that reads its topic; null for the other inputs.
-  private record Reads(List<Records.@Nullable Read> reads, long timeMs)
-      implements TimestampMerge.Timed {
-    long bytes() {
-      long bytes = 0;
-      for (Records.Read read : reads) {
-        bytes += read == null ? 0 : Values.size(read.key()) + Values.size(Event.list(read.row()));
-      }
-      return bytes;
-    }
-  }
-
+  /// @param copies plans further copies of the inputs for other threads; null if their steps must
+  ///   run on the reader's thread
   TopicQueryReader(
       Topics topics,
       List<Flow.Input> inputs,
+      @Nullable Supplier<List<Flow.Input>> copies,
       Upstream upstream,
       StreamClocks clocks,
       Watermark watermark,
@@ -99,8 +84,13 @@ final class TopicQueryReader implements QueryReader {
               clocks.of(partition).raise(position.streamTimeMs());
               return position.offset();
             },
-            this::read);
-    tailer.merge().decodeAhead(Reads::bytes);
+            record -> DecodedRecord.of(inputs, record));
+    tailer.merge().decodeAhead(new ReadAhead(inputs, copies));
+  }
+
+  /// Whether a timestamp is too far ahead of the wall clock to advance stream time.
+  static boolean isFuture(long timeMs, long nowMs) {
+    return timeMs > nowMs + FUTURE_MS_MAX;
   }
 
   @Override
@@ -115,22 +105,12 @@ final class TopicQueryReader implements QueryReader {
           out.accept(packet);
         };
     for (int count = 0; count < STEP_RECORDS_MAX && stepBytes < STEP_BYTES_MAX; count++) {
-      Reads next = tailer.merge().next();
+      InputRecord next = tailer.merge().next();
       if (next == null) {
         return moved || count > 0;
       }
       watermark.markBusy();
-      for (int i = 0; i < inputs.size(); i++) {
-        Records.Read read = next.reads.get(i);
-        if (read != null) {
-          pass(
-              inputs.get(i),
-              read,
-              clocks.of(read.record().partition()),
-              tailer.merge().polledMs(),
-              counted);
-        }
-      }
+      next.pass(clocks.of(next.partition()), tailer.merge().polledMs(), counted);
     }
     return true;
   }
@@ -152,7 +132,14 @@ final class TopicQueryReader implements QueryReader {
 
   @Override
   public boolean isCatchingUp() {
-    return tailer.merge().lag() > CATCH_UP_OFFSETS;
+    if (tailer.merge().lag() > CATCH_UP_OFFSETS) {
+      catchingUp = true;
+      backlogEnds = null;
+    } else if (catchingUp) {
+      backlogEnds = backlogEnds == null ? Map.copyOf(tailer.ends()) : backlogEnds;
+      catchingUp = !tailer.merge().hasReached(backlogEnds);
+    }
+    return catchingUp;
   }
 
   @Override
@@ -182,75 +169,6 @@ final class TopicQueryReader implements QueryReader {
   @Override
   public void close() {
     tailer.close();
-  }
-
-  private Reads read(Received record) {
-    List<Records.@Nullable Read> reads = new ArrayList<>(inputs.size());
-    long timeMs = Long.MAX_VALUE;
-    for (Flow.Input input : inputs) {
-      Records.Read read =
-          input.topic().equals(record.partition().topic()) ? input.records().read(record) : null;
-      reads.add(read);
-      timeMs = read == null ? timeMs : Math.min(timeMs, mergeTimeMs(input, read));
-    }
-    return new Reads(reads, timeMs);
-  }
-
-  /// Two kinds of records must not hold their partition back: one without a row, whose timestamp
-  /// may be of another clock than the TIMESTAMP column, and a joined table's row from the future.
-  private static long mergeTimeMs(Flow.Input input, Records.Read read) {
-    boolean otherClock = read.row() == null && input.records().source().timestamp() != null;
-    boolean future = input.lookedUp() && read.timeMs() > System.currentTimeMillis() + FUTURE_MS_MAX;
-    return otherClock || future ? 0 : read.timeMs();
-  }
-
-  /// Gives a record to the steps of an input.
-  ///
-  /// @param clock of its partition
-  static void pass(
-      Flow.Input input, Records.Read read, Clock clock, long readMs, Packet.Output out) {
-    Source source = input.records().source();
-    Received record = read.record();
-    Problem problem = read.problem();
-    if (problem != null) {
-      out.accept(Packet.done(problem));
-      // A dead letter is not dead-lettered again, or it could cycle between two topics.
-      if (source.deadLetters() != null
-          && record.headers().stream().noneMatch(each -> each.key().startsWith(DEAD))) {
-        out.accept(
-            Packet.done(new Result.Write(deadLetter(source.deadLetters(), record, problem), true)));
-      }
-    } else if (read.row() != null || input.tombstones()) {
-      if (read.row() != null && read.timeMs() <= readMs + FUTURE_MS_MAX) {
-        clock.raise(read.timeMs());
-      }
-      clock.markActive();
-      var origin =
-          new Event.Origin(
-              source.topic(),
-              record.partition().partition(),
-              record.offset(),
-              clock.sharedTimeMs(),
-              readMs,
-              record.headers());
-      List<@Nullable Object> key = record.key() == null ? List.of() : read.key();
-      input.next().accept(new Event(key, read.row(), read.timeMs(), origin), out);
-    }
-  }
-
-  /// The original record, with the headers that Kafka Connect adds to its dead letters. It gets the
-  /// current timestamp, so that retention does not delete it at once.
-  private static ProducerRecord deadLetter(String topic, Received record, Problem problem) {
-    List<Header> headers = new ArrayList<>(record.headers());
-    BiConsumer<String, Object> add =
-        (key, value) -> headers.add(new Header(DEAD + key, UTF_8.encode(value.toString())));
-    add.accept("topic", problem.topic());
-    add.accept("partition", problem.partition());
-    add.accept("offset", problem.offset());
-    add.accept("timestamp", record.timestampMs());
-    add.accept("reason", problem.reason());
-    return new ProducerRecord(
-        topic, ProducerRecord.ANY, ProducerRecord.NOW, record.key(), record.value(), headers);
   }
 
   private static Problem dropped(TopicPartition partition, long offset, String reason) {

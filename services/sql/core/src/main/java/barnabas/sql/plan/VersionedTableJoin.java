@@ -6,6 +6,7 @@ import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Stage;
 import barnabas.sql.plan.Timeline.Mark;
 import barnabas.sql.type.Packed;
+import barnabas.sql.type.PackedReader;
 import java.time.Instant;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -186,8 +187,9 @@ record VersionedTableJoin(
     }
 
     static Version of(byte[] bytes) {
-      @Nullable Object[] all = Packed.values(bytes);
-      return new Version(Packed.at(all, 0, Long.class), Event.row(all[1]));
+      var in = new PackedReader(bytes, 0);
+      in.list();
+      return new Version(in.bigint(), in.row());
     }
   }
 }

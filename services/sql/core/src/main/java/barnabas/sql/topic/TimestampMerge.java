@@ -14,6 +14,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,6 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Merges the records of several partitions in timestamp order. Like Kafka Streams, it waits for a
@@ -35,6 +36,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       Math.clamp(Runtime.getRuntime().maxMemory() / 32, 2 << 20, 256 << 20);
 
   private static final int FETCH_BYTES = 2 << 20;
+  private static final int FETCHES_AHEAD = 3;
   private static final int LANE_BYTES_MIN = 16 << 10;
 
   /// Memory is released in steps, since all readers of the process share its counter.
@@ -61,8 +63,9 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   private final Map<TopicPartition, Lane> lanes = new LinkedHashMap<>();
   private final Map<TopicPartition, Gap> gaps = new TreeMap<>();
   private final PriorityQueue<Head<T>> heads = new PriorityQueue<>();
+  private final Deque<Runnable> chunks = new ArrayDeque<>();
   private Poll poll;
-  private @Nullable ToLongFunction<Head<T>> sizes;
+  private @Nullable ChunkDecoder<T> ahead;
 
   /// The number of lanes that are empty but have not reached their end.
   private int starving;
@@ -155,13 +158,10 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
             Result.Problem.Kind.UNREADABLE, record.partition(), record.offset(), reason);
   }
 
-  /// From now on, other threads decode a backlog. Decoding must then be thread-safe. Queries of the
-  /// SQL server's clients stay on their own thread, where their user's quota is counted.
-  ///
-  /// @param sizes gives the heap bytes of a decoded record
-  public void decodeAhead(ToLongFunction<T> sizes) {
-    this.sizes =
-        budget.equals(ReaderMemory.INTERNAL) ? head -> sizes.applyAsLong(head.value) : null;
+  /// From now on, other threads decode a backlog. Queries of the SQL server's clients stay on their
+  /// own thread, where their user's quota is counted.
+  public void decodeAhead(ChunkDecoder<T> decoder) {
+    ahead = budget.equals(ReaderMemory.INTERNAL) ? decoder : null;
   }
 
   /// Reads further partitions.
@@ -178,7 +178,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     ends.forEach(
         (partition, end) -> {
           Lane lane = lane(partition);
-          if (lane.fetched >= lane.end && lane.fetched < end && lane.bytes < fetchBytes) {
+          if (lane.fetched >= lane.end && lane.fetched < end && lane.wantsRecords()) {
             grown.add(partition);
           }
           lane.end = end;
@@ -286,6 +286,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   @Override
   public void close() {
+    lanes.values().forEach(lane -> lane.decoder.cancel());
     poll.end();
     memory.close();
     consumer.close();
@@ -345,7 +346,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     List<TopicPartition> behind = new ArrayList<>();
     for (Lane lane : lanes.values()) {
       boolean done = lane.fetched >= lane.end && (ending != Ending.GOES_ON || lagMax > LAG_MAX);
-      (done || lane.bytes >= fetchBytes ? resting : wanted).add(lane.partition);
+      (done || !lane.wantsRecords() ? resting : wanted).add(lane.partition);
       if (lane.fetched < lane.end) {
         behind.add(lane.partition);
       }
@@ -365,9 +366,9 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     Received first = lane.records.peek();
     if (first == null) {
       starving += lane.fetched < lane.end ? 1 : 0;
-    } else if (!lane.offered && (ending != Ending.WAITS || first.offset() < lane.end)) {
+    } else if (!lane.offered && (ending != Ending.WAITS || lane.isBeforeEnd(first))) {
       lane.offered = true;
-      heads.add(sizes == null ? lane.decode(first) : lane.decoder.first(lane.records, sizes));
+      heads.add(ahead == null ? lane.decode(first) : lane.decoder.first(lane.records));
     }
   }
 
@@ -399,7 +400,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     private final int rank;
     private final ArrayDeque<Received> records = new ArrayDeque<>();
     private final PartitionDecoder<Head<T>> decoder =
-        new PartitionDecoder<>(this::decode, fetchBytes);
+        new PartitionDecoder<>(this::decode, this::decodeAhead, fetchBytes, chunks);
     private long bytes;
     private long fetched;
     private long end;
@@ -413,9 +414,29 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       this.fetched = start;
     }
 
+    /// Other threads drain a backlog quickly, and must have records until the next fetch arrives.
+    boolean wantsRecords() {
+      return bytes < (ahead == null || budget.isHalfUsed() ? 1L : FETCHES_AHEAD) * fetchBytes;
+    }
+
+    boolean isBeforeEnd(Received record) {
+      return fetched <= end || record.offset() < end;
+    }
+
     Head<T> decode(Received record) {
-      T value = reading.apply(record);
-      return new Head<>(this, value, value.timeMs(), bytes(record));
+      return head(reading.apply(record), bytes(record));
+    }
+
+    ChunkDecoder.Chunk<Head<T>> decodeAhead(List<Received> chunk, long bytesMax) {
+      ChunkDecoder.Chunk<T> decoded = requireNonNull(ahead).decode(chunk, bytesMax);
+      long[] sizes = new long[decoded.size()];
+      Arrays.setAll(sizes, at -> bytes(chunk.get(at)));
+      return new ChunkDecoder.Chunk<>(
+          sizes.length, at -> head(decoded.values().apply(at), sizes[at]));
+    }
+
+    private Head<T> head(T value, long recordBytes) {
+      return new Head<>(this, value, value.timeMs(), recordBytes);
     }
   }
 

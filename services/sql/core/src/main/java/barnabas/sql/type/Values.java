@@ -40,19 +40,17 @@ public final class Values {
 
   /// The approximate size of a value in bytes. A shared part is counted at each occurrence.
   public static long size(@Nullable Object value) {
-    // Most values are numbers and texts, and a switch over types is slower.
-    if (value instanceof Number) {
+    // A switch over types is slower.
+    if (value == null || value instanceof Number) {
       return VALUE_BYTES;
     } else if (value instanceof String text) {
       return VALUE_BYTES + text.length();
+    } else if (value instanceof List<?> list) {
+      return VALUE_BYTES + sizes(list);
+    } else if (value instanceof Map<?, ?> map) {
+      return VALUE_BYTES + sizes(map.keySet()) + sizes(map.values());
     }
-    return VALUE_BYTES
-        + switch (value) {
-          case ByteBuffer bytes -> bytes.remaining();
-          case List<?> list -> sizes(list);
-          case Map<?, ?> map -> sizes(map.keySet()) + sizes(map.values());
-          case null, default -> 0;
-        };
+    return VALUE_BYTES + (value instanceof ByteBuffer bytes ? bytes.remaining() : 0);
   }
 
   private static long sizes(Iterable<?> values) {

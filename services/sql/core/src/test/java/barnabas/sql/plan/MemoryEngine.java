@@ -112,7 +112,8 @@ final class MemoryEngine {
     StreamClocks.Clock clock = clocks.computeIfAbsent(record.partition(), streamClocks::of);
     for (Flow.Input input : flow.inputs()) {
       if (input.records().source().topic().equals(topic)) {
-        TopicQueryReader.pass(input, input.records().read(record), clock, NOW_MS, from(INTAKE));
+        new DecodedRecord(input, input.records().read(record), null)
+            .pass(clock, NOW_MS, from(INTAKE));
       }
     }
   }

@@ -5,14 +5,13 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.engine.Stage;
 import barnabas.world.Invariant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,33 +19,41 @@ import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A write-back LRU cache for a stage's keyed state. Changes reach the store when their key is
-/// evicted, or on [#flush]. A key that outgrows the cache is evicted even while it is in use. Used
-/// by one thread at a time.
+/// A write-back cache for a stage's keyed state. Changes reach the store when their key is evicted,
+/// or on [#flush]. A key that outgrows the cache is evicted even while it is in use. Used by one
+/// thread at a time.
 ///
 /// Each cache gets [#SHARE_BYTES]. A busy one borrows more from a JVM-wide pool, and returns it
 /// when it was idle between two checkpoints.
 final class CachedState implements Stage.State {
   static final int SHARE_BYTES = 256 << 10;
   static final int POOL_SHARES = 256;
+
+  /// The state of this many keys fits into the CPU's cache.
+  static final int PREFETCH_KEYS = 32;
+
   private static final Semaphore SHARES = new Semaphore(POOL_SHARES);
 
   /// The caches that have outgrown their own share. They divide the pool evenly.
   private static final AtomicInteger BORROWERS = new AtomicInteger();
 
-  /// The approximate heap overhead of a key and of a slot.
-  private static final int KEY_BYTES = 256;
+  /// The approximate heap overhead of a key.
+  private static final int KEY_BYTES = 192;
 
-  private static final int SLOT_BYTES = 112;
+  /// A larger key is evicted, since its table needs twice its size while it grows.
+  private static final int KEY_BYTES_MAX = 16 << 20;
 
   private final Store store;
-  private final LinkedHashMap<Name, Key> keys = new LinkedHashMap<>(16, 0.75f, true);
+  private final KeyTable keys = new KeyTable();
+
+  /// The keys in the order of their eviction. A key that was used again gets a second chance.
+  private final Queue<CachedKey> queue = new ArrayDeque<>();
 
   /// The dirty keys, each listed once. A key that was written since is no longer dirty.
-  private final List<Key> changed = new ArrayList<>();
+  private final List<CachedKey> changed = new ArrayList<>();
 
   private final PendingTimers timers = new PendingTimers();
-  private Key current = new Key(new Name(new byte[0]));
+  private CachedKey current = new CachedKey(new byte[0]);
   private long bytes;
   private int borrowed;
   private boolean borrows;
@@ -61,14 +68,26 @@ final class CachedState implements Stage.State {
   /// Makes a key the current one.
   void turnTo(byte[] keyBytes) {
     used = true;
-    var name = new Name(keyBytes);
-    Key key = keys.get(name);
-    current = key == null ? new Key(name) : key;
+    CachedKey key = keys.get(keyBytes);
     if (key == null) {
-      keys.put(name, current);
-      grow(current.emptyBytes());
+      key = new CachedKey(keyBytes);
+      keys.add(key);
+      queue.add(key);
+      weigh(key);
+    } else {
+      key.reused = true;
     }
+    current = key;
     makeSpace();
+  }
+
+  /// Loads the cached state of the next keys into the CPU's cache.
+  void prefetch(List<byte[]> names) {
+    keys.prefetch(names);
+  }
+
+  int changedKeys() {
+    return changed.size();
   }
 
   void raiseWatermark(long timeMs) {
@@ -81,7 +100,13 @@ final class CachedState implements Stage.State {
 
   /// Fires the timers that have not reached the store, up to and including a time, in order.
   void fireUpTo(long timeMs, LongConsumer wake) {
-    for (var timer = timers.pollUpTo(timeMs); timer != null; timer = timers.pollUpTo(timeMs)) {
+    for (int count = 0; timers.hasUpTo(timeMs); count++) {
+      // Most calls fire one timer.
+      if (count % PREFETCH_KEYS == 1) {
+        List<String> next = timers.firstKeys(timeMs, PREFETCH_KEYS);
+        prefetch(next.stream().map(key -> key.getBytes(ISO_8859_1)).toList());
+      }
+      PendingTimers.Timer timer = requireNonNull(timers.pollUpTo(timeMs));
       fireNow(timer.key(), timer.timeMs(), wake);
     }
   }
@@ -102,7 +127,7 @@ final class CachedState implements Stage.State {
 
   /// Brings the store up to date.
   void flush() {
-    for (Key key : changed) {
+    for (CachedKey key : changed) {
       write(key);
       key.listed = false;
     }
@@ -118,6 +143,7 @@ final class CachedState implements Stage.State {
   void release() {
     timers.drainAfter(Long.MIN_VALUE, (_, _) -> {});
     keys.clear();
+    queue.clear();
     changed.clear();
     bytes = 0;
     SHARES.release(borrowed);
@@ -130,26 +156,27 @@ final class CachedState implements Stage.State {
 
   @Override
   public byte[] key() {
-    return current.name.getBytes(ISO_8859_1);
+    return current.name;
   }
 
   @Override
   public byte @Nullable [] get(byte[] slot) {
-    Slot known = current.find(slot);
-    if (known != null) {
-      return known.value;
+    int known = current.slots.find(slot);
+    if (known != SlotTable.MISSING) {
+      return current.slots.value(known);
     }
     if (current.complete) {
       return null;
     }
-    makeSpace();
     String name = StageOperator.text(slot);
-    byte[] value = stored(() -> Optional.ofNullable(store.get(current.name, name))).orElse(null);
-    keep(slot, value).stored = value != null;
+    byte[] value = stored(() -> Optional.ofNullable(store.get(current.text(), name))).orElse(null);
+    current.slots.load(slot, value);
     // A key that keeps getting new slots, such as windows, is worth a search of the store.
     if (value == null && ++current.misses > 1 && Integer.bitCount(current.misses) == 1) {
-      current.complete = stored(() -> store.isEmpty(current.name));
+      current.complete = stored(() -> store.isEmpty(current.text()));
     }
+    weigh(current);
+    makeSpace();
     return value;
   }
 
@@ -167,26 +194,22 @@ final class CachedState implements Stage.State {
   @Override
   public void forEach(BiConsumer<byte[], byte[]> visitor) {
     if (current.complete) {
-      current.slots.forEach(
-          (name, slot) -> {
-            if (slot.value != null) {
-              visitor.accept(name.bytes, slot.value);
-            }
-          });
+      current.slots.forEach(visitor);
       return;
     }
     write(current);
     long readBytes = 0;
-    for (var all = stored(() -> store.all(current.name)); all.hasNext(); ) {
+    for (var all = stored(() -> store.all(current.text())); all.hasNext(); ) {
       Map.Entry<String, byte[]> entry = all.next();
       byte[] slot = entry.getKey().getBytes(ISO_8859_1);
-      readBytes += SLOT_BYTES + slot.length + entry.getValue().length;
+      readBytes += SlotTable.ENTRY_BYTES + slot.length + entry.getValue().length;
       if (readBytes <= SHARE_BYTES) {
-        keep(slot, entry.getValue());
+        current.slots.load(slot, entry.getValue());
       }
       visitor.accept(slot, entry.getValue());
     }
     current.complete = readBytes <= SHARE_BYTES;
+    weigh(current);
     makeSpace();
   }
 
@@ -195,7 +218,7 @@ final class CachedState implements Stage.State {
     if (!current.wakes || current.wakeMs != timeMs) {
       current.wakes = true;
       current.wakeMs = timeMs;
-      timers.add(current.name, timeMs);
+      timers.add(current.text(), timeMs);
       if (timers.bytes() > bytesMax() / 2) {
         // Due timers stay, since the store may have fired its own already.
         timers.drainAfter(watermarkMs, store::wakeAt);
@@ -216,13 +239,8 @@ final class CachedState implements Stage.State {
   }
 
   private void change(byte[] slot, byte @Nullable [] value) {
-    Slot kept = keep(slot, value);
-    kept.changed = true;
-    if (value == null && !kept.stored && current.complete) {
-      current.slots.remove(new Name(slot));
-      current.last = null;
-      grow(-SLOT_BYTES - slot.length);
-    }
+    current.slots.change(slot, value, !current.complete);
+    weigh(current);
     current.changed = true;
     if (!current.listed) {
       current.listed = true;
@@ -231,22 +249,11 @@ final class CachedState implements Stage.State {
     makeSpace();
   }
 
-  private Slot keep(byte[] name, byte @Nullable [] value) {
-    Slot slot = current.find(name);
-    if (slot == null) {
-      slot = new Slot();
-      slot.stored = !current.complete;
-      current.slots.put(new Name(name), slot);
-      grow(SLOT_BYTES + name.length);
-    }
-    grow(length(value) - length(slot.value));
-    slot.value = value;
-    return slot;
-  }
-
-  private void grow(long more) {
-    current.bytes += more;
-    bytes += more;
+  /// Counts the present size of a key. Its name may be held as bytes and as text.
+  private void weigh(CachedKey key) {
+    long now = KEY_BYTES + 2L * key.name.length + key.slots.heapBytes();
+    bytes += now - key.bytes;
+    key.bytes = now;
   }
 
   /// Pending timers may take half as much again.
@@ -255,6 +262,9 @@ final class CachedState implements Stage.State {
   }
 
   private void makeSpace() {
+    if (current.slots.heapBytes() > KEY_BYTES_MAX) {
+      evictSlots(current);
+    }
     while (borrowed * BORROWERS.get() > POOL_SHARES) {
       borrowed--;
       SHARES.release();
@@ -276,7 +286,13 @@ final class CachedState implements Stage.State {
   }
 
   private void evictEldest() {
-    Key eldest = requireNonNull(keys.pollFirstEntry()).getValue();
+    CachedKey eldest = queue.remove();
+    while (eldest.reused || eldest == current) {
+      eldest.reused = false;
+      queue.add(eldest);
+      eldest = queue.remove();
+    }
+    keys.remove(eldest);
     evictSlots(eldest);
     bytes -= eldest.bytes;
     eldest.evicted = true;
@@ -286,46 +302,26 @@ final class CachedState implements Stage.State {
     }
   }
 
-  private void evictSlots(Key key) {
+  private void evictSlots(CachedKey key) {
     write(key);
-    key.slots = new HashMap<>(2);
-    key.last = null;
+    key.slots.clear();
     key.complete = false;
-    bytes -= key.bytes - key.emptyBytes();
-    key.bytes = key.emptyBytes();
+    weigh(key);
     Invariant.ordered(0, bytes, "a cache's size is never negative", "CachedState");
   }
 
-  private void write(Key key) {
+  private void write(CachedKey key) {
     if (!key.changed) {
       return;
     }
     key.changed = false;
-    for (var slots = key.slots.entrySet().iterator(); slots.hasNext(); ) {
-      Map.Entry<Name, Slot> entry = slots.next();
-      Slot slot = entry.getValue();
-      if (slot.changed && (slot.stored || slot.value != null)) {
-        stored(() -> set(key, StageOperator.text(entry.getKey().bytes), slot));
-        slot.stored = slot.value != null;
-      }
-      slot.changed = false;
-      if (slot.value == null) {
-        int freed = SLOT_BYTES + entry.getKey().bytes.length;
-        key.bytes -= freed;
-        bytes -= freed;
-        slots.remove();
-        key.last = null;
-      }
-    }
+    key.slots.writeChanges((slot, value) -> stored(() -> set(key, slot, value)));
+    weigh(key);
   }
 
-  private Slot set(Key key, String name, Slot slot) throws Exception {
-    store.set(key.name, name, slot.value);
-    return slot;
-  }
-
-  private static int length(byte @Nullable [] value) {
-    return value == null ? 0 : value.length;
+  private CachedKey set(CachedKey key, byte[] slot, byte @Nullable [] value) throws Exception {
+    store.set(key.text(), StageOperator.text(slot), value);
+    return key;
   }
 
   /// Flink's state declares that it throws anything.
@@ -349,80 +345,5 @@ final class CachedState implements Stage.State {
     void set(String key, String slot, byte @Nullable [] value) throws Exception;
 
     void wakeAt(String key, long timeMs);
-  }
-
-  /// The bytes of a key or of a slot's name. The usual hash of arrays and strings collides for
-  /// packed numbers.
-  @SuppressWarnings("ArrayRecordComponent")
-  private record Name(byte[] bytes) implements Comparable<Name> {
-    @Override
-    public int hashCode() {
-      int hash = 0;
-      for (byte each : bytes) {
-        hash = (hash + each) * 0x9E3779B1;
-      }
-      return hash;
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Name name && Arrays.equals(bytes, name.bytes);
-    }
-
-    @Override
-    public int compareTo(Name other) {
-      return Arrays.compare(bytes, other.bytes);
-    }
-  }
-
-  private static final class Key {
-    final String name;
-    Map<Name, Slot> slots = new HashMap<>(2);
-    long bytes;
-    boolean changed;
-    boolean listed;
-    boolean evicted;
-
-    /// Whether the store has no slot that is missing here.
-    boolean complete;
-
-    /// The number of lookups in the store that found no slot.
-    int misses;
-
-    /// Whether there is known to be a timer at `wakeMs`.
-    boolean wakes;
-
-    long wakeMs;
-
-    /// The slot that was found last, and its name. Stages mostly read a slot and then write it.
-    @Nullable Slot last;
-
-    byte @Nullable [] lastName;
-
-    Key(Name name) {
-      this.name = StageOperator.text(name.bytes);
-    }
-
-    long emptyBytes() {
-      return KEY_BYTES + 2L * name.length();
-    }
-
-    @Nullable Slot find(byte[] slot) {
-      if (last == null || !Arrays.equals(lastName, slot)) {
-        last = slots.get(new Name(slot));
-        lastName = slot;
-      }
-      return last;
-    }
-  }
-
-  private static final class Slot {
-    /// Null if there is no such slot.
-    byte @Nullable [] value;
-
-    boolean changed;
-
-    /// Whether the store may have the slot.
-    boolean stored;
   }
 }

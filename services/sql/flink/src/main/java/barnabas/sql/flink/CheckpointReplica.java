@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.engine.Job;
 import barnabas.sql.flink.CheckpointManifest.Entry;
-import barnabas.sql.plan.TopicConfigs;
+import barnabas.sql.topic.TopicConfigs;
 import barnabas.sql.topic.Topics;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -32,6 +32,7 @@ final class Configurations {
       state.backend.type=rocksdb
       state.backend.rocksdb.options-factory=barnabas.sql.flink.SmallRocks
       state.backend.rocksdb.writebuffer.size=16 mb
+      state.backend.rocksdb.compression.per.level=LZ4_COMPRESSION
       state.backend.rocksdb.use-bloom-filter=true
       state.backend.rocksdb.memory.partitioned-index-filters=true
       state.backend.rocksdb.compaction.level.target-file-size-base=16 mb
@@ -108,8 +109,8 @@ final class Configurations {
 
   private static int parallelism(Map<String, String> operators) {
     String key = CoreOptions.DEFAULT_PARALLELISM.key();
-    String text = operators.getOrDefault(key, "1");
-    if (!text.matches("[1-9]\\d{0,2}")) {
+    String text = operators.getOrDefault(key, "1").strip();
+    if (!text.matches("0*[1-9]\\d{0,2}")) {
       throw new IllegalArgumentException(
           key + " in sql.flink.config must be a number from 1 to 999, not " + text);
     }

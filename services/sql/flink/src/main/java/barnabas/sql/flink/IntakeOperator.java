@@ -29,12 +29,12 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
     implements OneInputStreamOperator<Packet, Packet> {
   /// While a query catches up, checkpoints are this far apart. Each costs a write of all state that
   /// has changed, and the results are late anyway.
-  private static final long CATCH_UP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long CATCH_UP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long STATELESS_CATCH_UP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// In a backlog, this many steps make one batch for the stages.
-  private static final int BATCH_STEPS = 8;
+  private static final int BATCH_STEPS = 15;
 
   private final Recipe recipe;
   private final MailboxExecutor mailbox;

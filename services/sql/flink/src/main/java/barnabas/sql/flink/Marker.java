@@ -70,6 +70,10 @@ record Marker(long count, QueryCounters counters) {
     return NONE;
   }
 
+  Marker withRow() {
+    return new Marker(count + 1, counters.withRow());
+  }
+
   Marker with(Result result) {
     return new Marker(count + 1, counters.with(result));
   }

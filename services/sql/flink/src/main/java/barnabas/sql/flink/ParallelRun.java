@@ -2,8 +2,8 @@ package barnabas.sql.flink;
 
 import barnabas.sql.engine.JobThreads;
 import barnabas.sql.engine.Packet;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
@@ -11,18 +11,17 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Runs independent parts of some work on a thread each, and emits their packets on the caller's
-/// thread in the order of their positions. The caller runs the first part itself.
+/// Runs independent parts of some work on a thread each, and emits their packets on the owner's
+/// thread in the order of their positions. The owner must close it.
 ///
 /// A part buffers its packets. At [#BUFFER_BYTES_MAX] it pauses until they have been emitted.
-final class ParallelRun {
+final class ParallelRun implements AutoCloseable {
   static final int BUFFER_BYTES_MAX = 2 << 20;
 
   /// Unbounded, since a paused part keeps its thread.
   private static final Executor THREADS =
       JobThreads.pool("shard", 0, Integer.MAX_VALUE, new SynchronousQueue<>());
 
-  private final Packet.Output target;
   private final List<Buffer> buffers = new ArrayList<>();
 
   /// One part of the work.
@@ -36,52 +35,67 @@ final class ParallelRun {
     void moveTo(long position);
   }
 
-  private ParallelRun(Packet.Output target) {
-    this.target = target;
-  }
+  private ParallelRun() {}
 
-  /// Returns or throws only when all parts have ended. A failure of one cancels the others.
-  ///
-  /// @throws CancellationException if the thread is interrupted
-  static void run(List<Part> parts, Packet.Output target) {
-    if (parts.isEmpty()) {
-      return;
-    }
-    var run = new ParallelRun(target);
+  static ParallelRun start(List<Part> parts) {
+    var run = new ParallelRun();
     try {
-      Buffer own = run.new Buffer(true);
-      run.buffers.add(own);
-      for (Part part : parts.subList(1, parts.size())) {
-        Buffer buffer = run.new Buffer(false);
+      for (Part part : parts) {
+        var buffer = new Buffer();
         THREADS.execute(() -> buffer.fill(part));
         run.buffers.add(buffer);
       }
-      parts.getFirst().run(own);
-      own.ended = true;
-      run.emit();
-    } finally {
-      run.buffers.forEach(Buffer::cancel);
+      return run;
+    } catch (RuntimeException | Error e) {
+      run.close();
+      throw e;
     }
   }
 
-  /// Emits packets until all parts have ended, or the caller's own part must continue.
-  private void emit() {
+  /// Returns or throws only when all parts have ended. A single part runs on this thread.
+  static void run(List<Part> parts, Packet.Output target) {
+    if (parts.size() == 1) {
+      parts.getFirst().run(new Unbuffered(target));
+      return;
+    }
+    try (ParallelRun run = start(parts)) {
+      run.emit(target);
+    }
+  }
+
+  /// Waits until each part has ended or paused.
+  ///
+  /// @return whether all have ended without a failure
+  /// @throws CancellationException if the thread is interrupted
+  boolean await() {
+    buffers.forEach(Buffer::awaitPause);
+    return buffers.stream().allMatch(each -> each.ended && each.failure == null);
+  }
+
+  /// Emits packets until all parts have ended, or throws a part's failure at its position.
+  ///
+  /// @throws CancellationException if the thread is interrupted
+  void emit(Packet.Output target) {
     buffers.forEach(Buffer::awaitPause);
     for (Buffer next = earliest(); next != null; next = earliest()) {
       if (!next.entries.isEmpty()) {
-        target.accept(next.entries.remove().packet);
+        target.accept(next.entries.take());
       } else if (next.failure instanceof RuntimeException e) {
         throw e;
       } else if (next.failure instanceof Error e) {
         throw e;
-      } else if (next.own) {
-        return;
       } else {
         next.running = true;
         next.resumed.release();
         next.awaitPause();
       }
     }
+  }
+
+  /// Cancels the parts that have not ended, and waits for them.
+  @Override
+  public void close() {
+    buffers.forEach(Buffer::cancel);
   }
 
   private @Nullable Buffer earliest() {
@@ -95,13 +109,64 @@ final class ParallelRun {
     return earliest;
   }
 
-  private record Entry(long position, Packet packet) {}
+  private record Unbuffered(Packet.Output target) implements Output {
+    @Override
+    public void accept(Packet packet) {
+      target.accept(packet);
+    }
+
+    @Override
+    public void moveTo(long position) {}
+  }
+
+  /// A queue of packets with their positions.
+  private static final class Packets {
+    private long[] positions = new long[64];
+    private Packet[] packets = new Packet[64];
+    private int size;
+    private int taken;
+
+    void add(long position, Packet packet) {
+      if (taken == size) {
+        Arrays.fill(packets, 0, size, null);
+        taken = 0;
+        size = 0;
+      } else if (size == packets.length) {
+        positions = Arrays.copyOfRange(positions, taken, taken + 2 * (size - taken));
+        packets = Arrays.copyOfRange(packets, taken, taken + positions.length);
+        size -= taken;
+        taken = 0;
+      }
+      positions[size] = position;
+      packets[size++] = packet;
+    }
+
+    boolean isEmpty() {
+      return taken == size;
+    }
+
+    long firstPosition() {
+      return positions[taken];
+    }
+
+    /// Loads the packets from another core's cache, in a loop whose waits overlap.
+    long prefetch() {
+      long sum = 0;
+      for (int at = taken; at < size; at++) {
+        sum += packets[at].heapBytes();
+      }
+      return sum;
+    }
+
+    Packet take() {
+      return packets[taken++];
+    }
+  }
 
   /// The packets of one part. Owned by the part's thread while it is `running`, and else by the
-  /// caller's; the semaphores hand it over.
-  private final class Buffer implements Output {
-    private final boolean own;
-    private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+  /// owner's; the semaphores hand it over.
+  private static final class Buffer implements Output {
+    private final Packets entries = new Packets();
     private final Semaphore paused = new Semaphore(0);
     private final Semaphore resumed = new Semaphore(0);
     private long position = Long.MIN_VALUE;
@@ -109,17 +174,16 @@ final class ParallelRun {
     private boolean ended;
     private @Nullable Throwable failure;
 
-    /// Used only by the caller's thread.
-    private boolean running;
+    /// Used only by the owner's thread.
+    private boolean running = true;
+
+    /// Only keeps the compiler from eliding the reads of [Packets#prefetch].
+    @SuppressWarnings("UnusedVariable")
+    private long prefetched;
 
     // Guarded by this object.
     private @Nullable Thread thread;
     private boolean cancelled;
-
-    Buffer(boolean own) {
-      this.own = own;
-      running = !own;
-    }
 
     @Override
     public void moveTo(long next) {
@@ -128,21 +192,17 @@ final class ParallelRun {
 
     @Override
     public void accept(Packet packet) {
-      entries.add(new Entry(position, packet));
+      entries.add(position, packet);
       bytes += packet.heapBytes();
       if (bytes > BUFFER_BYTES_MAX) {
         bytes = 0;
-        if (own) {
-          emit();
-        } else {
-          paused.release();
-          acquire(resumed);
-        }
+        paused.release();
+        acquire(resumed);
       }
     }
 
     long nextPosition() {
-      return entries.isEmpty() ? position : entries.element().position;
+      return entries.isEmpty() ? position : entries.firstPosition();
     }
 
     void fill(Part part) {
@@ -161,12 +221,16 @@ final class ParallelRun {
       if (running) {
         acquire(paused);
         running = false;
+        prefetched = entries.prefetch();
       }
     }
 
-    /// Waits for the part's end, because the caller may close the state that the part uses.
+    /// Waits for the part's end, because the owner may close the state that the part uses.
     void cancel() {
       synchronized (this) {
+        if (cancelled) {
+          return;
+        }
         cancelled = true;
         if (thread != null) {
           thread.interrupt();
@@ -174,7 +238,7 @@ final class ParallelRun {
       }
       // A user-defined function may ignore the interrupt.
       resumed.release(Integer.MAX_VALUE - 1);
-      while (!own && (running || isAttached())) {
+      while (running || isAttached()) {
         paused.acquireUninterruptibly();
         running = false;
       }

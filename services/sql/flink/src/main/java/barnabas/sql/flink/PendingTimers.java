@@ -1,6 +1,8 @@
 package barnabas.sql.flink;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
@@ -41,6 +43,20 @@ final class PendingTimers {
 
   boolean hasUpTo(long timeMs) {
     return keysByTime.floorKey(timeMs) != null;
+  }
+
+  /// The keys of the earliest timers up to a time.
+  List<String> firstKeys(long timeMs, int countMax) {
+    List<String> first = new ArrayList<>();
+    for (SequencedSet<String> keys : keysByTime.headMap(timeMs, true).values()) {
+      for (String key : keys) {
+        if (first.size() == countMax) {
+          return first;
+        }
+        first.add(key);
+      }
+    }
+    return first;
   }
 
   /// Removes the earliest timer, unless it is after a time.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.client.ProducerRecord;
 import barnabas.record.BatchBuilder;
+import barnabas.sql.engine.EncodedResults;
 import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.engine.Result;
 import barnabas.wire.ErrorCode;
@@ -13,9 +14,12 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /// The write-ahead log of one sink writer, which provides exactly-once output. The task's thread
@@ -103,10 +107,10 @@ final class ResultLog {
                     + " checkpoint folder, or terminate the query and create it again")
                 .formatted(found.count(), marker.count()));
       }
-      List<Result> results = next(checkpointId);
+      EncodedResults results = next(checkpointId);
       int written = (int) Math.min(results.size(), found.count() - marker.count());
       skip(results.subList(0, written), found);
-      write(results.subList(written, results.size()), topics);
+      write(results, written, topics);
     }
     writeUpTo(checkpointId, topics);
   }
@@ -117,7 +121,7 @@ final class ResultLog {
   boolean writeUpTo(long checkpointId, Topics topics) throws IOException, InterruptedException {
     boolean any = spool.has(checkpointId);
     while (spool.has(checkpointId)) {
-      write(next(checkpointId), topics);
+      write(next(checkpointId), 0, topics);
     }
     return any;
   }
@@ -133,14 +137,13 @@ final class ResultLog {
     spool.close();
   }
 
-  private List<Result> next(long checkpointId) throws IOException {
-    List<Result> results = new ArrayList<>();
+  private EncodedResults next(long checkpointId) throws IOException {
+    var results = new EncodedResults();
     long bytes = 0;
     while (bytes < TRANSACTION_BYTES && spool.has(checkpointId)) {
-      for (byte[] result : spool.take()) {
-        results.add(Result.of(result));
-        bytes += result.length;
-      }
+      byte[] batch = spool.take();
+      results.append(batch);
+      bytes += batch.length;
     }
     return results;
   }
@@ -152,25 +155,30 @@ final class ResultLog {
   }
 
   /// A broker rejects whole batches, so a permanently invalid record is found by bisection.
-  private void write(List<Result> results, Topics topics) throws InterruptedException {
+  private void write(EncodedResults results, int first, Topics topics) throws InterruptedException {
     List<RejectedRecord> rejections = new ArrayList<>();
-    int done = 0;
+    int done = first;
     int step = results.size();
     while (done < results.size()) {
-      List<Result> part = results.subList(done, Math.min(results.size(), done + step));
-      List<ProducerRecord> records = new ArrayList<>(part.size());
+      int count = Math.min(step, results.size() - done);
+      var records = new Records(results, count);
       Marker next = marker;
-      for (Result result : part) {
-        Result kept = rejections.isEmpty() ? result : judged(result, rejections);
-        next = next.with(kept);
-        if (kept instanceof Result.Write write) {
-          records.add(write.record());
+      for (int index = done; index < done + count; index++) {
+        if (rejections.isEmpty() && results.isWrittenRow(index)) {
+          next = next.withRow();
+          records.include(index);
+        } else {
+          Result kept = judged(results.get(index), rejections);
+          next = next.with(kept);
+          if (kept instanceof Result.Write) {
+            records.include(index);
+          }
         }
       }
       Refusal refusal = topics.commit(records, next);
       if (refusal == null) {
         marker = next;
-        done += part.size();
+        done += count;
         step = Math.min(results.size(), 2 * step);
       } else if (records.size() == 1) {
         rejections.removeIf(RejectedRecord::isAlone);
@@ -179,7 +187,7 @@ final class ResultLog {
         throw new IllegalStateException(
             "its progress record can't be written: " + refusal.reason());
       } else {
-        step = part.size() / 2;
+        step = count / 2;
       }
     }
   }
@@ -229,6 +237,32 @@ final class ResultLog {
     /// @return null, or why one of the records will never be taken
     @Nullable Refusal commit(List<ProducerRecord> records, Marker marker)
         throws InterruptedException;
+  }
+
+  /// The records of some results. Each access decodes one.
+  private static final class Records extends AbstractList<ProducerRecord> implements RandomAccess {
+    private final EncodedResults results;
+    private final int[] indexes;
+    private int size;
+
+    Records(EncodedResults results, int capacity) {
+      this.results = results;
+      this.indexes = new int[capacity];
+    }
+
+    void include(int index) {
+      indexes[size++] = index;
+    }
+
+    @Override
+    public ProducerRecord get(int at) {
+      return ((Result.Write) results.get(indexes[Objects.checkIndex(at, size)])).record();
+    }
+
+    @Override
+    public int size() {
+      return size;
+    }
   }
 
   /// A record that the broker rejected. Similar records are dropped without another attempt.

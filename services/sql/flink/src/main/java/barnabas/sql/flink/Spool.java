@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -80,10 +79,10 @@ final class Spool implements AutoCloseable {
     return oldest != null && oldest.checkpointId <= checkpointId;
   }
 
-  /// Removes the oldest batch.
-  List<byte[]> take() throws IOException {
+  /// Removes the oldest [ResultBatch].
+  byte[] take() throws IOException {
     try (Batch oldest = batches.removeFirst()) {
-      return ResultBatch.split(oldest.bytes());
+      return oldest.bytes();
     }
   }
 

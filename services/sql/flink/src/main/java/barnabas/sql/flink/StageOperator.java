@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.apache.flink.api.common.operators.MailboxExecutor;
@@ -39,14 +40,16 @@ import org.jspecify.annotations.Nullable;
 /// Runs one [Stage] on Flink's keyed state and timers. Owned by the task's thread.
 ///
 /// The keys are divided into shards, each with its own cache. The shards process a batch of rows,
-/// or the timers of a watermark, in a [ParallelRun], which keeps the order of the results.
+/// or the timers of a watermark, in a [ParallelRun], which keeps the order of the results. While
+/// they process one batch, the task's thread emits the results of the one before and collects the
+/// next. It uses the shards and the keyed state itself only after [#drain].
 @SuppressWarnings("NullAway.Init")
 final class StageOperator extends AbstractStreamOperator<Packet>
     implements OneInputStreamOperator<Packet, Packet>, Triggerable<String, VoidNamespace> {
   /// The serial work of a task leaves little to gain from more.
   private static final int SHARDS_MAX = 4;
 
-  private static final int BATCH_SIZE_MAX = 2_048;
+  private static final int BATCH_SIZE_MAX = 4_096;
   private static final int BATCH_BYTES_MAX = 2 << 20;
 
   /// Fewer rows are not worth the handover to other threads.
@@ -60,16 +63,19 @@ final class StageOperator extends AbstractStreamOperator<Packet>
   private final Packet.Output out = packet -> output.collect(new StreamRecord<>(packet));
   private final List<CachedState> shards = new ArrayList<>();
 
+  private final IntSupplier changedKeys = () -> this.changedKeyCount;
+
   /// One for each thread of a run, since expressions are not thread-safe.
   private final List<Dataflow> dataflows = new ArrayList<>();
 
-  private final List<Packet> rows = new ArrayList<>();
-  private final int[] rowShards = new int[BATCH_SIZE_MAX];
+  private RowBatch rows = new RowBatch();
+  private @Nullable ParallelRun running;
   private final List<PendingTimers.Timer> storedTimers = new ArrayList<>();
   private ListState<Long> watermarks;
   private InternalTimerService<VoidNamespace> timers;
   private MapState<String, byte[]> slots;
-  private long batchBytes;
+  private long timerBytes;
+  private int changedKeyCount;
 
   /// The work of one shard in a run.
   private interface ShardWork {
@@ -117,25 +123,26 @@ final class StageOperator extends AbstractStreamOperator<Packet>
   @Override
   public void processElement(StreamRecord<Packet> element) {
     Packet packet = element.getValue();
+    if (packet.content() instanceof Progress progress) {
+      progress.addStage(changedKeys);
+    }
     if (rows.isEmpty()) {
-      if (packet.stage() != index) {
+      if (packet.stage() != index && running == null) {
         output.collect(element);
         return;
       }
-      mailbox.execute(this::processRows, "process rows");
+      mailbox.execute(this::submitRows, "process rows");
     }
-    rowShards[rows.size()] = packet.stage() == index ? shardOf(packet.key()) : 0;
-    rows.add(packet);
-    batchBytes += packet.heapBytes();
-    if (rows.size() == BATCH_SIZE_MAX || batchBytes > BATCH_BYTES_MAX) {
-      processRows();
+    rows.add(packet, packet.stage() == index ? shardOf(packet.key()) : 0);
+    if (rows.size() == BATCH_SIZE_MAX || rows.heapBytes() > BATCH_BYTES_MAX) {
+      submitRows();
     }
   }
 
   /// The next stage gets the watermark after the results of all timers.
   @Override
   public void processWatermark(Watermark watermark) throws Exception {
-    processRows();
+    drain();
     shards.forEach(shard -> shard.raiseWatermark(watermark.getTimestamp()));
     var highest = new Watermark(watermarkMs());
     getTimeServiceManager().orElseThrow().advanceWatermark(highest);
@@ -145,15 +152,15 @@ final class StageOperator extends AbstractStreamOperator<Packet>
 
   @Override
   public void processWatermarkStatus(WatermarkStatus status) throws Exception {
-    processRows();
+    drain();
     super.processWatermarkStatus(status);
   }
 
   @Override
   public void onEventTime(InternalTimer<String, VoidNamespace> timer) {
     storedTimers.add(new PendingTimers.Timer(timer.getKey(), timer.getTimestamp()));
-    batchBytes += timer.getKey().length();
-    if (storedTimers.size() == BATCH_SIZE_MAX || batchBytes > BATCH_BYTES_MAX) {
+    timerBytes += timer.getKey().length();
+    if (storedTimers.size() == BATCH_SIZE_MAX || timerBytes > BATCH_BYTES_MAX) {
       fireTimers(timer.getTimestamp() - 1);
     }
   }
@@ -163,20 +170,28 @@ final class StageOperator extends AbstractStreamOperator<Packet>
 
   @Override
   public void prepareSnapshotPreBarrier(long checkpointId) {
-    processRows();
+    drain();
   }
 
   /// Flink calls this before it takes the snapshot of the keyed state.
   @Override
   public void snapshotState(StateSnapshotContext context) throws Exception {
-    Invariant.check(rows.isEmpty(), "a checkpoint must include all rows that were read", index);
+    Invariant.check(
+        rows.isEmpty() && running == null,
+        "a checkpoint must include all rows that were read",
+        index);
     shards.forEach(CachedState::flush);
+    changedKeyCount = 0;
     watermarks.update(List.of(watermarkMs()));
   }
 
   @Override
   public void close() throws Exception {
-    rows.clear();
+    if (running != null) {
+      running.close();
+      running = null;
+    }
+    rows = new RowBatch();
     shards.forEach(CachedState::release);
     try (clients) {
       dataflows.forEach(Dataflow::close);
@@ -185,34 +200,88 @@ final class StageOperator extends AbstractStreamOperator<Packet>
     }
   }
 
-  private void processRows() {
-    if (rows.size() < PARALLEL_ROWS_MIN) {
-      for (int at = 0; at < rows.size(); at++) {
-        process(at, stage(0), out);
+  /// Starts the collected rows, and emits the results of the batch before.
+  private void submitRows() {
+    if (rows.size() < PARALLEL_ROWS_MIN || shards.size() == 1) {
+      if (!rows.isEmpty()) {
+        drain();
       }
-    } else {
-      inParallel(
-          _ -> true,
-          (shard, stage, results) -> {
-            for (int at = 0; at < rows.size(); at++) {
-              if (rowShards[at] == shard) {
-                results.moveTo(at);
-                process(at, stage, results);
-              }
-            }
-          });
+      return;
     }
-    rows.clear();
-    batchBytes = 0;
+    try (ParallelRun before = running) {
+      running = null;
+      if (before != null && !before.await()) {
+        before.emit(out);
+      }
+      countChangedKeys();
+      running = ParallelRun.start(takeParts());
+      if (before != null) {
+        before.emit(out);
+      }
+    }
+    mailbox.execute(this::drainUnlessCollecting, "emit results");
   }
 
-  private void process(int at, Stage stage, Packet.Output results) {
-    Packet packet = rows.get(at);
+  /// With new rows, [#submitRows] is in the mailbox.
+  private void drainUnlessCollecting() {
+    if (rows.isEmpty()) {
+      drain();
+    }
+  }
+
+  /// Processes all rows, and emits their results.
+  private void drain() {
+    try (ParallelRun before = running) {
+      running = null;
+      if (before != null) {
+        before.emit(out);
+      }
+    }
+    if (rows.size() >= PARALLEL_ROWS_MIN) {
+      ParallelRun.run(takeParts(), out);
+    } else if (!rows.isEmpty()) {
+      RowBatch batch = rows;
+      rows = new RowBatch();
+      for (int at = 0; at < batch.size(); at++) {
+        process(batch.packet(at), shards.get(batch.shard(at)), stage(0), out);
+      }
+    }
+    countChangedKeys();
+  }
+
+  private void countChangedKeys() {
+    changedKeyCount = shards.stream().mapToInt(CachedState::changedKeys).sum();
+  }
+
+  private List<ParallelRun.Part> takeParts() {
+    RowBatch batch = rows;
+    rows = new RowBatch();
+    return parts(_ -> true, (shard, stage, results) -> processShard(batch, shard, stage, results));
+  }
+
+  private void processShard(RowBatch batch, int shard, Stage stage, ParallelRun.Output results) {
+    CachedState state = shards.get(shard);
+    int[] own = batch.indexesOf(shard);
+    List<byte[]> keys = new ArrayList<>(CachedState.PREFETCH_KEYS);
+    for (int first = 0; first < own.length; first += CachedState.PREFETCH_KEYS) {
+      int end = Math.min(own.length, first + CachedState.PREFETCH_KEYS);
+      keys.clear();
+      for (int i = first; i < end; i++) {
+        keys.add(batch.packet(own[i]).key());
+      }
+      state.prefetch(keys);
+      for (int i = first; i < end; i++) {
+        results.moveTo(own[i]);
+        process(batch.packet(own[i]), state, stage, results);
+      }
+    }
+  }
+
+  private void process(Packet packet, CachedState state, Stage stage, Packet.Output results) {
     if (packet.stage() != index) {
       results.accept(packet);
       return;
     }
-    CachedState state = shards.get(rowShards[at]);
     state.turnTo(packet.key());
     stage.process(packet, state, results);
     if (state.takeOverdue()) {
@@ -225,30 +294,32 @@ final class StageOperator extends AbstractStreamOperator<Packet>
     Map<Integer, List<PendingTimers.Timer>> stored =
         storedTimers.stream().collect(groupingBy(it -> shardOf(it.key().getBytes(ISO_8859_1))));
     storedTimers.clear();
-    batchBytes = 0;
-    inParallel(
-        shard -> stored.containsKey(shard) || shards.get(shard).hasTimerUpTo(untilMs),
-        (shard, stage, results) -> {
-          CachedState state = shards.get(shard);
-          LongConsumer wake =
-              timeMs -> {
-                results.moveTo(timeMs);
-                stage.wake(timeMs, state, results);
-              };
-          for (PendingTimers.Timer timer : stored.getOrDefault(shard, List.of())) {
-            state.fire(timer.key(), timer.timeMs(), wake);
-          }
-          state.fireUpTo(untilMs, wake);
-        });
+    timerBytes = 0;
+    List<ParallelRun.Part> parts =
+        parts(
+            shard -> stored.containsKey(shard) || shards.get(shard).hasTimerUpTo(untilMs),
+            (shard, stage, results) -> {
+              CachedState state = shards.get(shard);
+              LongConsumer wake =
+                  timeMs -> {
+                    results.moveTo(timeMs);
+                    stage.wake(timeMs, state, results);
+                  };
+              for (PendingTimers.Timer timer : stored.getOrDefault(shard, List.of())) {
+                state.fire(timer.key(), timer.timeMs(), wake);
+              }
+              state.fireUpTo(untilMs, wake);
+            });
+    ParallelRun.run(parts, out);
   }
 
-  private void inParallel(IntPredicate hasWork, ShardWork work) {
+  private List<ParallelRun.Part> parts(IntPredicate hasWork, ShardWork work) {
     List<ParallelRun.Part> parts = new ArrayList<>();
     for (int shard : IntStream.range(0, shards.size()).filter(hasWork).toArray()) {
       Stage stage = stage(parts.size());
       parts.add(results -> work.run(shard, stage, results));
     }
-    ParallelRun.run(parts, out);
+    return parts;
   }
 
   private Stage stage(int thread) {

@@ -37,6 +37,12 @@ final class TopicSink extends AbstractStreamOperator<Packet>
   /// With more results than this, a checkpoint does not wait for its time.
   private static final long FRESH_BYTES_MAX = 64L << 20;
 
+  /// The same while few keys have changed. The checkpoint then costs little, and the results need
+  /// no temporary files.
+  private static final long CHEAP_FRESH_BYTES_MAX = 16L << 20;
+
+  private static final int CHEAP_KEYS_MAX = 1_000;
+
   private final Recipe recipe;
 
   /// Results go to the first. Others are left over from a higher parallelism, until [#open].
@@ -56,7 +62,12 @@ final class TopicSink extends AbstractStreamOperator<Packet>
   private long restoredId;
   private long renewedNanos = System.nanoTime() - RENEW_NANOS;
   private boolean checkpointAsked;
-  private boolean checkpointUrged;
+
+  /// The results of a backlog have waited already, so their checkpoint starts at once.
+  private boolean wasDeferred;
+
+  /// The size of results at which to consider an immediate checkpoint.
+  private long urgentBytes = CHEAP_FRESH_BYTES_MAX;
 
   TopicSink(StreamOperatorParameters<Packet> parameters, Recipe recipe) {
     super(parameters);
@@ -102,13 +113,21 @@ final class TopicSink extends AbstractStreamOperator<Packet>
     } else if (element.getValue().content() instanceof Progress reader) {
       progress = reader;
     }
-    if (!checkpointAsked && (progress == null || !progress.isDeferred())) {
+    if (progress != null && progress.isDeferred()) {
+      wasDeferred = true;
+    } else if (!checkpointAsked) {
       checkpointAsked = true;
-      var _ = Desk.ask(this, new Desk.Checkpoint(false));
+      var _ = Desk.ask(this, new Desk.Checkpoint(wasDeferred));
+      wasDeferred = false;
     }
-    if (!checkpointUrged && logs.getFirst().freshBytes() > FRESH_BYTES_MAX) {
-      checkpointUrged = true;
-      var _ = Desk.ask(this, new Desk.Checkpoint(true));
+    if (logs.getFirst().freshBytes() > urgentBytes) {
+      boolean cheap = progress != null && progress.changedKeys() <= CHEAP_KEYS_MAX;
+      if (cheap || urgentBytes == FRESH_BYTES_MAX) {
+        urgentBytes = Long.MAX_VALUE;
+        var _ = Desk.ask(this, new Desk.Checkpoint(true));
+      } else {
+        urgentBytes = FRESH_BYTES_MAX;
+      }
     }
   }
 
@@ -119,7 +138,7 @@ final class TopicSink extends AbstractStreamOperator<Packet>
     out.startNewPartition();
     logs.getFirst().snapshot(context.getCheckpointId(), new DataOutputStream(out));
     checkpointAsked = false;
-    checkpointUrged = false;
+    urgentBytes = CHEAP_FRESH_BYTES_MAX;
   }
 
   @Override

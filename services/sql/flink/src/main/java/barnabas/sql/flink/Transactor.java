@@ -129,7 +129,9 @@ final class Transactor implements ResultLog.Topics, AutoCloseable {
     }
     await(producer.begin());
     CompletableFuture<@Nullable Throwable> failure =
-        producer.sendAll(records).<@Nullable Throwable>handle((_, first) -> first);
+        producer
+            .sendAll(records.size(), records::get)
+            .<@Nullable Throwable>handle((_, first) -> first);
     var _ = producer.send(marker.record(countersKey));
     CompletableFuture<Boolean> flushed = producer.flush().thenApply(_ -> true);
     while (soon(flushed) == null && !flushed.isDone()) {
@@ -137,7 +139,10 @@ final class Transactor implements ResultLog.Topics, AutoCloseable {
     }
     await(flushed);
     hasWritten |= !records.isEmpty();
-    if (await(failure) instanceof Refused why && FOR_GOOD.contains(why.code())) {
+    Throwable first = await(failure);
+    if (first != null && !(first instanceof Refused)) {
+      throw new IllegalStateException("its results can't be decoded", first);
+    } else if (first instanceof Refused why && FOR_GOOD.contains(why.code())) {
       await(producer.abort());
       return new Refusal(why.code(), String.valueOf(why.getMessage()));
     }
@@ -164,7 +169,13 @@ final class Transactor implements ResultLog.Topics, AutoCloseable {
       return Marker.NONE;
     }
     Map<String, String> settings =
-        Map.of("isolation.level", isolation, "auto.offset.reset", "earliest");
+        Map.of(
+            "isolation.level",
+            isolation,
+            "auto.offset.reset",
+            "earliest",
+            "fetch.max.wait.ms",
+            "5");
     try (Consumer consumer = clients.cluster().consumer(settings)) {
       consumer.assign(partitions);
       Marker last = Marker.NONE;

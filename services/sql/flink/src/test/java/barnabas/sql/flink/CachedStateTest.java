@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -35,8 +36,8 @@ class CachedStateTest {
       String name = StageOperator.text(slot);
       state.turnTo(bytes(key));
       switch (random.nextInt(step % 1_000 == 0 ? 6 : 5)) {
-        case 0 -> assertThat(state.get(slot) == expected.get(key, name)).isTrue();
-        case 1 -> assertThat(entries().equals(expected.slots(key))).isTrue();
+        case 0 -> assertThat(Arrays.equals(state.get(slot), expected.get(key, name))).isTrue();
+        case 1 -> assertThat(isSame(entries(), expected.slots(key))).isTrue();
         case 2 -> {
           state.remove(slot);
           expected.set(key, name, null);
@@ -51,7 +52,44 @@ class CachedStateTest {
     }
     state.flush();
 
-    expected.keys.forEach((key, slots) -> assertThat(store.slots(key).equals(slots)).isTrue());
+    expected.keys.forEach((key, slots) -> assertThat(isSame(store.slots(key), slots)).isTrue());
+  }
+
+  @Test
+  void slotsThatGrowShrinkAndDisappearKeepTheirValues() {
+    var random = new Random(2);
+    var expected = new Memory();
+
+    for (int step = 0; step < 200_000; step++) {
+      int keyNumber = random.nextInt(40);
+      String key = "key" + keyNumber;
+      String name = "slot" + random.nextInt(1 + keyNumber * keyNumber / 4);
+      state.prefetch(List.of(bytes(key), bytes("unknown")));
+      state.turnTo(bytes(key));
+      boolean filling = step / 20_000 % 2 == 0;
+      int choice = random.nextInt(10);
+      if (choice < 3) {
+        assertThat(state.get(bytes(name))).isEqualTo(expected.get(key, name));
+      } else if (choice < (filling ? 4 : 9)) {
+        state.remove(bytes(name));
+        expected.set(key, name, null);
+      } else {
+        byte[] value = new byte[random.nextInt(1 << random.nextInt(9))];
+        random.nextBytes(value);
+        state.put(bytes(name), value);
+        expected.set(key, name, value);
+      }
+      if (random.nextInt(500) == 0) {
+        assertThat(isSame(entries(), expected.slots(key))).isTrue();
+      } else if (random.nextInt(3_000) == 0) {
+        state.flush();
+        expected.keys.forEach(
+            (each, slots) -> assertThat(isSame(store.slots(each), slots)).isTrue());
+        if (random.nextBoolean()) {
+          state.release();
+        }
+      }
+    }
   }
 
   @Test
@@ -166,6 +204,11 @@ class CachedStateTest {
     Map<String, byte[]> entries = new HashMap<>();
     state.forEach((slot, value) -> entries.put(StageOperator.text(slot), value));
     return entries;
+  }
+
+  private static boolean isSame(Map<String, byte[]> one, Map<String, byte[]> other) {
+    return one.size() == other.size()
+        && one.keySet().stream().allMatch(name -> Arrays.equals(one.get(name), other.get(name)));
   }
 
   private static byte[] bytes(String text) {

@@ -77,6 +77,23 @@ class ParallelRunTest {
   }
 
   @Test
+  void awaitTellsWhetherThePartsStillUseTheirState() {
+    ParallelRun.Part small = out -> out.accept(new Packet(0, SMALL, SMALL));
+    ParallelRun.Part large =
+        out -> IntStream.range(0, 4).forEach(at -> out.accept(new Packet(at, SMALL, LARGE)));
+
+    try (ParallelRun ended = ParallelRun.start(List.of(small, small));
+        ParallelRun paused = ParallelRun.start(List.of(small, large))) {
+      assertThat(ended.await()).isTrue();
+      assertThat(paused.await()).isFalse();
+
+      paused.emit(_ -> {});
+
+      assertThat(paused.await()).isTrue();
+    }
+  }
+
+  @Test
   void anInterruptEndsAllPartsBeforeTheRunThrows() {
     var ended = new AtomicBoolean();
     ParallelRun.Part endless =
@@ -89,7 +106,8 @@ class ParallelRunTest {
             ended.set(true);
           }
         };
-    ParallelRun.Part interrupted = _ -> Thread.currentThread().interrupt();
+    Thread owner = Thread.currentThread();
+    ParallelRun.Part interrupted = _ -> owner.interrupt();
 
     assertThatThrownBy(() -> ParallelRun.run(List.of(interrupted, endless), _ -> {}))
         .isInstanceOf(CancellationException.class);

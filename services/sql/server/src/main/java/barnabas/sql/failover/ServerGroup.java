@@ -9,7 +9,7 @@ import barnabas.application.Producer;
 import barnabas.application.Received;
 import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
-import barnabas.sql.plan.TopicConfigs;
+import barnabas.sql.topic.TopicConfigs;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.Values;

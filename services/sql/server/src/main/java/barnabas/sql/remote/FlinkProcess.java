@@ -2,10 +2,10 @@ package barnabas.sql.remote;
 
 import barnabas.process.Backoff;
 import barnabas.process.Causes;
+import barnabas.sql.engine.EncodedResults;
 import barnabas.sql.engine.Engine;
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Result;
-import barnabas.sql.engine.ResultBatch;
 import barnabas.sql.engine.Signal;
 import barnabas.sql.engine.Signal.Kind;
 import java.io.IOException;
@@ -227,7 +227,7 @@ public final class FlinkProcess implements Engine {
       } else if (signal.kind() == Kind.FAILED) {
         fail(ticket, signal.text(0));
       } else {
-        List<Result> results = ResultBatch.split(signal.bytes(0)).stream().map(Result::of).toList();
+        List<Result> results = List.copyOf(new EncodedResults().append(signal.bytes(0)));
         var _ =
             start
                 .listener()

@@ -13,7 +13,7 @@ import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.expression.Source;
 import barnabas.sql.failover.Peers;
 import barnabas.sql.plan.Jobs;
-import barnabas.sql.plan.TopicConfigs;
+import barnabas.sql.topic.TopicConfigs;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;

@@ -1,8 +1,8 @@
 package barnabas.sql.service;
 
 import barnabas.sql.expression.Source;
-import barnabas.sql.plan.TopicConfigs;
 import barnabas.sql.service.Caller.Permission;
+import barnabas.sql.topic.TopicConfigs;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
 import java.util.Map;

@@ -1,8 +1,7 @@
-package barnabas.sql.plan;
+package barnabas.sql.topic;
 
 import barnabas.application.Admin;
 import barnabas.client.ConfigAdmin;
-import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import java.util.Collections;
@@ -17,6 +16,7 @@ import org.slf4j.LoggerFactory;
 /// logged, since the topic still works.
 public record TopicConfigs(Topics topics) {
   private static final Logger LOG = LoggerFactory.getLogger(TopicConfigs.class);
+  private static final long DAY_MS = 86_400_000;
   private static final String MIN_ISR = "min.insync.replicas";
   private static final String MIN_LAG = "min.compaction.lag.ms";
 
@@ -63,10 +63,9 @@ public record TopicConfigs(Topics topics) {
   public void keepVersions(String name) {
     try (Admin admin = topics.cluster().admin()) {
       Map<String, @Nullable String> configs = Topics.await(admin.topicConfigs(name));
-      if (Long.parseLong(String.valueOf(configs.get(MIN_LAG))) < Planner.DAY_MS
-          && Long.parseLong(String.valueOf(configs.get("max.compaction.lag.ms")))
-              >= Planner.DAY_MS) {
-        set(admin, name, MIN_LAG, Long.toString(Planner.DAY_MS));
+      if (Long.parseLong(String.valueOf(configs.get(MIN_LAG))) < DAY_MS
+          && Long.parseLong(String.valueOf(configs.get("max.compaction.lag.ms"))) >= DAY_MS) {
+        set(admin, name, MIN_LAG, Long.toString(DAY_MS));
       }
     } catch (SqlRefusal e) {
       LOG.warn("cannot set {} of {}: {}", MIN_LAG, name, e.getMessage());

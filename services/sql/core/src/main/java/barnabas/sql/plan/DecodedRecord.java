@@ -1,0 +1,125 @@
+package barnabas.sql.plan;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import barnabas.application.Received;
+import barnabas.client.ProducerRecord;
+import barnabas.client.TopicPartition;
+import barnabas.record.Header;
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.Result;
+import barnabas.sql.engine.Result.Problem;
+import barnabas.sql.expression.Records;
+import barnabas.sql.expression.Source;
+import barnabas.sql.type.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// A record as one input of a query has decoded it.
+///
+/// @param next the same record for a further input, if several read its topic
+record DecodedRecord(Flow.Input input, Records.Read read, @Nullable DecodedRecord next)
+    implements InputRecord {
+  private static final String DEAD = "__sql.errors.";
+
+  /// @param inputs at least one of which reads the record's topic
+  static DecodedRecord of(List<Flow.Input> inputs, Received record) {
+    DecodedRecord first = null;
+    for (int i = inputs.size() - 1; i >= 0; i--) {
+      Flow.Input input = inputs.get(i);
+      if (input.topic().equals(record.partition().topic())) {
+        first = new DecodedRecord(input, input.records().read(record), first);
+      }
+    }
+    return requireNonNull(first);
+  }
+
+  @Override
+  public TopicPartition partition() {
+    return read.record().partition();
+  }
+
+  /// Two kinds of records must not hold their partition back: one without a row, whose timestamp
+  /// may be of another clock than the TIMESTAMP column, and a joined table's row from the future.
+  @Override
+  public long timeMs() {
+    boolean otherClock = read.row() == null && input.records().source().timestamp() != null;
+    boolean future =
+        input.lookedUp() && TopicQueryReader.isFuture(read.timeMs(), System.currentTimeMillis());
+    long timeMs = otherClock || future ? 0 : read.timeMs();
+    return next == null ? timeMs : Math.min(timeMs, next.timeMs());
+  }
+
+  @Override
+  public void pass(StreamClocks.Clock clock, long readMs, Packet.Output out) {
+    long streamTimeMs = hasEvent() ? clock.advance(rowTimeMs(), readMs) : Long.MIN_VALUE;
+    run(input.next(), streamTimeMs, readMs, out);
+    if (next != null) {
+      next.pass(clock, readMs, out);
+    }
+  }
+
+  long heapBytes() {
+    long bytes = Values.size(read.key()) + Values.size(Event.list(read.row()));
+    return next == null ? bytes : bytes + next.heapBytes();
+  }
+
+  /// `Long.MIN_VALUE` without a row.
+  long rowTimeMs() {
+    return read.row() == null ? Long.MIN_VALUE : read.timeMs();
+  }
+
+  /// Whether it goes to the steps, and counts as activity of its partition.
+  boolean hasEvent() {
+    return read.problem() == null && (read.row() != null || input.tombstones());
+  }
+
+  /// Gives its event to a step, or reports its problem. The times are those of [Event.Origin].
+  void run(Event.Step step, long streamTimeMs, long readMs, Packet.Output out) {
+    Received record = read.record();
+    Problem problem = read.problem();
+    if (hasEvent()) {
+      var origin =
+          new Event.Origin(
+              input.topic(),
+              record.partition().partition(),
+              record.offset(),
+              streamTimeMs,
+              readMs,
+              record.headers());
+      List<@Nullable Object> key = record.key() == null ? List.of() : read.key();
+      @Nullable Object[] row = read.row();
+      for (int i = 0; row != null && i < input.unread().length; i++) {
+        row[input.unread()[i]] = null;
+      }
+      step.accept(new Event(key, row, read.timeMs(), origin), out);
+    } else if (problem != null) {
+      out.accept(Packet.done(problem));
+      Source source = input.records().source();
+      // A dead letter is not dead-lettered again, or it could cycle between two topics.
+      if (source.deadLetters() != null
+          && record.headers().stream().noneMatch(each -> each.key().startsWith(DEAD))) {
+        out.accept(
+            Packet.done(new Result.Write(deadLetter(source.deadLetters(), record, problem), true)));
+      }
+    }
+  }
+
+  /// The original record, with the headers that Kafka Connect adds to its dead letters. It gets the
+  /// current timestamp, so that retention does not delete it at once.
+  private static ProducerRecord deadLetter(String topic, Received record, Problem problem) {
+    List<Header> headers = new ArrayList<>(record.headers());
+    BiConsumer<String, Object> add =
+        (key, value) -> headers.add(new Header(DEAD + key, UTF_8.encode(value.toString())));
+    add.accept("topic", problem.topic());
+    add.accept("partition", problem.partition());
+    add.accept("offset", problem.offset());
+    add.accept("timestamp", record.timestampMs());
+    add.accept("reason", problem.reason());
+    return new ProducerRecord(
+        topic, ProducerRecord.ANY, ProducerRecord.NOW, record.key(), record.value(), headers);
+  }
+}
