@@ -7,7 +7,7 @@ Rounds with and without her alternate. Then Alice gets a consumer_byte_rate, and
 Required: Bob's median at most doubles; Alice reads within a quarter of her byte rate; the whole server uses less
 than twice her percentage. Bob's p99 is reported.
 
-  usage: sql_many_users.py
+  usage: sql_many_users.py [JVM OPTION OF THE SERVER]...
 """
 
 import multiprocessing
@@ -143,6 +143,8 @@ def main():
                             listener_security_protocol_map="USERS:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT",
                             listener_name_users_plain_sasl_jaas_config=f"{module} {users};",
                             sql_postgres_listener=f"127.0.0.1:{broker.port + 2}")
+    if sys.argv[1:]:
+        broker.overrides.update(sql_jvm_options=" ".join(sys.argv[1:]))
     try:
         broker.start()
         holds = trial(sql)

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,13 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       Math.clamp(Runtime.getRuntime().maxMemory() / 32, 2 << 20, 256 << 20);
 
   private static final int FETCH_BYTES = 2 << 20;
+
+  /// For a client's scan while several others run. Each garbage collection copies the buffered
+  /// records of all of them, and pauses every user meanwhile.
+  private static final int CROWDED_FETCH_BYTES = 256 << 10;
+
+  private static final int CROWDED_POLL_RECORDS = 512;
+
   private static final int FETCHES_AHEAD = 3;
   private static final int LANE_BYTES_MIN = 16 << 10;
 
@@ -52,6 +60,8 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   private static final Duration WAIT = Duration.ofMillis(250);
   private static final Duration SILENCE = Duration.ofSeconds(30);
+
+  private static final AtomicInteger CLIENT_SCANS = new AtomicInteger();
 
   private final Topics topics;
   private final ReaderMemory.Budget budget;
@@ -77,6 +87,9 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   private long givenBytes;
 
   private long polledMs;
+
+  /// Whether it counts in [#CLIENT_SCANS].
+  private boolean scans;
 
   /// An element with a timestamp.
   public interface Timed {
@@ -115,8 +128,11 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     memory = new ReaderMemory(budget);
     this.reading = reading;
     this.ending = ending;
+    scans = budget.equals(ReaderMemory.CLIENTS) && ending == Ending.STOPS;
+    boolean crowded = scans && CLIENT_SCANS.get() > 1;
+    int totalBytes = crowded ? CROWDED_FETCH_BYTES : FETCH_BYTES;
     fetchBytes =
-        Math.clamp(FETCH_BYTES / Math.max(1, starts.size()), LANE_BYTES_MIN, FETCH_BYTES / 4);
+        Math.clamp(totalBytes / Math.max(1, starts.size()), LANE_BYTES_MIN, totalBytes / 4);
     consumer =
         topics
             .cluster()
@@ -131,17 +147,18 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
                     "fetch.max.wait.ms",
                     ending == Ending.GOES_ON ? "250" : "5",
                     "fetch.max.bytes",
-                    Integer.toString(FETCH_BYTES),
+                    Integer.toString(totalBytes),
                     "max.partition.fetch.bytes",
                     Integer.toString(fetchBytes),
                     "skip.records.above.bytes",
                     Integer.toString(RECORD_BYTES_MAX),
                     "max.poll.records",
-                    Integer.toString(Integer.MAX_VALUE)),
+                    Integer.toString(crowded ? CROWDED_POLL_RECORDS : Integer.MAX_VALUE)),
                 memory);
     add(starts);
     expect(ends);
     poll = pollAgain();
+    CLIENT_SCANS.addAndGet(scans ? 1 : 0);
   }
 
   /// Whether the readers of this process hold more than their budget, as when their clients stall.
@@ -287,6 +304,8 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   @Override
   public void close() {
     lanes.values().forEach(lane -> lane.decoder.cancel());
+    CLIENT_SCANS.addAndGet(scans ? -1 : 0);
+    scans = false;
     poll.end();
     memory.close();
     consumer.close();

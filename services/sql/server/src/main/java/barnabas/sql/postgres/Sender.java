@@ -42,7 +42,11 @@ final class Sender {
   /// @throws PostgresError with PostgreSQL's exact text, by which drivers tell the two reasons
   ///   apart
   void checkCancelled() {
-    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(settings.statementTimeoutMs());
+    checkCancelled(settings.statementTimeoutMs());
+  }
+
+  private void checkCancelled(long timeoutMs) {
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     if (cancelled) {
       throw new PostgresError(CANCELLED, "canceling statement due to user request");
     } else if (timeoutNanos > 0 && System.nanoTime() - startNanos > timeoutNanos) {
@@ -62,9 +66,10 @@ final class Sender {
 
   private long read(Rows rows, long rowsMax, RowAction action) throws IOException {
     long count = 0;
+    long timeoutMs = settings.statementTimeoutMs();
     while (count < rowsMax && !rows.hasEnded()) {
       try {
-        checkCancelled();
+        checkCancelled(timeoutMs);
       } catch (PostgresError e) {
         rows.close();
         throw e;

@@ -76,11 +76,15 @@ final class FairScheduler {
     lastNanos = nanos.getAsLong();
   }
 
+  /// When another user last asked for a turn.
+  private long othersNanos(String user) {
+    return user.equals(lastUser) ? otherNanos : lastNanos;
+  }
+
   private boolean hasRoom(String user, Lane lane) {
     long nowNanos = nanos.getAsLong();
-    long othersNanos = user.equals(lastUser) ? otherNanos : lastNanos;
     long users = busy.values().stream().filter(each -> each.isBusy(nowNanos)).count();
-    if (users == 1 && nowNanos - othersNanos >= PRESENCE_NANOS) {
+    if (users == 1 && nowNanos - othersNanos(user) >= PRESENCE_NANOS) {
       return true;
     }
     long free = Math.max(1, (cores - 1) / users);
@@ -116,6 +120,7 @@ final class FairScheduler {
     private final Thread thread = Thread.currentThread();
     private final Condition first = lock.newCondition();
     private long beganNanos;
+    private boolean company;
 
     private Turn(String user) {
       this.user = user;
@@ -143,6 +148,7 @@ final class FairScheduler {
         }
         lane.waiting.removeFirst();
         beganNanos = nanos.getAsLong();
+        company = beganNanos - othersNanos(user) < PRESENCE_NANOS;
         lane.running.add(this);
         lane.wakeFirst();
       } catch (InterruptedException _) {
@@ -152,6 +158,11 @@ final class FairScheduler {
       } finally {
         lock.unlock();
       }
+    }
+
+    /// Whether another user was present when this turn began.
+    boolean hasCompany() {
+      return company;
     }
 
     /// Ends the turn. [#renew] begins another.

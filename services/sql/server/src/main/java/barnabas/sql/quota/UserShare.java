@@ -16,6 +16,9 @@ public final class UserShare {
   /// The time slice after which a thread yields.
   private static final long SLICE_NANOS = 5_000_000;
 
+  /// The operating system would let a thread that wakes on the same core wait for milliseconds.
+  private static final long YIELD_NANOS = 250_000;
+
   /// The time within which a waiting thread notices a changed quota.
   private static final long WAIT_NANOS_MAX = 100_000_000;
 
@@ -90,6 +93,7 @@ public final class UserShare {
   private final class Slices implements Evaluation.Yield {
     private final FairScheduler.Turn turn;
     private long beganNanos = System.nanoTime();
+    private long yieldedNanos = beganNanos;
     private long chargedNanos = THREADS.getCurrentThreadCpuTime();
 
     Slices(FairScheduler.Turn turn) {
@@ -97,8 +101,14 @@ public final class UserShare {
     }
 
     @Override
+    @SuppressWarnings("ThreadPriorityCheck")
     public void offer(boolean mayWaitLong) {
-      if (System.nanoTime() - beganNanos < SLICE_NANOS) {
+      long nowNanos = System.nanoTime();
+      if (nowNanos - beganNanos < SLICE_NANOS) {
+        if (nowNanos - yieldedNanos >= YIELD_NANOS && turn.hasCompany()) {
+          Thread.yield();
+          yieldedNanos = System.nanoTime();
+        }
         return;
       }
       chargeTime();
