@@ -37,6 +37,7 @@ public final class Cluster {
   private final List<BrokerLink> bootstrap = new ArrayList<>();
   private final SortedSet<String> wanted = new TreeSet<>();
   private final List<Runnable> listeners = new ArrayList<>();
+  private final List<Runnable> refreshWaiters = new ArrayList<>();
   private Topology topology = Topology.NOTHING;
   private boolean createTopics;
   private boolean allTopics;
@@ -151,6 +152,23 @@ public final class Cluster {
     } else if (failures == 0 && !closed) {
       ask();
     }
+  }
+
+  /// Runs an action when the pending metadata request is answered, and at the latest after one
+  /// retry backoff. It runs at once if none is pending.
+  void afterRefresh(Runnable action) {
+    if (!asking) {
+      action.run();
+      return;
+    }
+    refreshWaiters.add(action);
+    loop.after(
+        settings.retryBackoffMs(1),
+        () -> {
+          if (refreshWaiters.remove(action)) {
+            action.run();
+          }
+        });
   }
 
   /// The finalized level of a feature, from the broker with the latest features epoch; 0 if unknown
@@ -288,6 +306,9 @@ public final class Cluster {
       askIn(fruitless ? settings.retryBackoffMs(failures) : settings.metadataMaxAgeMs());
     }
     List.copyOf(listeners).forEach(Runnable::run);
+    while (!asking && !refreshWaiters.isEmpty()) {
+      refreshWaiters.removeFirst().run();
+    }
   }
 
   private void learnedNothing(ErrorCode code, String why) {

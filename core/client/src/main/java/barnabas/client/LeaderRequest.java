@@ -30,7 +30,14 @@ record LeaderRequest<R extends ResponseMessage, A>(
     partitions.forEach(partition -> cluster.want(partition.topic()));
     SortedSet<TopicPartition> missing = new TreeSet<>(partitions);
     SortedMap<TopicPartition, A> found = new TreeMap<>();
-    Retrying.until(cluster, reply -> new Attempt(missing, found, reply).start(), outcome);
+    Runnable start =
+        () -> Retrying.until(cluster, reply -> new Attempt(missing, found, reply).start(), outcome);
+    if (partitions.stream().anyMatch(each -> cluster.topology().topic(each.topic()) == null)) {
+      // A first attempt without metadata would fail, and wait for a whole backoff.
+      cluster.afterRefresh(start);
+    } else {
+      start.run();
+    }
   }
 
   /// The result for one partition in a response.
