@@ -271,7 +271,12 @@ public final class Producer implements AutoCloseable {
       try {
         record = Objects.requireNonNull(records.apply(index));
       } catch (RuntimeException e) {
-        delivery.promise.completeExceptionally(e);
+        if (transactional) {
+          producer
+              .transactions()
+              .requireAbort(ErrorCode.TRANSACTION_ABORTABLE, "a record could not be created: " + e);
+        }
+        delivery.abandon(delivery.count - index, e);
         return;
       }
       if (!producer.send(record, delivery)) {
@@ -322,7 +327,7 @@ public final class Producer implements AutoCloseable {
     private final CompletableFuture<@Nullable Void> promise;
     private final int count;
     private int open;
-    private @Nullable Refused first;
+    private @Nullable RuntimeException first;
 
     BulkDelivery(int count, CompletableFuture<@Nullable Void> promise) {
       this.count = count;
@@ -338,6 +343,13 @@ public final class Producer implements AutoCloseable {
     @Override
     public void failed(ErrorCode code, String message) {
       first = first == null ? new Refused(code, message) : first;
+      settle();
+    }
+
+    /// Fails the last records, which were not sent.
+    void abandon(int unsent, RuntimeException reason) {
+      first = first == null ? reason : first;
+      open -= unsent - 1;
       settle();
     }
 

@@ -3,6 +3,7 @@ package barnabas.application;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
 import barnabas.client.Transactions.State;
 import barnabas.host.Server;
@@ -74,6 +75,26 @@ class TransactionsTest {
           .containsEntry(input, 5L);
     }
     assertThat(read(name + "-out", 3)).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void aRecordThatCannotBeCreatedFailsItsTransaction() {
+    write("uncreated", "a");
+    try (Producer producer = producer("uncreated")) {
+      producer.begin().join();
+      var _ =
+          producer.sendAll(
+              2,
+              index -> {
+                if (index == 1) {
+                  throw new IllegalStateException("broken");
+                }
+                return new ProducerRecord(
+                    "uncreated", 0, ProducerRecord.NOW, null, null, List.of());
+              });
+
+      assertThatThrownBy(() -> producer.commit().join()).hasMessageContaining("broken");
+    }
   }
 
   @Test
