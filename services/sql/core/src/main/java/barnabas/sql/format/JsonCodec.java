@@ -27,6 +27,7 @@ final class JsonCodec implements Codec {
   private final boolean wrapped;
   private final SqlType type;
   private final JsonReader reader;
+  private final @Nullable FlatJsonReader flat;
 
   JsonCodec(List<Field> columns, boolean wrapped, boolean guessed) {
     for (Field column : columns) {
@@ -38,10 +39,19 @@ final class JsonCodec implements Codec {
     this.wrapped = wrapped || columns.size() > 1;
     type = this.wrapped ? new Struct(this.columns) : columns.getFirst().type();
     reader = new JsonReader(type, guessed);
+    flat =
+        this.wrapped && !guessed && FlatJsonReader.supports(columns)
+            ? new FlatJsonReader(columns, reader)
+            : null;
   }
 
   @Override
   public @Nullable Object[] read(ByteBuffer bytes) {
+    @Nullable Object @Nullable [] values = flat == null ? null : flat.read(bytes);
+    return values == null ? parse(bytes) : values;
+  }
+
+  @Nullable Object[] parse(ByteBuffer bytes) {
     try (JsonParser in = Json.parser(bytes)) {
       JsonToken first = in.nextToken();
       if (first == null) {

@@ -128,7 +128,7 @@ final class JsonReader {
     return SqlRefusal.invalid("Expected " + expected + ", but found " + found + ".");
   }
 
-  private Match match(String name) {
+  Match match(String name) {
     Match match = matches.get(name);
     if (match != null) {
       return match;
@@ -239,5 +239,6 @@ final class JsonReader {
     }
   }
 
-  private record Match(int index, boolean exact) {}
+  /// @param index of the field that a name means; -1 for none
+  record Match(int index, boolean exact) {}
 }
