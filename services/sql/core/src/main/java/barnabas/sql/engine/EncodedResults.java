@@ -4,6 +4,7 @@ import barnabas.sql.type.PackedReader;
 import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.RandomAccess;
 
 /// The results of [ResultBatch]es. Each access decodes one, whose buffers are views of its batch.
@@ -33,6 +34,7 @@ public final class EncodedResults extends AbstractList<Result> implements Random
 
   @Override
   public Result get(int index) {
+    Objects.checkIndex(index, size);
     return Result.of(new PackedReader(batches[index], starts[index]));
   }
 

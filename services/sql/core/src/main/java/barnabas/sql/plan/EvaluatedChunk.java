@@ -2,6 +2,7 @@ package barnabas.sql.plan;
 
 import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Packet;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,10 @@ final class EvaluatedChunk {
   /// A record with more than this, as a value or as packets, is kept as it was decoded.
   static final int RECORD_BYTES_MAX = 64 << 10;
 
-  private static final int FIRST_BYTES = 4 << 10;
   private static final long NO_EVENT = Long.MAX_VALUE;
 
   private final TopicPartition partition;
+  private final long bytesMax;
   private final long[] mergeTimesMs;
   private final long[] rowTimesMs;
 
@@ -31,7 +32,8 @@ final class EvaluatedChunk {
   private long unevaluatedBytes;
   private int size;
 
-  EvaluatedChunk(TopicPartition partition, int capacity) {
+  EvaluatedChunk(TopicPartition partition, int capacity, long bytesMax) {
+    this.bytesMax = bytesMax;
     this.partition = partition;
     mergeTimesMs = new long[capacity];
     rowTimesMs = new long[capacity];
@@ -43,8 +45,12 @@ final class EvaluatedChunk {
     return size;
   }
 
-  long heapBytes() {
-    return packets.position() + unevaluatedBytes;
+  boolean isFull() {
+    return size == unevaluated.length || packets.position() + unevaluatedBytes > bytesMax;
+  }
+
+  int bufferBytes() {
+    return packets.capacity();
   }
 
   /// @param step runs before the record's stream time is known; null leaves that to the reader
@@ -80,6 +86,10 @@ final class EvaluatedChunk {
   }
 
   private void append(Packet packet) {
+    Invariant.check(
+        packet.stage() == Packet.DONE || packet.content() instanceof Event.Sent,
+        "the steps before a stage send it only events",
+        partition);
     byte[] payload = packet.payload();
     int bytes = 3 * Integer.BYTES + packet.key().length + payload.length;
     if (packets.position() - starts[size] + bytes > RECORD_BYTES_MAX) {
@@ -91,11 +101,10 @@ final class EvaluatedChunk {
     packets.putInt(payload.length).put(payload);
   }
 
-  /// Expects the other records to be like those so far, but grows at most sixteenfold.
+  /// Expects the other records to be like those so far, until the chunk is full.
   private void grow(int neededBytes) {
-    long expected =
-        Math.min(16L * neededBytes, (long) neededBytes * unevaluated.length / (size + 1));
-    int capacity = (int) Math.max(FIRST_BYTES, expected + neededBytes / 4);
+    long expected = Math.min(bytesMax, (long) neededBytes * unevaluated.length / (size + 1));
+    int capacity = (int) Math.max(neededBytes, expected) + neededBytes / 4;
     packets = ByteBuffer.allocate(capacity).put(packets.flip());
   }
 

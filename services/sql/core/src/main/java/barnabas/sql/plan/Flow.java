@@ -13,6 +13,7 @@ import barnabas.sql.topic.TableView;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.topic.Upstream;
 import barnabas.sql.type.Language;
+import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -84,7 +85,7 @@ final class Flow {
   private Relation read(Source source, String alias, boolean tombstones, boolean lookedUp) {
     Relation relation = Relation.of(source, alias);
     if (inputs.isEmpty()) {
-      relation = relation.after(relation.scope().withReads(firstInputReads::set), false);
+      relation = relation.after(relation.scope().withReads(this::noteRead), false);
     }
     inputs.add(new Input(records(source), relation.end(), tombstones, lookedUp, new int[0]));
     addExplanation(
@@ -214,14 +215,13 @@ final class Flow {
       Topics given, List<String> queries, Runnable atClose, @Nullable Supplier<Flow> planner) {
     // A table view belongs to the reader's thread.
     Supplier<List<Input>> copies =
-        planner == null || !lookups.isEmpty() ? null : () -> planner.get().inputsOn(given);
+        planner == null || !lookups.isEmpty() ? null : () -> planner.get().inputsOn(given, queries);
     Set<String> tables = inputs.stream().filter(Input::lookedUp).map(Input::topic).collect(toSet());
     var upstream =
         tables.isEmpty()
             ? Upstream.of(queries, lookups.isEmpty())
             : Upstream.of(queries, false).readingToEnd(tables);
-    topics = given;
-    setUpstream(queries);
+    connect(given, queries);
     return new Dataflow() {
       @Override
       public int stageCount() {
@@ -259,8 +259,21 @@ final class Flow {
     };
   }
 
-  private List<Input> inputsOn(Topics given) {
+  private void connect(Topics given, List<String> queries) {
     topics = given;
+    setUpstream(queries);
+  }
+
+  private void noteRead(int position) {
+    Invariant.check(
+        IntStream.of(inputs.getFirst().unread).noneMatch(each -> each == position),
+        "no expression reads a pruned column",
+        position);
+    firstInputReads.set(position);
+  }
+
+  private List<Input> inputsOn(Topics given, List<String> queries) {
+    connect(given, queries);
     return inputs;
   }
 

@@ -31,10 +31,10 @@ final class ReadAhead implements ChunkDecoder<InputRecord> {
     if (copy == null && copies != null) {
       copy = copies.get();
     }
-    var chunk = new EvaluatedChunk(records.getFirst().partition(), records.size());
+    var chunk = new EvaluatedChunk(records.getFirst().partition(), records.size(), bytesMax);
     Event.Step step = copy == null ? null : onlyStep(copy, records.getFirst());
     try {
-      while (chunk.size() < records.size() && chunk.heapBytes() <= bytesMax) {
+      while (!chunk.isFull()) {
         chunk.add(DecodedRecord.of(inputs, records.get(chunk.size())), step);
       }
     } catch (RuntimeException _) {

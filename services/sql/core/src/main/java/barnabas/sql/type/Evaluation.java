@@ -83,6 +83,11 @@ public final class Evaluation implements AutoCloseable {
     scheduler = next;
   }
 
+  /// Whether the open row holds one of the few permits for large rows.
+  public boolean isLarge() {
+    return large;
+  }
+
   public long heldBytes() {
     return heldBytes;
   }

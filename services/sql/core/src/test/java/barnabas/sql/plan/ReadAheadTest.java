@@ -65,6 +65,19 @@ class ReadAheadTest {
   }
 
   @Test
+  void bufferStaysNearTheChunksSize() {
+    Flow flow = Script.job("CREATE STREAM o AS SELECT k, LPAD(f, 9000, 'x') FROM s;").flow();
+    Received record = MemoryEngine.record("s", 0, "a", "{\"f\":\"x\"}", 0);
+    var chunk = new EvaluatedChunk(record.partition(), 512, 16_000);
+
+    while (!chunk.isFull()) {
+      chunk.add(DecodedRecord.of(flow.inputs(), record), flow.inputs().getFirst().next());
+    }
+
+    assertThat(chunk.bufferBytes()).isBetween(16_000, 32_000);
+  }
+
+  @Test
   void chunkEndsBeforeARecordWhoseStepThrows() {
     Flow.Input input = Script.job("SELECT * FROM s EMIT CHANGES;").flow().inputs().getFirst();
     Event.Step step =

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// when it was idle between two checkpoints.
 final class CachedState implements Stage.State {
   static final int SHARE_BYTES = 256 << 10;
-  static final int POOL_SHARES = 256;
+
+  /// An eighth of the heap, and at most 128 MiB.
+  static final int POOL_SHARES =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 8 / SHARE_BYTES, 1, 512);
 
   /// The state of this many keys fits into the CPU's cache.
   static final int PREFETCH_KEYS = 32;

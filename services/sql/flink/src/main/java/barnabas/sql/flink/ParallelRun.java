@@ -2,6 +2,7 @@ package barnabas.sql.flink;
 
 import barnabas.sql.engine.JobThreads;
 import barnabas.sql.engine.Packet;
+import barnabas.sql.type.Evaluation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -132,10 +133,8 @@ final class ParallelRun implements AutoCloseable {
         taken = 0;
         size = 0;
       } else if (size == packets.length) {
-        positions = Arrays.copyOfRange(positions, taken, taken + 2 * (size - taken));
-        packets = Arrays.copyOfRange(packets, taken, taken + positions.length);
-        size -= taken;
-        taken = 0;
+        positions = Arrays.copyOf(positions, 2 * size);
+        packets = Arrays.copyOf(packets, 2 * size);
       }
       positions[size] = position;
       packets[size++] = packet;
@@ -194,7 +193,8 @@ final class ParallelRun implements AutoCloseable {
     public void accept(Packet packet) {
       entries.add(position, packet);
       bytes += packet.heapBytes();
-      if (bytes > BUFFER_BYTES_MAX) {
+      // The owner might wait for a large row's permit before it resumes this part.
+      if (bytes > BUFFER_BYTES_MAX && !Evaluation.current().isLarge()) {
         bytes = 0;
         paused.release();
         acquire(resumed);

@@ -213,7 +213,7 @@ final class SlotTable {
     }
     // Most keys have one slot. Others keep spare space, so that compactions are rare.
     int leastBytes = count == 0 ? bytes : bytes + bytes / 4;
-    boolean reuses = entries.length >= leastBytes && entries.length / 3 <= bytes;
+    boolean reuses = entries.length >= leastBytes && entries.length / 2 <= bytes;
     moveTo(reuses ? entries : new byte[count == 0 ? bytes : bytes + bytes / 2]);
     int cellCount = Integer.highestOneBit(4 * count + 3);
     if (cellCount == cells.length) {

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// The keys are divided into shards, each with its own cache. The shards process a batch of rows,
 /// or the timers of a watermark, in a [ParallelRun], which keeps the order of the results. While
 /// they process one batch, the task's thread emits the results of the one before and collects the
-/// next. It uses the shards and the keyed state itself only after [#drain].
+/// next.
 @SuppressWarnings("NullAway.Init")
 final class StageOperator extends AbstractStreamOperator<Packet>
     implements OneInputStreamOperator<Packet, Packet>, Triggerable<String, VoidNamespace> {
@@ -250,7 +250,12 @@ final class StageOperator extends AbstractStreamOperator<Packet>
   }
 
   private void countChangedKeys() {
+    requireNoRun();
     changedKeyCount = shards.stream().mapToInt(CachedState::changedKeys).sum();
+  }
+
+  private void requireNoRun() {
+    Invariant.check(running == null, "the task uses the shards only between batches", index);
   }
 
   private List<ParallelRun.Part> takeParts() {
@@ -291,6 +296,7 @@ final class StageOperator extends AbstractStreamOperator<Packet>
 
   /// Fires the timers from the backend, and the caches' timers up to a time.
   private void fireTimers(long untilMs) {
+    requireNoRun();
     Map<Integer, List<PendingTimers.Timer>> stored =
         storedTimers.stream().collect(groupingBy(it -> shardOf(it.key().getBytes(ISO_8859_1))));
     storedTimers.clear();

@@ -141,7 +141,7 @@ final class Transactor implements ResultLog.Topics, AutoCloseable {
     hasWritten |= !records.isEmpty();
     Throwable first = await(failure);
     if (first != null && !(first instanceof Refused)) {
-      throw new IllegalStateException("its results can't be decoded", first);
+      throw new IllegalStateException("its results can't be written: " + first.getMessage(), first);
     } else if (first instanceof Refused why && FOR_GOOD.contains(why.code())) {
       await(producer.abort());
       return new Refusal(why.code(), String.valueOf(why.getMessage()));

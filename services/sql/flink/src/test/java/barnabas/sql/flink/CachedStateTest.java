@@ -176,7 +176,7 @@ class CachedStateTest {
   @Test
   void oneKeyWithMoreThanFitsReachesTheStoreWhileItIsInUse() {
     byte[] large = new byte[CachedState.SHARE_BYTES];
-    int count = 4 * CachedState.POOL_SHARES;
+    int count = 2 * CachedState.POOL_SHARES;
     state.turnTo(bytes("key"));
 
     for (int i = 0; i < count; i++) {
