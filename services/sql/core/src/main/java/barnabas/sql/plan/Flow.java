@@ -41,7 +41,6 @@ final class Flow {
   private boolean rekeyed;
 
   private long delayMs;
-  private boolean delaysRows;
 
   /// The input topics that persistent queries write.
   private Set<String> resultTopics = Set.of();
@@ -132,8 +131,8 @@ final class Flow {
 
   /// Adds a stage that delays the rows for the next one, and holds the watermark back for them.
   Event.Step addDelay(long graceMs) {
+    Invariant.check(graceMs > 0, "a flow that stores rows for later has a delay", graceMs);
     delayMs += graceMs;
-    delaysRows = true;
     var delay = new PartitionDelay(stages.size() + 1, new PartitionDelay.Rows(graceMs));
     return PartitionDelay.input(add(delay, "delay the stream's rows by " + graceMs + " ms"), false);
   }
@@ -151,7 +150,7 @@ final class Flow {
     Source source = first.records().source();
     if (inputs.size() > 1
         && !source.table()
-        && !delaysRows
+        && delayMs == 0
         && inputs.stream().skip(1).allMatch(Input::lookedUp)) {
       int width = Scope.of(source, "").slots().size();
       int[] unread = IntStream.range(0, width).filter(at -> !firstInputReads.get(at)).toArray();

@@ -13,6 +13,7 @@ import barnabas.sql.syntax.Expression.Name;
 import barnabas.sql.syntax.Expression.Operation;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.topic.TableView;
+import barnabas.sql.topic.TopicConfigs;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.Packed;
@@ -198,7 +199,7 @@ final class JoinPlanner {
     Relation right = flow.readLookedUp(source, join.right().alias());
     long graceMs = Math.max(0, join.graceMs());
     Event.Step delayed = graceMs > 0 ? flow.addDelay(graceMs) : null;
-    long historyMs = Planner.DAY_MS + graceMs;
+    long historyMs = TopicConfigs.HISTORY_MS + graceMs;
     int stage =
         flow.add(
             new VersionedTableJoin(

@@ -15,8 +15,10 @@ import org.slf4j.LoggerFactory;
 /// Sets those configs of SQL's topics that depend on the cluster's. A config that can't be set is
 /// logged, since the topic still works.
 public record TopicConfigs(Topics topics) {
+  /// How long a join, and so the topic of its table, keeps a replaced row.
+  public static final long HISTORY_MS = 86_400_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(TopicConfigs.class);
-  private static final long DAY_MS = 86_400_000;
   private static final String MIN_ISR = "min.insync.replicas";
   private static final String MIN_LAG = "min.compaction.lag.ms";
 
@@ -63,9 +65,9 @@ public record TopicConfigs(Topics topics) {
   public void keepVersions(String name) {
     try (Admin admin = topics.cluster().admin()) {
       Map<String, @Nullable String> configs = Topics.await(admin.topicConfigs(name));
-      if (Long.parseLong(String.valueOf(configs.get(MIN_LAG))) < DAY_MS
-          && Long.parseLong(String.valueOf(configs.get("max.compaction.lag.ms"))) >= DAY_MS) {
-        set(admin, name, MIN_LAG, Long.toString(DAY_MS));
+      if (Long.parseLong(String.valueOf(configs.get(MIN_LAG))) < HISTORY_MS
+          && Long.parseLong(String.valueOf(configs.get("max.compaction.lag.ms"))) >= HISTORY_MS) {
+        set(admin, name, MIN_LAG, Long.toString(HISTORY_MS));
       }
     } catch (SqlRefusal e) {
       LOG.warn("cannot set {} of {}: {}", MIN_LAG, name, e.getMessage());
