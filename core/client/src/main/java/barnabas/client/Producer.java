@@ -43,6 +43,10 @@ public final class Producer {
   private long heldBytes;
   private long refusedBytes;
   private boolean drainDue;
+
+  /// When `drainDue` was set. Reading the clock for each record costs as much as copying it.
+  private long turnNanos;
+
   private boolean closing;
   private Loop.Timer timer = Loop.Timer.NONE;
   private @Nullable String trouble;
@@ -127,14 +131,14 @@ public final class Producer {
     heldBytes += bytes;
     long timestampMs =
         record.timestampMs() == ProducerRecord.NOW ? loop.wallMs() : record.timestampMs();
+    drainSoon();
     UnroutedRecords.Entry entry =
-        new UnroutedRecords.Entry(record, timestampMs, bytes, loop.nanos(), round, delivery);
+        new UnroutedRecords.Entry(record, timestampMs, bytes, turnNanos, round, delivery);
     if (!unrouted.holds(record.topic())) {
       route(entry);
     } else {
       unrouted.add(entry);
     }
-    drainSoon();
     return true;
   }
 
@@ -224,6 +228,7 @@ public final class Producer {
     ProducerBatch batch = partition.open(entry.bytes(), settings.batchBytes());
     if (batch == null) {
       batch = new ProducerBatch(name, entry.takenNanos(), entry.round(), settings);
+      batch.reserve(partition.openBatchBytes());
       partition.add(batch);
     }
     int grown = batch.append(record, entry.timestampMs(), entry.bytes(), entry.delivery());
@@ -251,6 +256,7 @@ public final class Producer {
   void drainSoon() {
     if (!drainDue) {
       drainDue = true;
+      turnNanos = loop.nanos();
       loop.atTurnEnd(this::drain);
     }
   }

@@ -43,6 +43,16 @@ final class ProducerBatch {
     }
   }
 
+  /// Allocates space for a batch of this size, which then does not have to grow.
+  void reserve(int bytes) {
+    builder.ensureCapacity(bytes);
+  }
+
+  /// Its size before compression.
+  int plainBytes() {
+    return builder.sizeInBytes();
+  }
+
   /// Appends a record and returns the bytes by which the batch grew, before compression.
   int append(ProducerRecord record, long timestampMs, int bytes, Delivery delivery) {
     int before = deliveries.isEmpty() ? 0 : builder.sizeInBytes();

@@ -75,6 +75,11 @@ final class ProducerPartition {
     return any && waiting.getLast().takes(bytes, batchBytes) ? waiting.getLast() : null;
   }
 
+  /// The size of its last batch while that is open, or else 0.
+  int openBatchBytes() {
+    return waiting.isEmpty() || waiting.getLast().closed() ? 0 : waiting.getLast().plainBytes();
+  }
+
   /// Whether its last batch waits and is not full.
   boolean lacksRecords(int batchBytes) {
     return !waiting.isEmpty() && waiting.getLast().lacksRecords(batchBytes);

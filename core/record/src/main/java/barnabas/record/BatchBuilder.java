@@ -121,13 +121,19 @@ public final class BatchBuilder {
     nullable(key);
     nullable(value);
     output.varint(headers.size());
-    for (Header header : headers) {
+    for (int i = 0; i < headers.size(); i++) {
+      Header header = headers.get(i);
       nullable(UTF_8.encode(header.key()));
       nullable(header.value());
     }
     lastOffsetDelta = offsetDelta;
     count++;
     return this;
+  }
+
+  /// Allocates space for a batch of this size, header included, and a little more.
+  public void ensureCapacity(int bytes) {
+    output.ensure(bytes + bytes / 64 - output.size());
   }
 
   /// Bytes so far, header included, before compression.
@@ -191,7 +197,8 @@ public final class BatchBuilder {
     int bytes =
         1 + RecordOutput.varlongBytes(timestampDelta) + RecordOutput.varintBytes(offsetDelta);
     bytes += nullableBytes(key) + nullableBytes(value) + RecordOutput.varintBytes(headers.size());
-    for (Header header : headers) {
+    for (int i = 0; i < headers.size(); i++) {
+      Header header = headers.get(i);
       int keyBytes = UTF_8.encode(header.key()).remaining();
       bytes += RecordOutput.varintBytes(keyBytes) + keyBytes + nullableBytes(header.value());
     }

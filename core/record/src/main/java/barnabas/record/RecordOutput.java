@@ -118,7 +118,8 @@ final class RecordOutput {
     bytes[size++] = (byte) bits;
   }
 
-  private void ensure(int count) {
+  /// Makes space for `count` more bytes.
+  void ensure(int count) {
     if (count > bytes.length - size) {
       if (count > bytesMax - size) {
         throw new OversizedBatchException("the batch would exceed " + bytesMax + " bytes");

@@ -51,7 +51,8 @@ final class WaitingRecords {
 
   private static long heapBytes(Record record) {
     long sum = HEAP_OVERHEAD_BYTES + (long) record.payloadBytes();
-    for (Header header : record.headers()) {
+    for (int i = 0; i < record.headers().size(); i++) {
+      Header header = record.headers().get(i);
       ByteBuffer value = header.value();
       sum += HEAP_OVERHEAD_BYTES + header.key().length() + (value == null ? 0 : value.remaining());
     }
