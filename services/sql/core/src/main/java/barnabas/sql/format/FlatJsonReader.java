@@ -7,7 +7,10 @@ import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Simple;
 import com.fasterxml.jackson.core.io.NumberInput;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +27,9 @@ final class FlatJsonReader {
   private static final int NAME_BYTES_MAX = 200;
   private static final int NUMBER_BYTES_MAX = 30;
   private static final int WHOLE_DIGITS_MAX = 18;
+  private static final long ONES = 0x0101010101010101L;
+  private static final VarHandle WORD =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
   private static final Object DECLINED = new Object();
 
   private final JsonReader reader;
@@ -77,12 +83,14 @@ final class FlatJsonReader {
   }
 
   private JsonReader.@Nullable Match name(Cursor in, int likely) {
-    if (!in.take('"') || !in.string()) {
+    if (!in.take('"')) {
       return null;
     }
     Name[] known = names;
-    if (likely < known.length && in.isToken(known[likely].bytes)) {
+    if (likely < known.length && in.takeString(known[likely].bytes)) {
       return known[likely].match;
+    } else if (!in.string()) {
+      return null;
     }
     for (Name name : known) {
       if (in.isToken(name.bytes)) {
@@ -97,6 +105,14 @@ final class FlatJsonReader {
     more[known.length] = new Name(text.getBytes(ISO_8859_1), reader.match(text));
     names = more;
     return more[known.length].match;
+  }
+
+  /// Whether eight bytes are ASCII without quotes, backslashes and control characters. A
+  /// subtraction sets the high bit of a byte that is less than the subtrahend's.
+  private static boolean isPlain(long word) {
+    long quotes = (word ^ (ONES * '"')) - ONES;
+    long backslashes = (word ^ (ONES * '\\')) - ONES;
+    return ((word | (word - ONES * ' ') | quotes | backslashes) & (ONES << 7)) == 0;
   }
 
   /// A position in one record.
@@ -134,6 +150,9 @@ final class FlatJsonReader {
     /// Makes the rest of a string the token.
     boolean string() {
       int next = at;
+      while (next <= end - Long.BYTES && isPlain((long) WORD.get(bytes, next))) {
+        next += Long.BYTES;
+      }
       int bits = 0;
       for (; next < end && bytes[next] != '"'; next++) {
         bits |= bytes[next];
@@ -146,6 +165,21 @@ final class FlatJsonReader {
       tokenEnd = next;
       at = next;
       return takeHere('"');
+    }
+
+    /// Skips the rest of a string if it is this one, which has no quotes or escapes.
+    boolean takeString(byte[] wanted) {
+      int quote = at + wanted.length;
+      if (quote >= end || bytes[quote] != '"') {
+        return false;
+      }
+      for (int i = 0; i < wanted.length; i++) {
+        if (bytes[at + i] != wanted[i]) {
+          return false;
+        }
+      }
+      at = quote + 1;
+      return true;
     }
 
     boolean isToken(byte[] other) {

@@ -28,6 +28,7 @@ final class JsonCodec implements Codec {
   private final SqlType type;
   private final JsonReader reader;
   private final @Nullable FlatJsonReader flat;
+  private final @Nullable FlatJsonWriter flatWriter;
 
   JsonCodec(List<Field> columns, boolean wrapped, boolean guessed) {
     for (Field column : columns) {
@@ -43,6 +44,8 @@ final class JsonCodec implements Codec {
         this.wrapped && !guessed && FlatJsonReader.supports(columns)
             ? new FlatJsonReader(columns, reader)
             : null;
+    flatWriter =
+        this.wrapped && FlatJsonWriter.supports(columns) ? new FlatJsonWriter(columns) : null;
   }
 
   @Override
@@ -67,6 +70,11 @@ final class JsonCodec implements Codec {
 
   @Override
   public @Nullable ByteBuffer write(@Nullable Object[] values) {
+    ByteBuffer bytes = flatWriter == null ? null : flatWriter.write(values);
+    return bytes == null ? generate(values) : bytes;
+  }
+
+  @Nullable ByteBuffer generate(@Nullable Object[] values) {
     Object value = wrapped ? Arrays.asList(values) : values[0];
     if (value == null) {
       return null;

@@ -28,7 +28,8 @@ class FlatJsonReaderTest {
       List.of(
           ("null true false 0 -0 7 -7 007 2147483647 2147483648 -2147483648 999999999999999999"
                   + " 9223372036854775808 0.1 -0.0 1. .5 1e3 2.5E-3 123456789.123456789012 \"\""
-                  + " \"text\" \"7\" \"größe😀\" \"a\\\"b\" \"\uFFFD\" [1] {\"S\":1} NaN")
+                  + " \"text\" \"7\" \"größe😀\" \"a\\\"b\" \"\uFFFD\" [1] {\"S\":1} NaN"
+                  + " \"a-text-of-several-words!\" \"eight-or-more\\\\-and-größe-too\"")
               .split(" ", -1));
   private static final List<String> SPACES = List.of("", "", "", "", " ", "\r\n\t");
   private static final byte[] DAMAGE = "\0\1 \"\\,:{}-.0e\u007f".getBytes(UTF_8);
