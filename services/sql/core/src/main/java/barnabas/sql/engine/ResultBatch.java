@@ -1,5 +1,6 @@
 package barnabas.sql.engine;
 
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -29,9 +30,22 @@ public final class ResultBatch {
 
   /// Returns the batch's bytes and clears it.
   public byte[] take() {
-    byte[] taken = Arrays.copyOf(buffer.array(), buffer.position());
-    buffer = ByteBuffer.allocate(0);
-    lastBytes = Math.min(taken.length, EXPECTED_BYTES_MAX);
+    byte[] taken = Arrays.copyOf(buffer.array(), drain().remaining());
+    release();
     return taken;
+  }
+
+  /// Clears the batch, and returns a view of its bytes that is valid until the next [#add].
+  public ByteBuffer drain() {
+    ByteBuffer view = buffer.duplicate().flip();
+    lastBytes = Math.min(view.remaining(), EXPECTED_BYTES_MAX);
+    buffer.clear();
+    return view;
+  }
+
+  /// Frees the buffer of an empty batch.
+  public void release() {
+    Invariant.check(bytes() == 0, "only an empty batch is released", bytes());
+    buffer = ByteBuffer.allocate(0);
   }
 }

@@ -403,7 +403,8 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   /// The size of a record in the heap.
   static long bytes(Received record) {
     long bytes = HEAP_OVERHEAD_BYTES + length(record.key()) + length(record.value());
-    for (Header header : record.headers()) {
+    for (int i = 0; i < record.headers().size(); i++) {
+      Header header = record.headers().get(i);
       bytes += HEAP_OVERHEAD_BYTES + header.key().length() + length(header.value());
     }
     return bytes;

@@ -64,8 +64,13 @@ final class CachedState implements Stage.State {
   private boolean overdue;
   private long watermarkMs = Long.MIN_VALUE;
 
-  CachedState(Store store) {
+  /// Whether each key of the store is cached, so that a new key needs no read.
+  private boolean hasAllKeys;
+
+  /// @param empty whether the store is known to be empty
+  CachedState(Store store, boolean empty) {
     this.store = store;
+    hasAllKeys = empty;
   }
 
   /// Makes a key the current one.
@@ -74,6 +79,7 @@ final class CachedState implements Stage.State {
     CachedKey key = keys.get(keyBytes);
     if (key == null) {
       key = new CachedKey(keyBytes);
+      key.complete = hasAllKeys;
       keys.add(key);
       queue.add(key);
       weigh(key);
@@ -145,6 +151,7 @@ final class CachedState implements Stage.State {
   /// Drops all cached state, including unwritten changes.
   void release() {
     timers.drainAfter(Long.MIN_VALUE, (_, _) -> {});
+    hasAllKeys &= keys.size() == 0;
     keys.clear();
     queue.clear();
     changed.clear();
@@ -295,6 +302,7 @@ final class CachedState implements Stage.State {
       queue.add(eldest);
       eldest = queue.remove();
     }
+    hasAllKeys = false;
     keys.remove(eldest);
     evictSlots(eldest);
     bytes -= eldest.bytes;

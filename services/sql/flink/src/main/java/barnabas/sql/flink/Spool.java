@@ -8,10 +8,15 @@ import java.io.DataOutputStream;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Deque;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +31,12 @@ final class Spool implements AutoCloseable {
 
   static final Semaphore HEAP_BYTES = new Semaphore(48 << 20);
 
+  /// The arrays of full batches are reused. They live through several garbage collections, each of
+  /// which would copy a new array while all threads pause.
+  private static final Queue<WeakReference<byte[]>> POOL = new ConcurrentLinkedQueue<>();
+
+  private static final int POOLED_BYTES = BATCH_BYTES + (16 << 10);
+
   private final Path folder;
   private final ResultBatch growing = new ResultBatch();
   private final Deque<Batch> batches = new ConcurrentLinkedDeque<>();
@@ -39,7 +50,7 @@ final class Spool implements AutoCloseable {
     growing.add(result);
     freshBytes += result.length;
     if (growing.bytes() >= BATCH_BYTES) {
-      keep(growing.take());
+      keep(growing.drain());
     }
   }
 
@@ -51,15 +62,15 @@ final class Spool implements AutoCloseable {
   /// Writes all into a checkpoint: the count of batches, and each with a length prefix.
   void snapshot(long checkpointId, DataOutputStream out) throws IOException {
     if (growing.bytes() > 0) {
-      keep(growing.take());
+      keep(growing.drain());
     }
+    growing.release();
     freshBytes = 0;
     out.writeInt(batches.size());
     for (Batch batch : batches) {
       batch.checkpointId = Math.min(batch.checkpointId, checkpointId);
-      byte[] bytes = batch.bytes();
-      out.writeInt(bytes.length);
-      out.write(bytes);
+      out.writeInt(batch.length);
+      out.write(batch.held == null ? batch.copy() : batch.held, 0, batch.length);
     }
   }
 
@@ -68,7 +79,7 @@ final class Spool implements AutoCloseable {
     for (int left = in.readInt(); left > 0; left--) {
       byte[] bytes = new byte[in.readInt()];
       in.readFully(bytes);
-      keep(bytes);
+      keep(ByteBuffer.wrap(bytes));
       batches.getLast().checkpointId = checkpointId;
     }
   }
@@ -82,7 +93,7 @@ final class Spool implements AutoCloseable {
   /// Removes the oldest [ResultBatch].
   byte[] take() throws IOException {
     try (Batch oldest = batches.removeFirst()) {
-      return oldest.bytes();
+      return oldest.copy();
     }
   }
 
@@ -93,38 +104,53 @@ final class Spool implements AutoCloseable {
     }
   }
 
-  private void keep(byte[] bytes) throws IOException {
-    if (batches.isEmpty()) {
-      batches.add(new Batch(bytes, null, 0));
-    } else if (HEAP_BYTES.tryAcquire(bytes.length)) {
-      batches.add(new Batch(bytes, null, bytes.length));
+  /// Copies the bytes, which start at the beginning of their array.
+  private void keep(ByteBuffer bytes) throws IOException {
+    int length = bytes.remaining();
+    boolean oldest = batches.isEmpty();
+    if (oldest || HEAP_BYTES.tryAcquire(length)) {
+      byte[] held = length >= BATCH_BYTES && length <= POOLED_BYTES ? pooled() : new byte[length];
+      bytes.get(held, 0, length);
+      batches.add(new Batch(held, null, length, oldest ? 0 : length));
     } else {
       Path file = Files.createTempFile(folder, "results", "");
-      batches.add(new Batch(null, file, 0));
+      batches.add(new Batch(null, file, length, 0));
       try (var out = new FileOutputStream(file.toFile())) {
-        out.write(bytes);
+        out.write(bytes.array(), 0, length);
       }
     }
+  }
+
+  private static byte[] pooled() {
+    for (var free = POOL.poll(); free != null; free = POOL.poll()) {
+      byte[] array = free.get();
+      if (array != null) {
+        return array;
+      }
+    }
+    return new byte[POOLED_BYTES];
   }
 
   private static final class Batch implements AutoCloseable {
     private final byte @Nullable [] held;
     private final @Nullable Path file;
+    private final int length;
     private final int budgetBytes;
 
     /// The first one that has it.
     private long checkpointId = NO_CHECKPOINT;
 
-    Batch(byte @Nullable [] held, @Nullable Path file, int budgetBytes) {
-      this.budgetBytes = budgetBytes;
+    Batch(byte @Nullable [] held, @Nullable Path file, int length, int budgetBytes) {
       this.held = held;
       this.file = file;
+      this.length = length;
+      this.budgetBytes = budgetBytes;
     }
 
     /// Not by a channel, which would keep a buffer of that size outside the heap for each thread.
-    byte[] bytes() throws IOException {
+    byte[] copy() throws IOException {
       if (file == null) {
-        return requireNonNull(held);
+        return Arrays.copyOf(requireNonNull(held), length);
       }
       try (var in = new FileInputStream(file.toFile())) {
         return in.readAllBytes();
@@ -136,6 +162,8 @@ final class Spool implements AutoCloseable {
       HEAP_BYTES.release(budgetBytes);
       if (file != null) {
         Files.deleteIfExists(file);
+      } else if (held != null && held.length == POOLED_BYTES) {
+        POOL.add(new WeakReference<>(held));
       }
     }
   }

@@ -104,7 +104,7 @@ final class StageOperator extends AbstractStreamOperator<Packet>
     int count = Math.clamp(Runtime.getRuntime().availableProcessors() / subtasks, 1, SHARDS_MAX);
     var backend = new Backend();
     while (shards.size() < count) {
-      shards.add(new CachedState(backend));
+      shards.add(new CachedState(backend, !context.isRestored()));
       watermarks.get().forEach(shards.getLast()::raiseWatermark);
     }
   }

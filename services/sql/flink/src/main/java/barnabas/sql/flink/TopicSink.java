@@ -120,13 +120,12 @@ final class TopicSink extends AbstractStreamOperator<Packet>
       var _ = Desk.ask(this, new Desk.Checkpoint(wasDeferred));
       wasDeferred = false;
     }
-    if (logs.getFirst().freshBytes() > urgentBytes) {
-      boolean cheap = progress != null && progress.changedKeys() <= CHEAP_KEYS_MAX;
-      if (cheap || urgentBytes == FRESH_BYTES_MAX) {
+    long freshBytes = logs.getFirst().freshBytes();
+    if (freshBytes > urgentBytes) {
+      urgentBytes = freshBytes + Spool.BATCH_BYTES;
+      if (isUrgent(freshBytes)) {
         urgentBytes = Long.MAX_VALUE;
         var _ = Desk.ask(this, new Desk.Checkpoint(true));
-      } else {
-        urgentBytes = FRESH_BYTES_MAX;
       }
     }
   }
@@ -161,6 +160,15 @@ final class TopicSink extends AbstractStreamOperator<Packet>
     } finally {
       super.close();
     }
+  }
+
+  /// A checkpoint would stop the task until the last write has ended, so a cheap one waits a
+  /// little.
+  private boolean isUrgent(long freshBytes) {
+    return freshBytes > FRESH_BYTES_MAX
+        || (freshBytes > (written.isDone() ? 1 : 2) * CHEAP_FRESH_BYTES_MAX
+            && progress != null
+            && progress.changedKeys() <= CHEAP_KEYS_MAX);
   }
 
   /// On the writer's thread. A failure ends the task.

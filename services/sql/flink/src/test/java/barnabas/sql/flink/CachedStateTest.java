@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// Proves that the cache behaves as the store alone would.
 class CachedStateTest {
   private final Memory store = new Memory();
-  private final CachedState state = new CachedState(store);
+  private final CachedState state = new CachedState(store, false);
 
   @AfterEach
   void release() {
@@ -154,10 +154,43 @@ class CachedStateTest {
   }
 
   @Test
+  void emptyStoreIsReadOnlyAfterAKeyHasLeftTheCache() {
+    var fresh = new CachedState(store, true);
+    byte[] large = new byte[CachedState.SHARE_BYTES];
+    fresh.turnTo(bytes("first"));
+    assertThat(fresh.get(bytes("slot"))).isNull();
+    assertThat(store.accesses).isZero();
+    fresh.put(bytes("slot"), bytes("value"));
+
+    for (int i = 0; i < 2 * CachedState.POOL_SHARES; i++) {
+      fresh.turnTo(bytes("key" + i));
+      fresh.put(bytes("slot"), large);
+    }
+    fresh.turnTo(bytes("first"));
+    byte[] found = fresh.get(bytes("slot"));
+    fresh.release();
+
+    assertThat(found).isEqualTo(bytes("value"));
+  }
+
+  @Test
+  void storeThatWasEmptyIsReadAfterAnIdleCacheWasReleased() {
+    var fresh = new CachedState(store, true);
+    fresh.turnTo(bytes("key"));
+    fresh.put(bytes("slot"), bytes("value"));
+
+    fresh.flush();
+    fresh.flush();
+    fresh.turnTo(bytes("key"));
+
+    assertThat(fresh.get(bytes("slot"))).isEqualTo(bytes("value"));
+  }
+
+  @Test
   void busyCacheReturnsSharesToAnother() {
     byte[] large = new byte[CachedState.SHARE_BYTES];
     var otherStore = new Memory();
-    var other = new CachedState(otherStore);
+    var other = new CachedState(otherStore, false);
     for (int i = 0; i < 2 * CachedState.POOL_SHARES; i++) {
       state.turnTo(bytes("key" + i));
       state.put(new byte[0], large);
