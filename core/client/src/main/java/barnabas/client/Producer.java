@@ -228,7 +228,7 @@ public final class Producer {
     ProducerBatch batch = partition.open(entry.bytes(), settings.batchBytes());
     if (batch == null) {
       batch = new ProducerBatch(name, entry.takenNanos(), entry.round(), settings);
-      batch.reserve(partition.openBatchBytes());
+      batch.reserve(Math.min(partition.openBatchBytes(), settings.batchBytes()));
       partition.add(batch);
     }
     int grown = batch.append(record, entry.timestampMs(), entry.bytes(), entry.delivery());
