@@ -10,6 +10,8 @@ public record Packet(int stage, byte[] key, Content content) {
   public static final int DONE = Integer.MAX_VALUE;
 
   private static final int OVERHEAD_BYTES = 64;
+  private static final int CACHE_LINE_BYTES = 64;
+  private static final int PREFETCH_BYTES_MAX = 512;
   private static final byte[] NO_KEY = {};
 
   /// Receives packets.
@@ -25,11 +27,23 @@ public record Packet(int stage, byte[] key, Content content) {
     default long heapBytes() {
       return bytes().length;
     }
+
+    /// Loads its encoding, if it has one already, into the CPU's cache.
+    ///
+    /// @return a sum of what was read, which the caller must keep so that the reads are not elided
+    default long prefetch() {
+      return 0;
+    }
   }
 
   /// A payload that is encoded already.
   @SuppressWarnings("ArrayRecordComponent")
-  public record Encoded(byte[] bytes) implements Content {}
+  public record Encoded(byte[] bytes) implements Content {
+    @Override
+    public long prefetch() {
+      return Packet.prefetch(bytes);
+    }
+  }
 
   public Packet(int stage, byte[] key, byte[] payload) {
     this(stage, key, new Encoded(payload));
@@ -37,6 +51,15 @@ public record Packet(int stage, byte[] key, Content content) {
 
   public static Packet done(Result result) {
     return new Packet(DONE, NO_KEY, result.bytes());
+  }
+
+  /// See [Content#prefetch].
+  public static long prefetch(byte[] bytes) {
+    long sum = 0;
+    for (int at = Math.min(bytes.length, PREFETCH_BYTES_MAX) - 1; at >= 0; at -= CACHE_LINE_BYTES) {
+      sum += bytes[at];
+    }
+    return sum;
   }
 
   /// The approximate size in the heap.

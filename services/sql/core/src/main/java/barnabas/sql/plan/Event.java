@@ -141,6 +141,11 @@ record Event(
     public long heapBytes() {
       return encoded.length;
     }
+
+    @Override
+    public long prefetch() {
+      return Packet.prefetch(encoded);
+    }
   }
 
   Packet to(int stage, List<@Nullable Object> by, boolean right) {

@@ -152,7 +152,7 @@ final class ParallelRun implements AutoCloseable {
     long prefetch() {
       long sum = 0;
       for (int at = taken; at < size; at++) {
-        sum += packets[at].heapBytes();
+        sum += packets[at].content().prefetch();
       }
       return sum;
     }

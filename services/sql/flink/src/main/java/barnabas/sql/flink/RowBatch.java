@@ -13,6 +13,10 @@ final class RowBatch {
   private int[] shards = new int[16];
   private long heapBytes;
 
+  /// Keeps the reads of [#prefetch] from being elided. Threads may overwrite each other's value.
+  @SuppressWarnings("UnusedVariable")
+  private long prefetched;
+
   void add(Packet packet, int shard) {
     if (size() == shards.length) {
       shards = Arrays.copyOf(shards, 4 * shards.length);
@@ -44,5 +48,18 @@ final class RowBatch {
 
   int[] indexesOf(int shard) {
     return IntStream.range(0, size()).filter(index -> shards[index] == shard).toArray();
+  }
+
+  /// Loads some packets into the CPU's cache, and returns their keys.
+  List<byte[]> prefetch(int[] indexes, int first, int end) {
+    byte[][] keys = new byte[end - first][];
+    long sum = 0;
+    for (int i = first; i < end; i++) {
+      Packet packet = packets.get(indexes[i]);
+      keys[i - first] = packet.key();
+      sum += packet.key().length + packet.content().prefetch();
+    }
+    prefetched = sum;
+    return Arrays.asList(keys);
   }
 }

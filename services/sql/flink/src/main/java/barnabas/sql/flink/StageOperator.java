@@ -267,14 +267,9 @@ final class StageOperator extends AbstractStreamOperator<Packet>
   private void processShard(RowBatch batch, int shard, Stage stage, ParallelRun.Output results) {
     CachedState state = shards.get(shard);
     int[] own = batch.indexesOf(shard);
-    List<byte[]> keys = new ArrayList<>(CachedState.PREFETCH_KEYS);
     for (int first = 0; first < own.length; first += CachedState.PREFETCH_KEYS) {
       int end = Math.min(own.length, first + CachedState.PREFETCH_KEYS);
-      keys.clear();
-      for (int i = first; i < end; i++) {
-        keys.add(batch.packet(own[i]).key());
-      }
-      state.prefetch(keys);
+      state.prefetch(batch.prefetch(own, first, end));
       for (int i = first; i < end; i++) {
         results.moveTo(own[i]);
         process(batch.packet(own[i]), state, stage, results);

@@ -63,6 +63,9 @@ final class TopicSink extends AbstractStreamOperator<Packet>
   private long renewedNanos = System.nanoTime() - RENEW_NANOS;
   private boolean checkpointAsked;
 
+  /// Whether a snapshot's write has yet to begin.
+  private boolean awaitsCompletion;
+
   /// The results of a backlog have waited already, so their checkpoint starts at once.
   private boolean wasDeferred;
 
@@ -137,12 +140,14 @@ final class TopicSink extends AbstractStreamOperator<Packet>
     out.startNewPartition();
     logs.getFirst().snapshot(context.getCheckpointId(), new DataOutputStream(out));
     checkpointAsked = false;
+    awaitsCompletion = true;
     urgentBytes = CHEAP_FRESH_BYTES_MAX;
   }
 
   @Override
   public void notifyCheckpointComplete(long checkpointId) throws Exception {
     super.notifyCheckpointComplete(checkpointId);
+    awaitsCompletion = false;
     written = written.thenRunAsync(() -> write(checkpointId), writer);
     if (progress != null) {
       progress.expect(written);
@@ -166,7 +171,7 @@ final class TopicSink extends AbstractStreamOperator<Packet>
   /// little.
   private boolean isUrgent(long freshBytes) {
     return freshBytes > FRESH_BYTES_MAX
-        || (freshBytes > (written.isDone() ? 1 : 2) * CHEAP_FRESH_BYTES_MAX
+        || (freshBytes > (written.isDone() && !awaitsCompletion ? 1 : 2) * CHEAP_FRESH_BYTES_MAX
             && progress != null
             && progress.changedKeys() <= CHEAP_KEYS_MAX);
   }
