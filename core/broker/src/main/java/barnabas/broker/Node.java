@@ -155,6 +155,7 @@ public final class Node {
     this.schemaLogs = shards.stream().map(this::newSchemaLog).toList();
     for (Shard shard : shards) {
       listenerContexts.add(listenerContexts(shard, quotas.get(shard.number())));
+      Delegation.serve(this, shard);
     }
   }
 
@@ -194,7 +195,7 @@ public final class Node {
   }
 
   /// @param listener the one at which other nodes are usually dialled from that loop
-  private Links newLinks(Loop loop, @Nullable String listener) {
+  Links newLinks(Loop loop, @Nullable String listener) {
     Links made = new Links(loop, ports.network(), id);
     var dialling = settings.cluster().dialling();
     if (listener != null && !dialling.isEmpty()) {

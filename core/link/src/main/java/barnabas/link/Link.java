@@ -7,6 +7,7 @@ import barnabas.wire.Writer;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Disconnect;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.nio.ByteBuffer;
@@ -38,6 +39,7 @@ public final class Link {
   private final Loop.Timer handshake;
   private LinkHandler handler;
   private @Nullable Connection connection;
+  private @Nullable ConnectionHandler successor;
   private State state = State.HANDSHAKE;
   private int messageBytesMax = HANDSHAKE_BYTES_MAX;
   private int peerId;
@@ -119,6 +121,16 @@ public final class Link {
       connection.close(reason);
     }
     handler.closed(this, reason);
+  }
+
+  /// Ends the link without an event, and gives its connection to a handler of another protocol. To
+  /// be called from [LinkHandler#opened], when no message is in flight.
+  public void handOver(ConnectionHandler next) {
+    Invariant.check(isOpen(), "only an open link is handed over", peerId);
+    state = State.CLOSED;
+    links.forget(this);
+    successor = next;
+    next.opened(Objects.requireNonNull(connection));
   }
 
   short peerLevel() {
@@ -238,11 +250,15 @@ public final class Link {
 
     @Override
     public ByteBuffer readBuffer() {
-      return reader.readBuffer();
+      return successor == null ? reader.readBuffer() : successor.readBuffer();
     }
 
     @Override
     public void received(int count) {
+      if (successor != null) {
+        successor.received(count);
+        return;
+      }
       heardNanos = links.loop().nanos();
       try {
         for (ByteBuffer message;
@@ -258,7 +274,11 @@ public final class Link {
     }
 
     @Override
-    public void drained() {}
+    public void drained() {
+      if (successor != null) {
+        successor.drained();
+      }
+    }
 
     @Override
     public void closed(String reason) {
@@ -267,6 +287,10 @@ public final class Link {
 
     @Override
     public void closed(Disconnect reason) {
+      if (successor != null) {
+        successor.closed(reason);
+        return;
+      }
       refused = connection == null && reason.kind() == Disconnect.Kind.REFUSED;
       rejected |=
           state == State.HANDSHAKE

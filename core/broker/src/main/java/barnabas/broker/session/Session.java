@@ -8,6 +8,7 @@ import barnabas.wire.Payload;
 import barnabas.world.Certificate;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Network;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -40,26 +41,39 @@ public final class Session implements ConnectionHandler {
   private final InFlight inFlight;
   private final Attachments attachments = new Attachments();
   private final @Nullable SessionMove move;
+  private final @Nullable Delegator delegator;
   private @Nullable SessionState inherited;
   private @Nullable Connection connection;
   private @Nullable Login login;
   private Principal principal = Principal.ANONYMOUS;
+  private Redirects redirects = new Redirects();
   private boolean pumping;
   private boolean pumpsLater;
   private boolean yields;
   private boolean paused;
   private boolean closing;
   private boolean ending;
-  private boolean turnedAway;
-  private boolean fetchRefused;
 
   /// @param listenerContext the state that all sessions of a listener on this loop share
   public Session(ListenerContext listenerContext) {
-    this(listenerContext, null);
+    this(listenerContext, null, null);
+  }
+
+  /// A session for a user whom a node has authenticated. It stays on its loop.
+  public static Session onBehalfOf(Delegator user, ListenerContext listenerContext) {
+    return new Session(listenerContext, null, user);
   }
 
   /// @param inherited null unless the connection comes from another loop
   Session(ListenerContext listenerContext, @Nullable SessionState inherited) {
+    this(listenerContext, inherited, null);
+  }
+
+  private Session(
+      ListenerContext listenerContext,
+      @Nullable SessionState inherited,
+      @Nullable Delegator delegator) {
+    this.delegator = delegator;
     this.inherited = inherited;
     this.listenerContext = listenerContext;
     this.frames =
@@ -70,7 +84,7 @@ public final class Session implements ConnectionHandler {
     this.admission = new Admission(listenerContext, this, inherited == null);
     this.pace = new SessionTimeouts(listenerContext);
     this.inFlight = new InFlight(listenerContext);
-    this.move = SessionMove.of(this, inherited);
+    this.move = delegator == null ? SessionMove.of(this, inherited) : null;
   }
 
   @Override
@@ -86,7 +100,9 @@ public final class Session implements ConnectionHandler {
       LOG.debug("{}: connected", whoAndWhere());
     }
     Certificate certificate = opened.peerCertificate();
-    if (listenerContext.security().protocol().hasSasl()) {
+    if (delegator != null) {
+      principal = delegator.principal();
+    } else if (listenerContext.security().protocol().hasSasl()) {
       login = new Login(this, opened);
       frames.continueWith(
           authenticationContext().enter(this), listenerContext.security().limits().frameBytesMax());
@@ -100,8 +116,7 @@ public final class Session implements ConnectionHandler {
   private void resume(Connection opened, SessionState state) {
     principal = state.principal();
     login = state.login() == null ? null : new Login(this, opened, state.login());
-    turnedAway = state.turnedAway();
-    fetchRefused = state.fetchRefused();
+    redirects = state.redirects();
     frames.beginWith(state.unread());
     pace.resume(state.heardNanos());
     Objects.requireNonNull(move).arrived(state);
@@ -150,7 +165,8 @@ public final class Session implements ConnectionHandler {
   }
 
   Audit.Actor who(String claimed, String clientId) {
-    return new Audit.Actor(claimed, client(), listener(), clientId);
+    return new Audit.Actor(
+        claimed, client(), delegator == null ? listener() : Delegator.LISTENER, clientId);
   }
 
   /// Requests may begin, or begin again.
@@ -203,24 +219,8 @@ public final class Session implements ConnectionHandler {
     attachments.close();
   }
 
-  /// Notes whether the client was redirected to another leader that this broker does not know.
-  public void turnedAway(boolean was) {
-    turnedAway = was;
-  }
-
-  /// Whether that has happened since the client last got metadata.
-  public boolean isTurnedAway() {
-    return turnedAway;
-  }
-
-  /// Records whether a fetch response had an error together with a preferred replica.
-  public void fetchRefused(boolean was) {
-    fetchRefused = was;
-  }
-
-  /// Whether the last answer to a fetch had that.
-  public boolean wasFetchRefused() {
-    return fetchRefused;
+  public Redirects redirects() {
+    return redirects;
   }
 
   /// The state that APIs keep with this connection.
@@ -251,8 +251,7 @@ public final class Session implements ConnectionHandler {
             frames.unread(),
             attachments.leave(),
             pace.heardNanos(),
-            turnedAway,
-            fetchRefused,
+            redirects,
             firstLoop,
             windowMs);
     closed("it continues on another loop");
@@ -261,7 +260,7 @@ public final class Session implements ConnectionHandler {
 
   /// The other end, for logs.
   String client() {
-    return connection == null ? "?" : connection.remote().toString();
+    return connection == null ? "?" : remote(connection).toString();
   }
 
   /// The peer's address and the listener, for logs.
@@ -271,7 +270,11 @@ public final class Session implements ConnectionHandler {
 
   /// The client's address, without its port.
   public String host() {
-    return connection == null ? "?" : connection.remote().host();
+    return connection == null ? "?" : remote(connection).host();
+  }
+
+  private Network.Address remote(Connection open) {
+    return delegator == null ? open.remote() : delegator.address();
   }
 
   /// The client's host, as Kafka writes it for members of groups: `/127.0.0.1`.

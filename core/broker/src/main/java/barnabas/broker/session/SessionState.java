@@ -18,7 +18,6 @@ record SessionState(
     ByteBuffer unread,
     List<Attachment> attachments,
     long heardNanos,
-    boolean turnedAway,
-    boolean fetchRefused,
+    Redirects redirects,
     int firstLoop,
     long windowMs) {}

@@ -103,7 +103,7 @@ public final class LeaderHints {
       return null;
     }
     if (leader.id() == ownId && errorCode == ErrorCode.NOT_LEADER_OR_FOLLOWER.code()) {
-      session.turnedAway(true);
+      session.redirects().turnedAway(true);
     }
     named.put(leader.id(), leader);
     return partition;

@@ -315,7 +315,7 @@ final class Fetch {
     if (session != null) {
       session.served(served);
     }
-    context.session().fetchRefused(refused);
+    context.session().redirects().fetchRefused(refused);
     context.reads(bytes);
     FetchResponse response = answer.response(session == null ? 0 : session.id());
     context.answer(misdirected ? new LeaderHints(shard, context).addTo(response) : response);

@@ -25,7 +25,7 @@ record FetchRack(int ownId, List<Integer> brokers, boolean ignoredRefusal) {
             .filter(broker -> !broker.fenced() && rack.equals(broker.rack()))
             .map(BrokerView.Entry::id)
             .toList(),
-        context.version() == IGNORING_VERSION && context.session().wasFetchRefused());
+        context.version() == IGNORING_VERSION && context.session().redirects().wasFetchRefused());
   }
 
   /// Names the leader in the refusal of a follower. With the error alone, librdkafka stays with the

@@ -245,7 +245,7 @@ record MetadataHandler(ApiContext apis, CatchUp catchUp) implements Handler {
   /// itself for a client that it has just redirected, or that client would return forever.
   private BrokerView view(RequestContext context) {
     BrokerView view = BrokerView.of(apis.shard(), context);
-    return context.session().isTurnedAway() && catchUp.isOverdue()
+    return context.session().redirects().isTurnedAway() && catchUp.isOverdue()
         ? view.hiding(apis.brokerId())
         : view;
   }
@@ -255,7 +255,7 @@ record MetadataHandler(ApiContext apis, CatchUp catchUp) implements Handler {
     if (view(context).hiddenId() == apis.brokerId()) {
       context.answerLast(response);
     } else {
-      context.session().turnedAway(false);
+      context.session().redirects().turnedAway(false);
       context.answer(response);
     }
   }

@@ -1,0 +1,126 @@
+package barnabas.broker;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.auth.Bytes;
+import barnabas.auth.Principal;
+import barnabas.broker.peer.ActFor;
+import barnabas.broker.peer.BrokerMessage;
+import barnabas.broker.session.Delegator;
+import barnabas.broker.session.ListenerContext;
+import barnabas.broker.session.Session;
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Payload;
+import barnabas.wire.Reader;
+import barnabas.wire.Writer;
+import barnabas.world.Connection;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import barnabas.world.Network;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the first frame of a connection, which names a [Delegator], and then continues as that
+/// user's [Session]. Owned by the connection's loop.
+final class DelegatedSession implements ConnectionHandler {
+  private static final int FRAME_BYTES_MAX = 16 << 10;
+  private static final long WAIT_MS_MAX = 5_000;
+
+  private final ListenerContext context;
+  private final byte[] secret;
+  private final Loop.Timer deadline;
+
+  /// Exactly as large as what is awaited, so that no byte of a request is read.
+  private ByteBuffer input = ByteBuffer.allocate(Integer.BYTES);
+
+  private boolean hasLength;
+  private @Nullable Connection connection;
+  private @Nullable Session session;
+
+  /// @param secret empty if the peer has authenticated as a node
+  DelegatedSession(ListenerContext context, byte[] secret) {
+    this.context = context;
+    this.secret = secret;
+    deadline = context.loop().after(WAIT_MS_MAX, () -> close("it has named no user"));
+  }
+
+  static List<Payload> firstFrame(byte[] secret, Delegator user) {
+    var out = new Writer();
+    int start = out.beginFrame();
+    new ActFor(
+            ByteBuffer.wrap(secret),
+            user.principal().type(),
+            user.principal().name(),
+            user.address().host(),
+            user.address().port())
+        .write(out);
+    out.endFrame(start);
+    return out.payloads();
+  }
+
+  @Override
+  public void opened(Connection opened) {
+    connection = opened;
+  }
+
+  @Override
+  public ByteBuffer readBuffer() {
+    return session == null ? input : session.readBuffer();
+  }
+
+  @Override
+  public void received(int count) {
+    if (session != null) {
+      session.received(count);
+    } else if (!input.hasRemaining()) {
+      try {
+        take(input.flip());
+      } catch (MalformedMessageException e) {
+        close(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  @Override
+  public void drained() {
+    if (session != null) {
+      session.drained();
+    }
+  }
+
+  @Override
+  public void closed(String reason) {
+    deadline.cancel();
+    if (session != null) {
+      session.closed(reason);
+    }
+  }
+
+  private void take(ByteBuffer bytes) {
+    if (!hasLength) {
+      int length = bytes.getInt();
+      if (length < 1 || length > FRAME_BYTES_MAX) {
+        throw new MalformedMessageException("a first frame of " + length + " bytes");
+      }
+      hasLength = true;
+      input = ByteBuffer.allocate(length);
+    } else if (BrokerMessage.read(new Reader(bytes)) instanceof ActFor user
+        && MessageDigest.isEqual(secret, Bytes.copy(user.secret()))) {
+      deadline.cancel();
+      var principal = new Principal(user.principalType(), user.principalName());
+      var address = new Network.Address(user.host(), user.port());
+      session = Session.onBehalfOf(new Delegator(principal, address), context);
+      session.opened(requireNonNull(connection));
+    } else {
+      close("it is not this node's console");
+    }
+  }
+
+  private void close(String reason) {
+    if (connection != null) {
+      connection.close(reason);
+    }
+  }
+}
