@@ -26,6 +26,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Admin operations on a cluster's nodes, quorum voters and partition leaders. Owned by the admin's
 /// loop.
@@ -69,7 +70,25 @@ public final class ClusterAdmin {
       Collection<Integer> brokerIds,
       long timeoutMs,
       Reply<SortedMap<Integer, DescribeLogDirsResponse>> outcome) {
-    var request = DescribeLogDirsRequest.DEFAULT.withTopics(null);
+    logDirs(brokerIds, null, timeoutMs, outcome);
+  }
+
+  /// The same with the sizes of only some partitions.
+  ///
+  /// @param partitions null for all
+  public void logDirs(
+      Collection<Integer> brokerIds,
+      @Nullable Collection<TopicPartition> partitions,
+      long timeoutMs,
+      Reply<SortedMap<Integer, DescribeLogDirsResponse>> outcome) {
+    var request =
+        DescribeLogDirsRequest.DEFAULT.withTopics(
+            partitions == null
+                ? null
+                : ByTopic.of(
+                    partitions,
+                    TopicPartition::partition,
+                    DescribeLogDirsRequest.DescribableLogDirTopic::new));
     askEach(
         brokerIds, Call.of(request, DescribeLogDirsResponse.class, timeoutMs), outcome::answered);
   }

@@ -1,0 +1,98 @@
+package barnabas.client;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.FetchRequest;
+import barnabas.wire.FetchResponse;
+import barnabas.wire.Payload;
+import barnabas.wire.Uuid;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Fetches record batches at any offset, one request at a time, for readers that choose their own
+/// order. Owned by the admin's loop.
+public final class BatchReader {
+  /// The last version that names topics.
+  private static final int HIGHEST = 12;
+
+  private static final int NO_SESSION_EPOCH = -1;
+
+  private final Cluster cluster;
+  private final boolean readCommitted;
+
+  public BatchReader(Admin admin, boolean readCommitted) {
+    this.cluster = admin.cluster();
+    this.readCommitted = readCommitted;
+  }
+
+  /// Does not wait for records.
+  ///
+  /// @param bytesMax the first batch may exceed it
+  public void fetch(TopicPartition partition, long offset, int bytesMax, Reply<Fetched> outcome) {
+    new LeaderRequest<FetchResponse, Fetched>(
+            cluster, _ -> call(partition, offset, bytesMax), this::parts)
+        .ask(
+            List.of(partition),
+            outcome.after(all -> outcome.answered(requireNonNull(all.get(partition)))));
+  }
+
+  private Call<FetchResponse> call(TopicPartition partition, long offset, int bytesMax) {
+    var wanted =
+        FetchRequest.FetchPartition.DEFAULT
+            .withPartition(partition.partition())
+            .withFetchOffset(offset)
+            .withPartitionMaxBytes(bytesMax);
+    FetchRequest request =
+        FetchRequest.DEFAULT
+            .withMaxBytes(bytesMax)
+            .withIsolationLevel((byte) (readCommitted ? 1 : 0))
+            .withSessionEpoch(NO_SESSION_EPOCH)
+            .withTopics(
+                List.of(
+                    new FetchRequest.FetchTopic(partition.topic(), Uuid.ZERO, List.of(wanted))));
+    return cluster.call(request, FetchResponse.class).upTo(HIGHEST);
+  }
+
+  private List<LeaderRequest.Part<Fetched>> parts(FetchResponse response) {
+    List<LeaderRequest.Part<Fetched>> parts = new ArrayList<>();
+    for (var topic : response.responses()) {
+      for (var data : topic.partitions()) {
+        parts.add(
+            new LeaderRequest.Part<>(
+                new TopicPartition(topic.topic(), data.partitionIndex()),
+                ErrorCode.of(data.errorCode()),
+                new Fetched(data, readCommitted)));
+      }
+    }
+    return parts;
+  }
+
+  /// The batches of one response. Usable by any one thread.
+  public static final class Fetched {
+    private final ByteBuffer bytes;
+    private final AbortedTransactions aborted;
+
+    private Fetched(FetchResponse.PartitionData data, boolean readCommitted) {
+      bytes = data.records() instanceof Payload.Memory it ? it.bytes() : ByteBuffer.allocate(0);
+      aborted =
+          new AbortedTransactions(
+              readCommitted
+                  ? requireNonNullElse(data.abortedTransactions(), List.of())
+                  : List.of());
+    }
+
+    public Iterable<RecordBatch> batches() {
+      return RecordBatches.in(bytes);
+    }
+
+    /// False for markers and aborted records. Call it for each batch, in order.
+    public boolean isVisible(RecordBatch batch) {
+      return aborted.visible(batch);
+    }
+  }
+}
