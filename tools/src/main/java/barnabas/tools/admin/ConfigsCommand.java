@@ -219,7 +219,7 @@ public record ConfigsCommand(Terminal terminal) {
     return table;
   }
 
-  static List<DescribeConfigsResourceResult> configs(
+  public static List<DescribeConfigsResourceResult> configs(
       BlockingAdmin admin, ConfigAdmin.Resource resource) {
     DescribeConfigsResult described =
         admin.askUnless(
@@ -259,7 +259,7 @@ public record ConfigsCommand(Terminal terminal) {
     return one.isSensitive() ? "(hidden)" : one.value();
   }
 
-  private static String source(byte code) {
+  public static String source(byte code) {
     return switch (code) {
       case 1 -> "this topic";
       case 2 -> "this broker, changed";

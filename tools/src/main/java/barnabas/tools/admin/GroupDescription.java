@@ -3,6 +3,7 @@ package barnabas.tools.admin;
 import barnabas.client.GroupAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ConsumerGroupDescribeResponse;
 import barnabas.wire.DescribeGroupsResponse;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param assignor the partition assignor; empty if there is none
 /// @param rebalances the last ones that the coordinator remembers, oldest first; none from brokers
 ///   other than Barnabas
-record GroupDescription(
+public record GroupDescription(
     String id,
     String state,
     String assignor,
@@ -35,7 +36,7 @@ record GroupDescription(
   ///
   /// @param epoch the member epoch; null in the classic protocol
   /// @param parts its assigned partitions
-  record Member(
+  public record Member(
       String id,
       @Nullable String instance,
       String client,
@@ -44,16 +45,18 @@ record GroupDescription(
       SortedSet<TopicPartition> parts) {}
 
   /// @throws ToolFailure if there is no such group
-  static GroupDescription existing(BlockingAdmin admin, String group) {
+  public static GroupDescription existing(BlockingAdmin admin, String group) {
     GroupDescription facts = of(admin, group);
     if (facts.state.equals(NO_GROUP)) {
-      throw new ToolFailure("there is no group " + group + "; './barnabas groups list' shows them");
+      throw new ToolFailure(
+          ErrorCode.GROUP_ID_NOT_FOUND,
+          "there is no group " + group + "; './barnabas groups list' shows them");
     }
     return facts;
   }
 
   /// Describes a group. An unknown group is `Dead` and has no members.
-  static GroupDescription of(BlockingAdmin admin, String group) {
+  public static GroupDescription of(BlockingAdmin admin, String group) {
     DescribeGroupsResponse.DescribedGroup classic =
         admin.ask((one, reply) -> one.groups().describe(group, reply));
     if (!classic.groupState().equals(NO_GROUP)) {
@@ -75,6 +78,17 @@ record GroupDescription(
         consumers.assignorName(),
         consumers.members().stream().map(GroupDescription::member).toList(),
         RebalanceTag.rebalancesIn(consumers.unknownTags()));
+  }
+
+  /// @throws ToolFailure unless its offsets can be changed
+  public void requireNoMembers() {
+    if (!members.isEmpty()) {
+      int count = members.size();
+      throw new ToolFailure(
+          ErrorCode.NON_EMPTY_GROUP,
+          "%s is %s with %s: stop %s first, './barnabas groups describe %s' says where"
+              .formatted(id, state, Counts.of(count, "member"), count == 1 ? "it" : "them", id));
+    }
   }
 
   private static Member member(DescribeGroupsResponse.DescribedGroupMember member) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Mutually exclusive options that name a target offset, for `groups reset` and `topics trim`.
-final class OffsetTarget {
+public final class OffsetTarget {
   @Option(names = "--to-earliest", description = "The earliest available record.")
   boolean earliest;
 
@@ -36,6 +36,17 @@ final class OffsetTarget {
       description = "Forward by N offsets, or back if N is negative.")
   @Nullable Long shift;
 
+  /// The target that these options would name. At most one is given; none means the earliest.
+  public static OffsetTarget of(
+      boolean latest, @Nullable Long offset, @Nullable String time, @Nullable Long shift) {
+    var target = new OffsetTarget();
+    target.latest = latest;
+    target.offset = offset;
+    target.time = time;
+    target.shift = shift;
+    return target;
+  }
+
   /// The time to go to, if that is the target.
   long timeMs() {
     return time == null ? 0 : Times.toSearchFor("--to-time: ", time, System.currentTimeMillis());
@@ -45,7 +56,7 @@ final class OffsetTarget {
   ///
   /// @param timeMs the result of [#timeMs]
   /// @param before the current offsets; a partition without one is not shifted
-  SortedMap<TopicPartition, Long> resolve(
+  public SortedMap<TopicPartition, Long> resolve(
       BlockingAdmin admin,
       Topology.Topic topic,
       long timeMs,

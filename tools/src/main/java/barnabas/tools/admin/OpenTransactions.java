@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds open transactions, the records and groups that they block, and whether a coordinator will
 /// end them. Owned by one command.
-final class OpenTransactions {
+public final class OpenTransactions {
 
   static final String OFFSETS_TOPIC = "__consumer_offsets";
   static final String STATE_TOPIC = "__transaction_state";
@@ -33,8 +33,13 @@ final class OpenTransactions {
   private @Nullable SortedMap<TopicPartition, SortedSet<String>> groups;
 
   OpenTransactions(BlockingAdmin admin) {
+    this(admin, null);
+  }
+
+  /// @param topics the only ones that it looks into; null for all
+  public OpenTransactions(BlockingAdmin admin, @Nullable List<String> topics) {
     this.admin = admin;
-    this.topology = admin.ask((one, reply) -> one.describe(null, reply));
+    this.topology = admin.ask((one, reply) -> one.describe(topics, reply));
   }
 
   /// All partitions of the cluster, the internal ones too.
@@ -79,7 +84,7 @@ final class OpenTransactions {
   }
 
   /// Where a transaction has records without a marker.
-  List<OpenTransaction> of(TransactionState transaction) {
+  public List<OpenTransaction> of(TransactionState transaction) {
     return in(partitionsOf(transaction)).stream()
         .filter(open -> open.producer().producerId() == transaction.producerId())
         .toList();
@@ -168,14 +173,14 @@ final class OpenTransactions {
   /// A transaction in one partition.
   ///
   /// @param end the partition's high watermark
-  record OpenTransaction(TopicPartition partition, ProducerState producer, long end) {
+  public record OpenTransaction(TopicPartition partition, ProducerState producer, long end) {
 
-    long firstOffset() {
+    public long firstOffset() {
       return producer.currentTxnStartOffset();
     }
 
     /// The number of offsets that read_committed consumers cannot read, from any producer.
-    long held() {
+    public long held() {
       return Math.max(0, end - firstOffset());
     }
 

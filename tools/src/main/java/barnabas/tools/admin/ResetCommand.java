@@ -6,7 +6,6 @@ import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
@@ -79,7 +78,7 @@ public final class ResetCommand implements Callable<Integer> {
   public Integer call() {
     long timeMs = target.timeMs();
     try (var admin = new BlockingAdmin(connecting)) {
-      requireNoMembers(admin);
+      GroupDescription.of(admin, group).requireNoMembers();
       SortedMap<TopicPartition, Long> before = Lookups.committedOffsets(admin, group);
       var after = new TreeMap<TopicPartition, Long>();
       for (String name : topics(before)) {
@@ -102,21 +101,6 @@ public final class ResetCommand implements Callable<Integer> {
         terminal.println(execute ? "done" : "nothing was changed; add --execute to do it");
       }
       return 0;
-    }
-  }
-
-  private void requireNoMembers(BlockingAdmin admin) {
-    GroupDescription now = GroupDescription.of(admin, group);
-    if (!now.members().isEmpty()) {
-      int count = now.members().size();
-      throw new ToolFailure(
-          "%s is %s with %s: stop %s first, './barnabas groups describe %s' says where"
-              .formatted(
-                  group,
-                  now.state(),
-                  Counts.of(count, "member"),
-                  count == 1 ? "it" : "them",
-                  group));
     }
   }
 

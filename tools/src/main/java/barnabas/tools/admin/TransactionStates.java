@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// The names of Kafka's transaction states, for validation and shell completion.
-final class TransactionStates implements Iterable<String> {
+public final class TransactionStates implements Iterable<String> {
 
-  static final String ONGOING = "Ongoing";
+  public static final String ONGOING = "Ongoing";
 
   /// The states in which partitions still wait for a marker.
-  static final List<String> OPEN =
+  public static final List<String> OPEN =
       List.of(ONGOING, "PrepareCommit", "PrepareAbort", "PrepareEpochFence");
 
   private static final List<String> ALL =

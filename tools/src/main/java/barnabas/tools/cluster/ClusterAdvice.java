@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// Diagnoses cluster faults and suggests remedies, most severe first. Owned by one command.
-final class ClusterAdvice {
+public final class ClusterAdvice {
   private final ClusterSnapshot cluster;
   private final QuorumSnapshot quorum;
   private final List<String> lines = new ArrayList<>();
@@ -22,7 +22,7 @@ final class ClusterAdvice {
   }
 
   /// Empty if the cluster is healthy.
-  static List<String> on(ClusterSnapshot cluster) {
+  public static List<String> on(ClusterSnapshot cluster) {
     var advice = new ClusterAdvice(cluster);
     if (cluster.quorum().hasLeader()) {
       advice.onUnavailable();

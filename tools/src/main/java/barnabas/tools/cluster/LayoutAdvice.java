@@ -20,7 +20,7 @@ import java.util.function.ToLongFunction;
 
 /// Suggests commands that would improve replica placement. Unlike [ClusterAdvice], it reports no
 /// faults. Owned by one command.
-final class LayoutAdvice {
+public final class LayoutAdvice {
   /// A broker with at least this fraction of the average load is not reported.
   private static final double ENOUGH = 0.8;
 
@@ -33,7 +33,7 @@ final class LayoutAdvice {
     this.disks = disks;
   }
 
-  static List<String> on(
+  public static List<String> on(
       ClusterSnapshot cluster, DiskSnapshot disks, List<String> throttledTopics) {
     if (!cluster.quorum().hasLeader()) {
       return List.of();

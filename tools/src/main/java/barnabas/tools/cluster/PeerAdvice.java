@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /// Finds running brokers that can't connect to each other, and so can't replicate, and those whose
 /// bootstrap servers are in another cluster.
-final class PeerAdvice {
+public final class PeerAdvice {
   /// Apache Kafka lacks the request, and a broker may stop while it is asked.
   private static final List<ErrorCode> NO_RESULT =
       List.of(
@@ -26,7 +26,7 @@ final class PeerAdvice {
   private PeerAdvice() {}
 
   /// One line for each broker and reason.
-  static List<String> on(BlockingAdmin admin, ClusterSnapshot cluster) {
+  public static List<String> on(BlockingAdmin admin, ClusterSnapshot cluster) {
     List<Integer> up =
         cluster.brokers().keySet().stream()
             .filter(id -> cluster.state(id) == ClusterSnapshot.State.UP)

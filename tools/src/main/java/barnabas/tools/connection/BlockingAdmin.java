@@ -39,6 +39,14 @@ public final class BlockingAdmin implements AutoCloseable {
     this(connecting, false, connecting::reach);
   }
 
+  /// On a loop that other clients share. Its methods may be called by several threads.
+  public BlockingAdmin(ToolLoop loop, ClientSettings settings) {
+    this.patient = false;
+    this.loop = loop;
+    this.admin =
+        loop.await(promise -> promise.complete(new Admin(loop.loop(), loop.connector(), settings)));
+  }
+
   /// For long operations: once connected, it keeps retrying when nodes fail.
   public static BlockingAdmin patient(ConnectionOptions connecting) {
     return new BlockingAdmin(connecting, true, connecting::reach);
@@ -139,7 +147,7 @@ public final class BlockingAdmin implements AutoCloseable {
         (code, words) -> {
           boolean lost = code == ErrorCode.REQUEST_TIMED_OUT || code == ErrorCode.NETWORK_EXCEPTION;
           promise.completeExceptionally(
-              new ToolFailure(errorMessage(code, words) + (lost ? doubt : "")));
+              new ToolFailure(code, errorMessage(code, words) + (lost ? doubt : "")));
         });
   }
 
@@ -153,7 +161,8 @@ public final class BlockingAdmin implements AutoCloseable {
     long well = trouble == null ? now : wellNanos;
     if (now - well > UNREACHABLE_NANOS) {
       boolean sent = !admin.cluster().misled();
-      answer.completeExceptionally(new ToolFailure(trouble + (sent ? doubt : "")));
+      answer.completeExceptionally(
+          new ToolFailure(ErrorCode.NETWORK_EXCEPTION, trouble + (sent ? doubt : "")));
     } else {
       loop.loop().after(POLL_MS, () -> watch(answer, well, doubt));
     }

@@ -26,7 +26,8 @@ public final class Lookups {
       throw MissingTopics.missing(admin.topicsToSuggest(), name);
     }
     if (topic.error() != ErrorCode.NONE) {
-      throw new ToolFailure(BlockingAdmin.errorMessage(topic.error(), name + ": " + topic.error()));
+      throw new ToolFailure(
+          topic.error(), BlockingAdmin.errorMessage(topic.error(), name + ": " + topic.error()));
     }
     return topic;
   }

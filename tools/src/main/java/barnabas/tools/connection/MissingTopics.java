@@ -68,7 +68,8 @@ public final class MissingTopics {
   }
 
   public static ToolFailure missing(Collection<String> topics, String name) {
-    return new ToolFailure(absent(name, suggestion(topics, name)));
+    return new ToolFailure(
+        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, absent(name, suggestion(topics, name)));
   }
 
   public static String absent(String name, String suggestion) {

@@ -13,17 +13,27 @@ import java.util.function.Consumer;
 /// The event loop of a command's clients, with a way for the main thread to wait for their results.
 public final class ToolLoop implements AutoCloseable {
 
-  private final ClientThread thread = new ClientThread();
+  private final ClientThread thread;
+  private final boolean ownsThread;
   private final Connector connector;
 
   /// @throws IllegalArgumentException that names the setting and what is wrong
   public ToolLoop(Map<String, String> settings) {
+    thread = new ClientThread();
+    ownsThread = true;
     try {
       connector = thread.connector(settings);
     } catch (IllegalArgumentException wrong) {
       thread.close();
       throw wrong;
     }
+  }
+
+  /// On a thread that outlives it.
+  public ToolLoop(ClientThread thread, Connector connector) {
+    this.thread = thread;
+    this.ownsThread = false;
+    this.connector = connector;
   }
 
   public Loop loop() {
@@ -57,6 +67,8 @@ public final class ToolLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.close();
+    if (ownsThread) {
+      thread.close();
+    }
   }
 }

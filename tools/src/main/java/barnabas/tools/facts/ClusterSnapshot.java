@@ -44,10 +44,6 @@ public record ClusterSnapshot(
   }
 
   private static ClusterSnapshot of(BlockingAdmin admin, QuorumSnapshot quorum, boolean current) {
-    DescribeClusterResponse cluster =
-        admin.ask((one, reply) -> new ClusterAdmin(one).brokers(reply));
-    var brokers = new TreeMap<Integer, DescribeClusterBroker>();
-    cluster.brokers().forEach(broker -> brokers.put(broker.brokerId(), broker));
     Assignments assignments =
         admin.ask((one, reply) -> new ReassignmentAdmin(one).assignments(current, reply));
     Topology topology = assignments.topology();
@@ -71,10 +67,23 @@ public record ClusterSnapshot(
                 move));
       }
     }
+    return of(admin, quorum, partitions);
+  }
+
+  /// For a caller that knows the partitions already.
+  public static ClusterSnapshot of(
+      BlockingAdmin admin, QuorumSnapshot quorum, List<Partition> partitions) {
+    DescribeClusterResponse cluster =
+        admin.ask((one, reply) -> new ClusterAdmin(one).brokers(reply));
+    var brokers = new TreeMap<Integer, DescribeClusterBroker>();
+    cluster.brokers().forEach(broker -> brokers.put(broker.brokerId(), broker));
+    List<Integer> live =
+        brokers.values().stream()
+            .filter(one -> !one.isFenced())
+            .map(DescribeClusterBroker::brokerId)
+            .toList();
     SortedSet<Integer> silent =
-        admin.probe(
-            (one, reply) ->
-                new ClusterAdmin(one).silent(topology.brokers().keySet(), ANSWER_MS_MAX, reply));
+        admin.probe((one, reply) -> new ClusterAdmin(one).silent(live, ANSWER_MS_MAX, reply));
     return new ClusterSnapshot(cluster.clusterId(), quorum, brokers, silent, partitions);
   }
 

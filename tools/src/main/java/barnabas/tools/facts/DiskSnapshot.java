@@ -49,6 +49,20 @@ public final class DiskSnapshot {
     return of(answers);
   }
 
+  /// With the sizes of only the partitions that are moving, which costs the brokers little.
+  public static DiskSnapshot ofMoves(BlockingAdmin admin, ClusterSnapshot cluster) {
+    List<Integer> up =
+        cluster.brokers().keySet().stream().filter(id -> cluster.state(id) == State.UP).toList();
+    List<TopicPartition> moving =
+        cluster.partitions(one -> one.move() != null).stream()
+            .map(ClusterSnapshot.Partition::name)
+            .toList();
+    SortedMap<Integer, DescribeLogDirsResponse> answers =
+        admin.probe(
+            (one, reply) -> new ClusterAdmin(one).logDirs(up, moving, ANSWER_MS_MAX, reply));
+    return of(answers);
+  }
+
   public static DiskSnapshot of(SortedMap<Integer, DescribeLogDirsResponse> answers) {
     var facts = new DiskSnapshot();
     facts.answered.addAll(answers.keySet());

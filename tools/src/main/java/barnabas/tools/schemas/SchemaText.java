@@ -25,7 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Reads the text of schema files, and formats schemas for people.
-final class SchemaText {
+public final class SchemaText {
   /// Keeps the digits of numbers.
   static final ObjectMapper JSON =
       JsonMapper.builder()
@@ -78,7 +78,7 @@ final class SchemaText {
   }
 
   /// A schema on several lines. Text that is not strict JSON stays as it is.
-  static String readable(String type, String text) {
+  public static String readable(String type, String text) {
     if (type.equals(SchemaType.PROTOBUF.name())) {
       return text.stripTrailing();
     }

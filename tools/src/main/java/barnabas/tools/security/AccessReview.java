@@ -14,10 +14,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// Evaluates permissions with the broker's own authorization logic. Has no side effects.
-record AccessReview(AccessPolicy policy, Acls acls) {
+public record AccessReview(AccessPolicy policy, Acls acls) {
 
   /// @param host an address; a subnet stands for its first address, `*` for one that no ACL names
-  Access decide(String principal, String host, Operation operation, Resource resource) {
+  public Access decide(String principal, String host, Operation operation, Resource resource) {
     String address = host.replaceFirst("/.*", "");
     if (operation == Operation.CREATE && resource.type() == ResourceType.TOPIC) {
       // CREATE on the cluster allows creating any topic (KIP-277).
@@ -30,7 +30,7 @@ record AccessReview(AccessPolicy policy, Acls acls) {
   }
 
   /// The hosts for which a principal's permissions on a resource may differ, `*` first.
-  SortedSet<String> hosts(String principal, Resource resource) {
+  public SortedSet<String> hosts(String principal, Resource resource) {
     return hosts(principal, concerning(resource));
   }
 

@@ -23,11 +23,11 @@ import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and changes a running cluster's ACLs, and reads its authorizer settings.
-record ClusterAcls(BlockingAdmin admin) {
+public record ClusterAcls(BlockingAdmin admin) {
 
   private static final int ACLS_PER_REQUEST = 500;
 
-  SortedSet<Acl> all() {
+  public SortedSet<Acl> all() {
     var all = new TreeSet<Acl>();
     admin
         .<List<AclCreation>>ask((one, reply) -> new AclAdmin(one).list(reply))
@@ -35,13 +35,13 @@ record ClusterAcls(BlockingAdmin admin) {
     return all;
   }
 
-  void add(Collection<Acl> acls) {
+  public void add(Collection<Acl> acls) {
     for (List<AclCreation> some : requests(acls)) {
       admin.<AclCreationResult>change((one, reply) -> new AclAdmin(one).create(some, reply));
     }
   }
 
-  void remove(Collection<Acl> acls) {
+  public void remove(Collection<Acl> acls) {
     for (List<AclCreation> some : requests(acls)) {
       admin.<DeleteAclsFilterResult>change((one, reply) -> new AclAdmin(one).delete(some, reply));
     }

@@ -7,7 +7,6 @@ import barnabas.auth.Secret;
 import barnabas.client.UserAdmin;
 import barnabas.client.UserAdmin.Credential;
 import barnabas.security.pki.KeyFiles;
-import barnabas.sockets.HostRandomness;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ClientProperties;
 import barnabas.tools.connection.ConnectionOptions;
@@ -17,7 +16,6 @@ import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine.Command;
@@ -44,7 +42,7 @@ public record UsersCommand(Terminal terminal) {
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     try (var admin = new BlockingAdmin(here)) {
       var table = new Table("USER", "MECHANISM", "ITERATIONS");
-      credentials(admin)
+      ClusterUsers.credentials(admin)
           .forEach(one -> table.add(one.user(), one.scram().mechanism(), one.iterations()));
       table.print(terminal.out(), json, "there are no users");
     }
@@ -61,12 +59,10 @@ public record UsersCommand(Terminal terminal) {
       @Mixin NewPassword password,
       @Parameters(paramLabel = "NAME", description = "The user.") String user)
       throws IOException {
-    if (user.isBlank() || user.equals("*") || user.startsWith(OperationOptions.USER)) {
-      throw ToolFailure.usage("'" + user + "' is not a valid user name; give one such as alice");
-    }
+    ClusterUsers.requireValidName(user);
     password.check(here, user);
     try (var admin = new BlockingAdmin(here)) {
-      if (credentials(admin).stream().anyMatch(one -> one.user().equals(user))) {
+      if (ClusterUsers.credentials(admin).stream().anyMatch(one -> one.user().equals(user))) {
         throw new ToolFailure(
             user + " already exists; './barnabas users password' changes a password");
       }
@@ -85,7 +81,7 @@ public record UsersCommand(Terminal terminal) {
       throws IOException {
     password.check(here, user);
     try (var admin = new BlockingAdmin(here)) {
-      existing(admin, user);
+      ClusterUsers.existing(admin, user);
       assignPassword(admin, here.given(), user, password);
       printOutcome(password, "changed the password of " + user);
     }
@@ -105,7 +101,7 @@ public record UsersCommand(Terminal terminal) {
         throw new ToolFailure(
             "you are " + user + ", and would lock yourself out; --force removes the user anyway");
       }
-      for (Credential credential : existing(admin, user)) {
+      for (Credential credential : ClusterUsers.existing(admin, user)) {
         admin.<Credential>change((one, reply) -> new UserAdmin(one).delete(credential, reply));
       }
       terminal.println("removed " + user);
@@ -124,13 +120,13 @@ public record UsersCommand(Terminal terminal) {
       if (options.generate) {
         print(password);
       }
-      set(admin, user, password, options.iterations);
+      ClusterUsers.set(admin, user, password, options.iterations);
       return;
     }
     Scram scram = Objects.requireNonNullElse(admin.scram(), Scram.SHA_512);
     Path next = KeyFiles.writeSuccessor(config, ClientProperties.of(own, scram, user, password));
     try {
-      set(admin, user, password, options.iterations);
+      ClusterUsers.set(admin, user, password, options.iterations);
     } catch (ToolFailure failure) {
       throw new ToolFailure(failure.getMessage() + "; the new password is left in " + next);
     }
@@ -147,29 +143,5 @@ public record UsersCommand(Terminal terminal) {
   /// Uses standard error if standard output carries a generated password.
   private void printOutcome(NewPassword options, String outcome) {
     (options.generate && options.config == null ? terminal.err() : terminal.out()).println(outcome);
-  }
-
-  /// A request may name a user only once.
-  private static void set(BlockingAdmin admin, String user, Secret password, int iterations) {
-    for (Scram scram : Scram.values()) {
-      byte[] salt = Scram.salt(new HostRandomness());
-      byte[] salted = scram.saltedPassword(password, salt, iterations);
-      var credential = new Credential(user, scram, iterations);
-      admin.<Credential>change(
-          (one, reply) -> new UserAdmin(one).set(credential, salt, salted, reply));
-    }
-  }
-
-  private static List<Credential> existing(BlockingAdmin admin, String user) {
-    List<Credential> own =
-        credentials(admin).stream().filter(one -> one.user().equals(user)).toList();
-    if (own.isEmpty()) {
-      throw new ToolFailure("there is no user " + user + "; './barnabas users list' shows them");
-    }
-    return own;
-  }
-
-  private static List<Credential> credentials(BlockingAdmin admin) {
-    return admin.ask((one, reply) -> new UserAdmin(one).list(reply));
   }
 }
