@@ -53,6 +53,7 @@
     <module>sdk/testkit</module>
     <module>sdk/testkit-schemas</module>
     <module>tools</module>
+    <module>console</module>
     <module>workshop/releases</module>
     <module>workshop/rules</module>
     <module>workshop/fuzz</module>
@@ -137,6 +138,7 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>sql-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>

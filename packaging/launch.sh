@@ -186,6 +186,7 @@ Barnabas: an event streaming platform that speaks the Apache Kafka protocol.
 
   $command start [--check] [--port PORT] [server.properties] [--override key=value]...
                                     run a broker, by default on 127.0.0.1:9092, or check its settings
+$(usage_of demo 'run a temporary broker with sample traffic, to look at the console')
 $(usage_of 'start --nodes 3' 'run a cluster on this machine, for trying out')
   $command topics|produce|consume|groups|transactions|configs|quotas|cluster ...
                                     work with a broker (each has --help with examples)
@@ -251,6 +252,7 @@ add_security_options() {
 
 # Replaces this process with the JVM that runs the command.
 launch() {
+  [ "$*" != 'help demo' ] || set -- demo --help
   local flags=(-Dbarnabas.command="$command") screens='' stream release launcher=$0 memory_mib
   [ -r "$lib/release" ] && read -r release <"$lib/release" && flags+=(-Dbarnabas.release="$release")
   [ -e "$lib/broker.aot" ] && flags+=(-XX:AOTCache="$lib/broker.aot" -XX:AOTMode=auto)
@@ -261,7 +263,9 @@ launch() {
   for stream in 0 1 2; do [ -t $stream ] && screens+=$stream; done
   flags+=(-Dbarnabas.screens="$screens")
   add_security_options
-  if [ "$1" = start ]; then
+  if [[ $1 =~ ^(start|demo)$ ]]; then
+    local main=barnabas.host.Main
+    [ "$1" = start ] || main=barnabas.console.demo.Demo
     shift
     # A node restarts itself by this path. Its symbolic links stay unresolved: an upgrade may point one elsewhere.
     [[ $launcher = /* ]] || launcher=$PWD/${launcher#./}
@@ -273,7 +277,7 @@ launch() {
     # Kafka's users set the heap by the first of these variables.
     add_sizes "${KAFKA_HEAP_OPTS:-} ${BARNABAS_OPTS:-}"
     add_options "${KAFKA_HEAP_OPTS:-}" "${BARNABAS_OPTS:-}"
-    exec "$java" "${flags[@]}" -cp "$(class_path)" barnabas.host.Main "$@"
+    exec "$java" "${flags[@]}" -cp "$(class_path)" "$main" "$@"
   fi
   flags+=("${common_flags[@]}")
   # Tools are quicker without the optimizing compiler, unless they may move records over TLS.

@@ -58,6 +58,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>console</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>

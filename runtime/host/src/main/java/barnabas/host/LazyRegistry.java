@@ -11,6 +11,7 @@ import barnabas.host.os.HostNames;
 import barnabas.record.BatchVerdict;
 import barnabas.record.RecordBatch;
 import barnabas.replica.model.SchemaValidator;
+import barnabas.schemas.server.ConsoleSettings;
 import barnabas.schemas.server.EmbeddedRegistry;
 import barnabas.security.ServerSecurity;
 import barnabas.security.http.HttpRules;
@@ -26,6 +27,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -52,6 +54,7 @@ public final class LazyRegistry implements SchemaValidator {
   private volatile @Nullable Bound bound;
   private volatile String reason = "it was not started";
   private volatile @Nullable EmbeddedRegistry registry;
+  private volatile String consoleMode = "off";
   private boolean closed;
 
   /// @param selector waits for the first connection
@@ -88,6 +91,7 @@ public final class LazyRegistry implements SchemaValidator {
       reason = closed ? "the broker is stopping" : LISTENER + " is off, or the node is no broker";
       return;
     }
+    consoleMode = keys.text("console.mode").toLowerCase(Locale.ROOT);
     try {
       bound = bind(keys.listener(LISTENER, NAME, usualSetting(keys)), earlierPort);
     } catch (IOException e) {
@@ -108,6 +112,12 @@ public final class LazyRegistry implements SchemaValidator {
   public @Nullable String url() {
     Bound now = bound;
     return now == null ? null : now.url();
+  }
+
+  /// The address of the web console; null if there is none.
+  @Nullable String consoleUrl() {
+    String url = url();
+    return url != null && hasConsole() ? url + "/console/" : null;
   }
 
   /// Why it has no URL.
@@ -210,7 +220,18 @@ public final class LazyRegistry implements SchemaValidator {
             listener.tls(),
             security == null
                 ? null
-                : new HttpAccess(Objects.requireNonNull(node), NAME, security.sessions()));
+                : new HttpAccess(Objects.requireNonNull(node), NAME, security.sessions()),
+            hasConsole()
+                ? new ConsoleSettings(
+                    Objects.requireNonNull(node),
+                    consoleMode.equals("read-only"),
+                    Release.RUNNING.name())
+                : null);
+  }
+
+  private boolean hasConsole() {
+    return !consoleMode.equals("off")
+        && LazyRegistry.class.getResource("/barnabas/console/WebConsole.class") != null;
   }
 
   private synchronized SchemaValidator validatorOrRefusal() {

@@ -150,6 +150,10 @@ final class LocalCluster {
     out.println("\n  clients     bootstrap.servers=" + plan.nodes().bootstrapServers());
     List<String> registries =
         processes.stream().map(LocalClusterProcess::registryUrl).filter(Objects::nonNull).toList();
+    String console = processes.getFirst().consoleUrl();
+    if (console != null) {
+      out.println(Main.CONSOLE_AT + console);
+    }
     if (!registries.isEmpty()) {
       out.println(Main.SCHEMAS_AT + String.join(",", registries));
     }

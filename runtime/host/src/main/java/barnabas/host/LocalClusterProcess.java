@@ -32,6 +32,7 @@ final class LocalClusterProcess {
   private final Process process;
   private final CompletableFuture<Boolean> serving = new CompletableFuture<>();
   private volatile @Nullable String registryUrl;
+  private volatile @Nullable String consoleUrl;
 
   LocalClusterProcess(int nodeId, Path settings, Path log) throws IOException {
     this.nodeId = nodeId;
@@ -77,6 +78,8 @@ final class LocalClusterProcess {
   private void heard(String line) {
     if (line.startsWith(Main.SCHEMAS_AT)) {
       registryUrl = line.substring(Main.SCHEMAS_AT.length());
+    } else if (line.startsWith(Main.CONSOLE_AT)) {
+      consoleUrl = line.substring(Main.CONSOLE_AT.length());
     } else if (line.startsWith(Main.STOP)) {
       serving.complete(true);
     }
@@ -85,6 +88,11 @@ final class LocalClusterProcess {
   /// Null if it serves no schema registry.
   @Nullable String registryUrl() {
     return registryUrl;
+  }
+
+  /// Null if it serves no console.
+  @Nullable String consoleUrl() {
+    return consoleUrl;
   }
 
   int nodeId() {

@@ -49,6 +49,7 @@ public final class Main {
   /// The start of the announcement's line with the schema registry's URL, and of its last line.
   static final String SCHEMAS_AT = "  schemas     at ";
 
+  static final String CONSOLE_AT = "  console     at ";
   static final String STOP = "  stop        ";
 
   private static final int BUG_EXIT_CODE = 70;
@@ -233,6 +234,7 @@ public final class Main {
             + String.join(", ", settings.directories().stream().map(Object::toString).toList())
             + "\n  uses up to  "
             + Sizes.of(settings).description()
+            + urlLine(CONSOLE_AT, server.consoleUrl())
             + urlLine(SCHEMAS_AT, server.schemaRegistryUrl())
             + urlLine("  metrics     at ", server.metricsPage())
             + (membership.cluster().broker()

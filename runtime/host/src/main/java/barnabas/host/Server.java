@@ -329,6 +329,11 @@ public final class Server {
     return registry.url();
   }
 
+  /// The URL of its web console; null if it serves none.
+  public @Nullable String consoleUrl() {
+    return registry.consoleUrl();
+  }
+
   /// Stops it cleanly.
   ///
   /// @return whether all stored data was made durable and marked as complete

@@ -8,6 +8,7 @@ import barnabas.broker.HttpAccess.Verdict;
 import barnabas.schemas.store.RegistryError;
 import barnabas.schemas.store.RegistryRefusal;
 import barnabas.security.http.HttpRules;
+import barnabas.security.tls.CertificateNames;
 import barnabas.world.Certificate;
 import barnabas.world.Network.Address;
 import com.github.benmanes.caffeine.cache.Cache;
@@ -19,6 +20,9 @@ import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import javax.net.ssl.SSLSession;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /// Authenticates requests as users of the broker, by password, bearer token or certificate.
@@ -48,15 +52,27 @@ public final class Authenticator {
     this.access = access;
   }
 
-  /// @param authorization the header, if any
-  /// @param certificate the client's, if TLS has verified one
-  Caller caller(Address from, @Nullable String authorization, @Nullable Certificate certificate) {
+  /// The sender of a request, without authentication.
+  public static Address sender(Request request) {
+    return new Address(
+        Request.getRemoteAddr(request).replaceAll("[\\[\\]]", ""), Request.getRemotePort(request));
+  }
+
+  /// @param authorization the header, if any; else the client's certificate counts
+  /// @param audited whether a success is audited
+  /// @throws RegistryRefusal if the credentials are wrong, or can't be checked now
+  public Caller caller(Request request, @Nullable String authorization, boolean audited) {
+    Address from = sender(request);
+    EndPoint.SslSessionData tls =
+        request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
+    SSLSession session = tls == null ? null : tls.sslSession();
+    Certificate certificate = session == null ? null : CertificateNames.ofPeer(session);
     var credentials =
         new Credentials(
             from.host(), authorization == null ? "" : digest(authorization), certificate);
     String principal = principals.getIfPresent(credentials);
     if (principal == null) {
-      principal = login(from, authorization, certificate);
+      principal = login(from, authorization, certificate, audited);
       principals.put(credentials, principal);
     }
     var snapshot = new CompletableFuture<@Nullable Permissions>();
@@ -70,13 +86,16 @@ public final class Authenticator {
   }
 
   private String login(
-      Address from, @Nullable String authorization, @Nullable Certificate certificate) {
+      Address from,
+      @Nullable String authorization,
+      @Nullable Certificate certificate,
+      boolean audited) {
     var result = new CompletableFuture<Login>();
     BiConsumer<Verdict, String> done = (verdict, name) -> result.complete(new Login(verdict, name));
     if (authorization != null) {
-      access.login(from, HttpRules.plainMessage(authorization), true, done);
+      access.login(from, HttpRules.plainMessage(authorization), audited, done);
     } else if (certificate != null) {
-      access.loginByCertificate(from, certificate, true, done);
+      access.loginByCertificate(from, certificate, audited, done);
     } else {
       done.accept(Verdict.UNKNOWN, "");
     }

@@ -24,12 +24,12 @@ import org.slf4j.LoggerFactory;
 /// apply ([SubjectNames#aclTopic]).
 ///
 /// @param access null without authentication
-record Caller(
+public record Caller(
     Address from, String principal, Permissions permissions, @Nullable HttpAccess access) {
   private static final Logger LOG = LoggerFactory.getLogger(Caller.class);
   private static final String API = "SchemaRegistry";
 
-  static Caller anonymous(Address from) {
+  public static Caller anonymous(Address from) {
     return new Caller(from, "User:ANONYMOUS", (_, _) -> true, null);
   }
 

@@ -4,31 +4,32 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.Limits;
+import barnabas.schemas.format.ParsedSchema;
+import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.store.Json;
 import barnabas.schemas.store.RegistryError;
 import barnabas.schemas.store.RegistryRefusal;
 import barnabas.security.http.HttpRules;
-import barnabas.security.tls.CertificateNames;
 import barnabas.world.Meter;
-import barnabas.world.Network.Address;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLSession;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
-import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -116,6 +117,51 @@ public final class RestHandler extends Handler.Abstract {
     return true;
   }
 
+  /// Calls a route from within the process, with the limits of a request.
+  ///
+  /// @param body null for none
+  /// @throws RegistryRefusal as for a request
+  public JsonNode call(
+      Caller caller,
+      String method,
+      List<String> path,
+      Map<String, String> query,
+      @Nullable ObjectNode body)
+      throws InterruptedException {
+    var fields = new Fields(true);
+    query.forEach(fields::add);
+    try {
+      Object result = apply(routes.match(method, path), caller, fields, body);
+      return Json.parse(Json.bytes(Map.of("result", result))).path("result");
+    } catch (InvalidSchemaException e) {
+      throw RegistryError.INVALID_SCHEMA.refusal(
+          "Invalid schema: %s", String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// The schema with an id, as `GET /schemas/ids/ID?subject=SUBJECT` finds it.
+  ///
+  /// @throws RegistryRefusal if there is none, or the caller may not read it
+  public ParsedSchema schema(Caller caller, SchemaId id, String subject) {
+    return routes.schemas().parsed(caller, id, subject);
+  }
+
+  private Object apply(Routes.Match match, Caller caller, Fields query, @Nullable ObjectNode body)
+      throws InterruptedException {
+    int permits = body == null ? 0 : 1;
+    acquire(parsing, permits);
+    try {
+      ObjectNode json = body == null ? Json.object() : body;
+      return match
+          .action()
+          .apply(new Call(caller, match.context(), match.variables(), query, json));
+    } finally {
+      parsing.release(permits);
+    }
+  }
+
   private Object call(Request request) throws IOException, InterruptedException {
     HttpRules.Headers headers = request.getHeaders()::get;
     if (HttpRules.isCrossSitePost(
@@ -156,20 +202,9 @@ public final class RestHandler extends Handler.Abstract {
   }
 
   private Caller caller(Request request) {
-    var from =
-        new Address(
-            Request.getRemoteAddr(request).replaceAll("[\\[\\]]", ""),
-            Request.getRemotePort(request));
-    if (authenticator == null) {
-      return Caller.anonymous(from);
-    }
-    EndPoint.SslSessionData tls =
-        request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
-    SSLSession session = tls == null ? null : tls.sslSession();
-    return authenticator.caller(
-        from,
-        request.getHeaders().get(HttpHeader.AUTHORIZATION),
-        session == null ? null : CertificateNames.ofPeer(session));
+    return authenticator == null
+        ? Caller.anonymous(Authenticator.sender(request))
+        : authenticator.caller(request, request.getHeaders().get(HttpHeader.AUTHORIZATION), true);
   }
 
   /// Takes a permit of [#bodyBytes] for each byte as it arrives, so that a slow client holds only
@@ -241,7 +276,7 @@ public final class RestHandler extends Handler.Abstract {
   }
 
   /// A subject may contain an escaped slash, so the path is split first.
-  private static List<String> segments(String rawPath) {
+  public static List<String> segments(String rawPath) {
     return Stream.of(rawPath.split("/"))
         .filter(segment -> !segment.isEmpty())
         .map(segment -> URLDecoder.decode(segment.replace("+", "%2B"), UTF_8))

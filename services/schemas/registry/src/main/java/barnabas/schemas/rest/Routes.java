@@ -18,6 +18,7 @@ public final class Routes {
 
   private static final String VARIABLE = "{}";
 
+  private final SchemaRoutes schemas;
   private final List<Route> routes = new ArrayList<>();
 
   /// A result that is sent as it is, and not as a JSON string.
@@ -47,7 +48,7 @@ public final class Routes {
   }
 
   public Routes(SchemaStore store, ParsedSchemas parsed) {
-    var schemas = new SchemaRoutes(store, parsed);
+    schemas = new SchemaRoutes(store, parsed);
     add("GET schemas/ids/{}", schemas::byId);
     add("GET schemas/ids/{}/schema", schemas::textById);
     add("GET schemas/ids/{}/subjects", schemas::subjectsById);
@@ -84,6 +85,10 @@ public final class Routes {
     add("DELETE contexts/{}", settings::deleteContext);
     routes.add(new Route("GET", List.of(), _ -> Json.object()));
     routes.add(new Route("POST", List.of(), _ -> Json.object()));
+  }
+
+  SchemaRoutes schemas() {
+    return schemas;
   }
 
   /// @param segments of the path, decoded

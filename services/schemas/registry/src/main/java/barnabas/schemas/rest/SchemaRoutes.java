@@ -2,6 +2,8 @@ package barnabas.schemas.rest;
 
 import barnabas.metadata.acl.Operation;
 import barnabas.schemas.avro.AvroSchema;
+import barnabas.schemas.format.ParsedSchema;
+import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.format.SchemaType;
 import barnabas.schemas.protobuf.ProtobufSchema;
 import barnabas.schemas.registry.Lookup;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.eclipse.jetty.util.Fields;
 
 /// The routes below `/schemas`. An id that this node knows is answered without asking another.
 record SchemaRoutes(SchemaStore store, ParsedSchemas schemas) {
@@ -45,6 +48,22 @@ record SchemaRoutes(SchemaStore store, ParsedSchemas schemas) {
       json.put("maxId", store.latest().lastId(found.version.subject().context()));
     }
     return json;
+  }
+
+  ParsedSchema parsed(Caller caller, SchemaId id, String subject) {
+    var query = new Fields(true);
+    query.add("subject", subject);
+    String text =
+        switch (id) {
+          case SchemaId.Numeric numeric -> Integer.toString(numeric.id());
+          case SchemaId.Guid guid -> guid.guid().toString();
+        };
+    var call = new Call(caller, Subject.DEFAULT_CONTEXT, List.of(text), query, Json.object());
+    Found found =
+        find(
+            call,
+            state -> id instanceof SchemaId.Guid ? withGuid(call, state) : withId(call, state));
+    return schemas.of(found.version, found.state);
   }
 
   Object textById(Call call) {

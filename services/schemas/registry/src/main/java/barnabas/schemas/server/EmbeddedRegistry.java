@@ -42,16 +42,25 @@ public final class EmbeddedRegistry implements AutoCloseable {
   /// Serves the REST API.
   ///
   /// @param access null without authentication
+  /// @param console null if it is off
   public void serve(
       ServerSocketChannel socket,
       HttpRules rules,
       @Nullable TlsContext tls,
-      @Nullable HttpAccess access)
+      @Nullable HttpAccess access,
+      @Nullable ConsoleSettings console)
       throws IOException {
     Authenticator authenticator = access == null ? null : new Authenticator(access);
+    var rest = new RestHandler(new Routes(store, schemas), rules, authenticator, meter);
     server =
         RestServer.start(
-            socket, tls, new RestHandler(new Routes(store, schemas), rules, authenticator, meter));
+            socket,
+            tls,
+            rest,
+            console == null
+                ? null
+                : new LazyConsole(
+                    new ConsoleProvider.Context(console, rules, authenticator, tls, rest)));
   }
 
   public SchemaValidator validator() {

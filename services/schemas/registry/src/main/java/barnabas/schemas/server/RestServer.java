@@ -30,7 +30,11 @@ record RestServer(Server server) implements AutoCloseable {
 
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
-  static RestServer start(ServerSocketChannel socket, @Nullable TlsContext tls, RestHandler handler)
+  static RestServer start(
+      ServerSocketChannel socket,
+      @Nullable TlsContext tls,
+      RestHandler handler,
+      @Nullable LazyConsole console)
       throws IOException {
     var threads = new QueuedThreadPool(PLATFORM_THREADS_MAX, 2);
     threads.setName("schema-registry");
@@ -43,7 +47,7 @@ record RestServer(Server server) implements AutoCloseable {
     connector.open(socket);
     server.addConnector(connector);
     server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
-    server.setHandler(handler);
+    server.setHandler(console == null ? handler : console);
     server.setErrorHandler(handler::handleError);
     LifeCycle.start(server);
     return new RestServer(server);

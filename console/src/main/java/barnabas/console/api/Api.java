@@ -1,0 +1,116 @@
+package barnabas.console.api;
+
+import barnabas.console.http.Call;
+import barnabas.console.http.OpenApi;
+import barnabas.console.http.Route.None;
+import barnabas.console.http.Routes;
+import barnabas.console.user.ApiError;
+import barnabas.console.user.Logins;
+import barnabas.console.user.User;
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.schemas.server.ConsoleProvider;
+import barnabas.schemas.server.ConsoleSettings;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Builds the table of all routes, and has those of the session.
+public final class Api {
+  /// What the front end needs to begin.
+  ///
+  /// @param principal null until the sender has logged in; all details are then null too
+  public record Session(
+      boolean loginRequired,
+      boolean readOnly,
+      @Nullable String principal,
+      @Nullable SessionDetails details) {}
+
+  /// The node that answers, and what the user may do with the cluster.
+  public record SessionDetails(
+      String release,
+      String clusterId,
+      int nodeId,
+      boolean hasAcls,
+      List<Operation> clusterPermissions) {}
+
+  /// A user's credentials.
+  ///
+  /// @param name empty if the password is an OAuth token
+  public record Login(String name, String password) {}
+
+  /// A session's token, to be sent as `Authorization: Session TOKEN`.
+  public record SessionToken(String token) {}
+
+  private Api() {}
+
+  public static Routes routes(
+      ConsoleProvider.Context context, Logins logins, ServiceClient services) {
+    var routes = new Routes();
+    ConsoleSettings settings = context.settings();
+    routes.open(
+        "GET session",
+        "Tells who the sender is, if anybody.",
+        None.class,
+        Session.class,
+        (call, _) -> session(call, logins, settings));
+    routes.open(
+        "POST session",
+        "Logs a browser in. Scripts can send their credentials with each request.",
+        Login.class,
+        SessionToken.class,
+        (call, login) ->
+            new SessionToken(logins.logIn(call.request(), login.name, login.password)));
+    routes.open(
+        "DELETE session",
+        "Logs out.",
+        None.class,
+        None.class,
+        (call, none) -> {
+          logins.logOut(call.request());
+          return none;
+        });
+    routes.open(
+        "GET openapi.json",
+        "Describes this API.",
+        None.class,
+        JsonNode.class,
+        (_, _) -> OpenApi.of(routes));
+    new OverviewRoutes().addTo(routes);
+    TopicRoutes.addTo(routes);
+    new RecordRoutes(context.registry()).addTo(routes);
+    GroupRoutes.addTo(routes);
+    TransactionRoutes.addTo(routes);
+    SecurityRoutes.addTo(routes);
+    new SchemaRoutes(context.registry()).addTo(routes);
+    new SqlRoutes(services, settings.readOnly()).addTo(routes);
+    new ConnectRoutes(services).addTo(routes);
+    return routes;
+  }
+
+  private static Session session(Call call, Logins logins, ConsoleSettings settings) {
+    User user;
+    try {
+      user = call.user();
+    } catch (ApiError e) {
+      if (e.status() != 401) {
+        throw e;
+      }
+      return new Session(true, settings.readOnly(), null, null);
+    }
+    var details =
+        new SessionDetails(
+            settings.release(),
+            user.image().clusterId(),
+            user.clients().nodeId(),
+            AccessPolicy.of(user.clients().configs().fixed()) != null,
+            permissions(user, Resource.CLUSTER));
+    return new Session(
+        logins.isRequired(), settings.readOnly(), user.caller().principal(), details);
+  }
+
+  static List<Operation> permissions(User user, Resource resource) {
+    return resource.type().operations().stream().filter(each -> user.may(each, resource)).toList();
+  }
+}

@@ -1,0 +1,233 @@
+package barnabas.console.api;
+
+import barnabas.client.NodeAdmin;
+import barnabas.console.http.Call;
+import barnabas.console.http.Route.Confirmation;
+import barnabas.console.http.Routes;
+import barnabas.console.user.ApiError;
+import barnabas.console.user.User;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.wire.DescribeNodeResponse.ConnectWorker;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The routes for connectors, which forward to this node's worker. The worker sees the broker's
+/// address, so the permissions are checked here too.
+record ConnectRoutes(ServiceClient services) {
+  /// @param state of the worker: `running`, `starting`, `installing`, `failed`, `idle` without
+  ///   plugins, or `disabled`
+  record Connectors(String state, String reason, List<ConnectorRow> connectors) {}
+
+  /// @param error the stack trace of a failure
+  record ConnectorRow(
+      String name,
+      String type,
+      String state,
+      String worker,
+      @Nullable String error,
+      List<TaskRow> tasks,
+      Map<String, String> settings) {}
+
+  record TaskRow(int id, String state, String worker, @Nullable String error) {}
+
+  record Plugins(List<Plugin> plugins) {}
+
+  record Plugin(String className, String type, String version) {}
+
+  /// They include `connector.class`.
+  record ConnectorSettings(Map<String, String> settings) {}
+
+  record ConnectorForm(List<FormField> fields) {}
+
+  /// A setting's definition, and the errors of its given value.
+  record FormField(
+      String name,
+      String label,
+      String type,
+      String group,
+      String importance,
+      boolean required,
+      boolean visible,
+      @Nullable String defaultValue,
+      String documentation,
+      List<String> choices,
+      List<String> errors) {}
+
+  record ConnectorAction(Kind action) {}
+
+  enum Kind {
+    PAUSE,
+    RESUME,
+    /// With all its tasks.
+    RESTART
+  }
+
+  void addTo(Routes routes) {
+    routes.reads(
+        "GET connectors",
+        "Lists the connectors with their tasks and errors.",
+        Connectors.class,
+        this::list);
+    routes.changes(
+        "PUT connectors/{connector}",
+        "Creates or changes a connector.",
+        ConnectorSettings.class,
+        (call, given) -> change(call, "PUT", connector(call) + "/config", given.settings));
+    routes.changes(
+        "POST connectors/{connector}/actions",
+        "Pauses, resumes or restarts a connector.",
+        ConnectorAction.class,
+        this::act);
+    routes.changes(
+        "DELETE connectors/{connector}",
+        "Deletes a connector.",
+        Confirmation.class,
+        (call, confirmation) ->
+            change(
+                call,
+                "DELETE",
+                "/connectors/"
+                    + ServiceClient.segment(call.confirmed("connector", confirmation.confirm())),
+                null));
+    routes.reads(
+        "GET connector-plugins",
+        "Lists the installed connector classes.",
+        Plugins.class,
+        this::plugins);
+    routes.changes(
+        "POST connector-plugins/validate",
+        "Describes a connector's settings, and checks the given values.",
+        ConnectorSettings.class,
+        ConnectorForm.class,
+        this::validate);
+  }
+
+  private Connectors list(Call call) throws IOException, InterruptedException {
+    ConnectWorker worker = worker(call.user());
+    List<ConnectorRow> rows = new ArrayList<>();
+    if (worker.state().equals("running")) {
+      services
+          .call(call.user(), "GET", worker.url() + "/connectors?expand=status&expand=info", null)
+          .forEach(each -> rows.add(row(each)));
+      rows.sort(Comparator.comparing(ConnectorRow::name));
+    }
+    return new Connectors(worker.state(), worker.reason(), rows);
+  }
+
+  private static ConnectorRow row(JsonNode json) {
+    JsonNode status = json.path("status");
+    JsonNode connector = status.path("connector");
+    Map<String, String> settings = new TreeMap<>();
+    json.path("info")
+        .path("config")
+        .forEachEntry((key, value) -> settings.put(key, value.asText()));
+    return new ConnectorRow(
+        status.path("name").asText(),
+        status.path("type").asText(),
+        connector.path("state").asText(),
+        connector.path("worker_id").asText(),
+        connector.path("trace").textValue(),
+        status
+            .path("tasks")
+            .valueStream()
+            .map(
+                task ->
+                    new TaskRow(
+                        task.path("id").asInt(),
+                        task.path("state").asText(),
+                        task.path("worker_id").asText(),
+                        task.path("trace").textValue()))
+            .toList(),
+        settings);
+  }
+
+  private Plugins plugins(Call call) throws IOException, InterruptedException {
+    return new Plugins(
+        services
+            .call(call.user(), "GET", url(call.user()) + "/connector-plugins", null)
+            .valueStream()
+            .map(
+                each ->
+                    new Plugin(
+                        each.path("class").asText(),
+                        each.path("type").asText(),
+                        each.path("version").asText()))
+            .toList());
+  }
+
+  private ConnectorForm validate(Call call, ConnectorSettings given)
+      throws IOException, InterruptedException {
+    String plugin = given.settings.get("connector.class");
+    if (plugin == null) {
+      throw ApiError.invalid("The setting connector.class is required.");
+    }
+    JsonNode result =
+        change(
+            call,
+            "PUT",
+            "/connector-plugins/" + ServiceClient.segment(plugin) + "/config/validate",
+            given.settings);
+    return new ConnectorForm(
+        result.path("configs").valueStream().map(ConnectRoutes::field).toList());
+  }
+
+  private static FormField field(JsonNode json) {
+    JsonNode definition = json.path("definition");
+    JsonNode value = json.path("value");
+    String name = definition.path("name").asText(value.path("name").asText());
+    return new FormField(
+        name,
+        definition.path("display_name").asText(name),
+        definition.path("type").asText("STRING"),
+        definition.path("group").asText(""),
+        definition.path("importance").asText("LOW"),
+        definition.path("required").asBoolean(),
+        value.path("visible").asBoolean(true),
+        definition.path("default_value").textValue(),
+        definition.path("documentation").asText(""),
+        value.path("recommended_values").valueStream().map(JsonNode::asText).toList(),
+        value.path("errors").valueStream().map(JsonNode::asText).toList());
+  }
+
+  private void act(Call call, ConnectorAction given) throws IOException, InterruptedException {
+    switch (given.action) {
+      case PAUSE -> change(call, "PUT", connector(call) + "/pause", null);
+      case RESUME -> change(call, "PUT", connector(call) + "/resume", null);
+      case RESTART -> change(call, "POST", connector(call) + "/restart?includeTasks=true", null);
+    }
+  }
+
+  private JsonNode change(Call call, String method, String path, @Nullable Object body)
+      throws IOException, InterruptedException {
+    call.user().require(Operation.ALTER_CONFIGS, Resource.CLUSTER);
+    return services.call(call.user(), method, url(call.user()) + path, body);
+  }
+
+  private static String connector(Call call) {
+    return "/connectors/" + ServiceClient.segment(call.path("connector"));
+  }
+
+  private static String url(User user) {
+    ConnectWorker worker = worker(user);
+    if (worker.url().isEmpty()) {
+      throw ApiError.unavailable(
+          ("Kafka Connect is " + worker.state() + ". " + worker.reason()).strip());
+    }
+    return worker.url();
+  }
+
+  private static ConnectWorker worker(User user) {
+    user.require(Operation.DESCRIBE_CONFIGS, Resource.CLUSTER);
+    ConnectWorker worker =
+        ServiceClient.describe(user, ServiceClient.brokers(user).getFirst(), NodeAdmin::describe)
+            .connectWorker();
+    return worker == null ? ConnectWorker.DEFAULT.withState("disabled") : worker;
+  }
+}

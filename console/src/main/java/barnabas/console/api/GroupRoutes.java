@@ -1,0 +1,125 @@
+package barnabas.console.api;
+
+import barnabas.client.CommittedOffset;
+import barnabas.client.TopicPartition;
+import barnabas.console.api.OffsetChange.OffsetMove;
+import barnabas.console.api.OffsetChange.OffsetPreview;
+import barnabas.console.http.Call;
+import barnabas.console.http.Route.Confirmation;
+import barnabas.console.http.Routes;
+import barnabas.console.user.ApiError;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.tools.admin.GroupDescription;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.Lookups;
+import barnabas.tools.facts.Activity;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The routes for consumer groups.
+final class GroupRoutes {
+  record Groups(List<Activity.GroupSummary> groups) {}
+
+  /// @param rebalances oldest first; they need DESCRIBE on the cluster
+  /// @param permissions what the user may do with it
+  record GroupDetails(
+      String id,
+      String state,
+      String assignor,
+      List<Member> members,
+      List<Rebalance> rebalances,
+      Activity.GroupActivity activity,
+      List<Operation> permissions) {}
+
+  record Member(
+      String id,
+      @Nullable String instanceId,
+      String clientId,
+      String host,
+      List<Assigned> partitions) {}
+
+  record Assigned(String topic, int partition) {}
+
+  record Rebalance(long atMs, int epoch, int members, String reason) {}
+
+  /// @param confirm the group's id; without it, nothing is changed
+  record Reset(List<OffsetChange> topics, @Nullable String confirm) {}
+
+  private GroupRoutes() {}
+
+  static void addTo(Routes routes) {
+    routes.reads(
+        "GET groups",
+        "Lists the groups with their lag.",
+        Groups.class,
+        call -> new Groups(call.user().activity().groups()));
+    routes.reads(
+        "GET groups/{group}",
+        "Describes a group.",
+        Period.class,
+        GroupDetails.class,
+        GroupRoutes::describe);
+    routes.changes(
+        "POST groups/{group}/reset",
+        "Previews or, with confirm, sets the offsets of a group without members.",
+        Reset.class,
+        OffsetPreview.class,
+        GroupRoutes::reset);
+    routes.changes(
+        "DELETE groups/{group}",
+        "Deletes a group without members, with its offsets.",
+        Confirmation.class,
+        GroupRoutes::delete);
+  }
+
+  private static GroupDetails describe(Call call, Period period) {
+    GroupDescription group = GroupDescription.existing(call.admin(), call.path("group"));
+    return new GroupDetails(
+        group.id(),
+        group.state(),
+        group.assignor(),
+        group.members().stream().map(GroupRoutes::member).toList(),
+        group.rebalances().stream()
+            .map(one -> new Rebalance(one.atMs(), one.epoch(), one.members(), one.words()))
+            .toList(),
+        call.user().activity().group(group.id(), period.sinceMs()),
+        Api.permissions(call.user(), Resource.group(group.id())));
+  }
+
+  private static Member member(GroupDescription.Member member) {
+    return new Member(
+        member.id(),
+        member.instance(),
+        member.client(),
+        member.host().replaceFirst("^/", ""),
+        member.parts().stream().map(one -> new Assigned(one.topic(), one.partition())).toList());
+  }
+
+  private static OffsetPreview reset(Call call, Reset reset) {
+    String group = call.path("group");
+    BlockingAdmin admin = call.admin();
+    if (reset.topics.isEmpty()) {
+      throw ApiError.invalid("Give at least one topic.");
+    }
+    SortedMap<TopicPartition, Long> before = Lookups.committedOffsets(admin, group);
+    List<OffsetMove> moves =
+        reset.topics.stream().flatMap(change -> change.resolve(admin, before).stream()).toList();
+    if (reset.confirm != null) {
+      call.confirmed("group", reset.confirm);
+      GroupDescription.of(admin, group).requireNoMembers();
+      Map<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
+      moves.forEach(move -> offsets.put(move.name(), CommittedOffset.of(move.after())));
+      admin.<String>change((one, reply) -> one.groups().commit(group, offsets, reply));
+    }
+    return new OffsetPreview(moves);
+  }
+
+  private static void delete(Call call, Confirmation confirmation) {
+    String group = call.confirmed("group", confirmation.confirm());
+    call.admin().<String>change((one, reply) -> one.groups().delete(group, reply));
+  }
+}

@@ -1,0 +1,233 @@
+package barnabas.console.api;
+
+import barnabas.client.ReassignmentAdmin.Reassignment;
+import barnabas.client.TopicPartition;
+import barnabas.console.http.Call;
+import barnabas.console.http.Routes;
+import barnabas.console.user.User;
+import barnabas.host.config.LauncherName;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
+import barnabas.tools.cluster.ClusterAdvice;
+import barnabas.tools.cluster.LayoutAdvice;
+import barnabas.tools.cluster.PeerAdvice;
+import barnabas.tools.facts.Activity;
+import barnabas.tools.facts.ClusterSnapshot;
+import barnabas.tools.facts.ClusterSnapshot.Partition;
+import barnabas.tools.facts.DiskSnapshot;
+import barnabas.tools.facts.Move;
+import barnabas.tools.facts.QuorumSnapshot;
+import barnabas.world.Network;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The routes for the cluster's health, and for reassignments. Thread-safe.
+final class OverviewRoutes {
+  private static final int LAGGING_GROUPS = 5;
+  private static final Duration SLOW_ADVICE_TIME = Duration.ofSeconds(30);
+  private static final int SLOW_ADVICE_MAX = 256;
+
+  /// Checking the brokers' connections and their balance is too costly for each refresh.
+  private final Cache<SlowAdviceKey, SlowAdvice> slowAdvice =
+      Caffeine.newBuilder()
+          .expireAfterWrite(SLOW_ADVICE_TIME)
+          .maximumSize(SLOW_ADVICE_MAX)
+          .executor(Runnable::run)
+          .build();
+
+  /// The cluster at a glance.
+  ///
+  /// @param controllerId null without a quorum
+  /// @param advice faults and what to do, most severe first
+  /// @param hints improvements, which are no faults
+  record Overview(
+      Health health,
+      @Nullable Integer controllerId,
+      List<String> advice,
+      List<String> hints,
+      List<NodeRow> nodes,
+      PartitionCounts partitions,
+      int topics,
+      int groups,
+      List<Activity.GroupSummary> laggingGroups,
+      List<Activity.ClusterSample> history) {}
+
+  enum Health {
+    HEALTHY,
+    DEGRADED,
+    UNAVAILABLE
+  }
+
+  /// @param activity null if it is not a broker, or does not answer
+  record NodeRow(
+      int id,
+      @Nullable String address,
+      @Nullable String rack,
+      ClusterSnapshot.State state,
+      boolean voter,
+      int leaders,
+      int replicas,
+      int inSync,
+      Activity.@Nullable NodeActivity activity) {}
+
+  record PartitionCounts(
+      int total, int underReplicated, int underMinIsr, int offline, int moving) {}
+
+  record Moves(List<MoveRow> moves) {}
+
+  record MoveRow(
+      String topic,
+      int partition,
+      List<Integer> from,
+      List<Integer> to,
+      long bytes,
+      long remainingBytes) {}
+
+  private record SlowAdviceKey(
+      String principal, String host, List<ClusterSnapshot.State> states, int moves) {}
+
+  private record SlowAdvice(List<String> faults, List<String> hints) {}
+
+  void addTo(Routes routes) {
+    routes.reads(
+        "GET overview",
+        "Shows the cluster's health, with advice.",
+        Period.class,
+        Overview.class,
+        this::overview);
+    routes.reads(
+        "GET moves", "Lists the reassignments in progress.", Moves.class, OverviewRoutes::moves);
+  }
+
+  private Overview overview(Call call, Period period) {
+    User user = call.user();
+    ClusterImage image = user.image();
+    ClusterSnapshot cluster = snapshot(user, image);
+    DiskSnapshot disks = DiskSnapshot.ofMoves(user.admin(), cluster);
+    Activity activity = user.activity();
+    Activity.ClusterActivity traffic = activity.cluster(period.sinceMs());
+    List<Activity.GroupSummary> groups = activity.groups();
+    SlowAdvice slow = slowAdvice(user, image, cluster, disks);
+    List<String> advice =
+        Stream.of(slow.faults, disks.advice(), ClusterAdvice.on(cluster), traffic.advice())
+            .flatMap(List::stream)
+            .map(LauncherName::in)
+            .toList();
+    boolean available = cluster.isAvailable() && slow.faults.isEmpty();
+    return new Overview(
+        !available ? Health.UNAVAILABLE : advice.isEmpty() ? Health.HEALTHY : Health.DEGRADED,
+        cluster.quorum().hasLeader() ? cluster.quorum().log().leaderId() : null,
+        advice,
+        slow.hints.stream().map(LauncherName::in).toList(),
+        cluster.nodeIds().stream().map(id -> node(id, cluster, image, traffic)).toList(),
+        new PartitionCounts(
+            cluster.partitions().size(),
+            cluster.partitions(Partition::isUnderReplicated).size(),
+            cluster.partitions(Partition::isUnderMin).size(),
+            cluster.partitions(Partition::isOffline).size(),
+            cluster.partitions(one -> one.move() != null).size()),
+        (int) user.topics(image).filter(topic -> !TopicRoutes.isInternal(topic.name())).count(),
+        groups.size(),
+        groups.stream()
+            .filter(group -> group.lagRecords() > 0)
+            .sorted(Comparator.comparingDouble(Activity.GroupSummary::lagSeconds).reversed())
+            .limit(LAGGING_GROUPS)
+            .toList(),
+        traffic.history());
+  }
+
+  private SlowAdvice slowAdvice(
+      User user, ClusterImage image, ClusterSnapshot cluster, DiskSnapshot disks) {
+    var key =
+        new SlowAdviceKey(
+            user.caller().principal(),
+            user.caller().from().host(),
+            cluster.nodeIds().stream().map(cluster::state).toList(),
+            cluster.partitions(one -> one.move() != null).size());
+    List<String> throttled =
+        user.topics(image)
+            .map(Topic::name)
+            .filter(
+                name ->
+                    image
+                        .configs(ConfigResource.topic(name))
+                        .containsKey("leader.replication.throttled.replicas"))
+            .filter(name -> user.may(Operation.DESCRIBE_CONFIGS, Resource.topic(name)))
+            .toList();
+    return slowAdvice.get(
+        key,
+        _ ->
+            new SlowAdvice(
+                PeerAdvice.on(user.admin(), cluster), LayoutAdvice.on(cluster, disks, throttled)));
+  }
+
+  private static NodeRow node(
+      int id, ClusterSnapshot cluster, ClusterImage image, Activity.ClusterActivity traffic) {
+    Broker broker = image.brokers().get(id);
+    Network.Address address =
+        broker == null || broker.endpoints().isEmpty()
+            ? cluster.address(id)
+            : broker.endpoints().getFirst().address();
+    return new NodeRow(
+        id,
+        address == null ? null : address.toString(),
+        broker == null ? null : broker.rack(),
+        cluster.state(id),
+        cluster.quorum().voter(id) != null,
+        cluster.partitions(one -> one.leader() == id).size(),
+        cluster.partitions(one -> one.replicas().contains(id)).size(),
+        cluster.partitions(one -> one.inSync().contains(id)).size(),
+        traffic.nodes().stream().filter(node -> node.nodeId() == id).findFirst().orElse(null));
+  }
+
+  private static Moves moves(Call call) {
+    ClusterSnapshot cluster = snapshot(call.user(), call.user().image());
+    DiskSnapshot disks = DiskSnapshot.ofMoves(call.admin(), cluster);
+    return new Moves(
+        Move.underWay(cluster, disks).stream()
+            .map(
+                one ->
+                    new MoveRow(
+                        one.partition().topic(),
+                        one.partition().partition(),
+                        one.from(),
+                        one.to(),
+                        one.bytes(),
+                        disks.remainingBytes(one)))
+            .toList());
+  }
+
+  /// Takes the partitions from the image, since a request for all would occupy a network thread.
+  private static ClusterSnapshot snapshot(User user, ClusterImage image) {
+    user.require(Operation.DESCRIBE, Resource.CLUSTER);
+    List<Partition> partitions = new ArrayList<>();
+    for (Topic topic : user.topics(image).toList()) {
+      for (int index = 0; index < topic.partitions().size(); index++) {
+        PartitionState state = topic.partitions().get(index);
+        partitions.add(
+            new Partition(
+                new TopicPartition(topic.name(), index),
+                state.leader(),
+                state.replicas(),
+                state.isr(),
+                user.clients().configs().inSyncReplicasMin(image, topic.name(), state),
+                state.move() == null
+                    ? null
+                    : new Reassignment(
+                        state.replicas(), state.move().newcomers(), state.move().removing(state))));
+      }
+    }
+    return ClusterSnapshot.of(user.admin(), QuorumSnapshot.of(user.admin()), partitions);
+  }
+}

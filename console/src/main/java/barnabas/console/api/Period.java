@@ -1,0 +1,15 @@
+package barnabas.console.api;
+
+import static java.util.Objects.requireNonNullElse;
+
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// How far a history reaches back.
+///
+/// @param minutes an hour unless given; brokers keep a day
+record Period(@Nullable Integer minutes) {
+  long sinceMs() {
+    return System.currentTimeMillis() - TimeUnit.MINUTES.toMillis(requireNonNullElse(minutes, 60));
+  }
+}

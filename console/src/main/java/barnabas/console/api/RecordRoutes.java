@@ -1,0 +1,153 @@
+package barnabas.console.api;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.client.ProducerRecord;
+import barnabas.console.http.Call;
+import barnabas.console.http.Route.Download;
+import barnabas.console.http.Routes;
+import barnabas.console.records.Data;
+import barnabas.console.records.RecordCodec;
+import barnabas.console.records.RecordExport;
+import barnabas.console.records.RecordQuery;
+import barnabas.console.records.RecordScan;
+import barnabas.console.records.RecordScan.RecordPage;
+import barnabas.console.records.TopicRecord.RecordHeader;
+import barnabas.console.user.ApiError;
+import barnabas.console.user.Clients;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.record.Header;
+import barnabas.schemas.format.WireFormat;
+import barnabas.schemas.rest.RestHandler;
+import barnabas.tools.connection.Lookups;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The routes that read and write records.
+record RecordRoutes(RestHandler registry) {
+  private static final int SENT_MAX = 10_000;
+
+  record NewRecords(List<NewRecord> records) {}
+
+  /// @param partition by the key's hash unless given
+  /// @param timestampMs now unless given
+  /// @param value null for a tombstone
+  record NewRecord(
+      @Nullable Integer partition,
+      @Nullable Long timestampMs,
+      @Nullable Data key,
+      @Nullable Data value,
+      @Nullable List<RecordHeader> headers) {}
+
+  /// In the order of the request.
+  record Receipts(List<Receipt> records) {}
+
+  /// Either the place of a record, or why it was not acknowledged.
+  record Receipt(@Nullable Integer partition, @Nullable Long offset, @Nullable String error) {}
+
+  void addTo(Routes routes) {
+    String path = " topics/{topic}/records";
+    routes.reads(
+        "GET" + path,
+        "Reads a page of records. Repeat it with its cursor until remainingOffsets is 0.",
+        RecordQuery.class,
+        RecordPage.class,
+        (call, query) -> scan(call, query).page());
+    routes.reads(
+        "POST" + path + "/search",
+        "The same with a body, which has space for the cursor of many partitions.",
+        RecordQuery.class,
+        RecordPage.class,
+        (call, query) -> scan(call, query).page());
+    routes.reads(
+        "GET" + path + ".jsonl",
+        "Exports all matching records as JSON Lines.",
+        RecordQuery.class,
+        Download.class,
+        (call, query) -> export(call, query, "application/jsonl", "jsonl"));
+    routes.reads(
+        "GET" + path + ".csv",
+        "Exports all matching records as CSV.",
+        RecordQuery.class,
+        Download.class,
+        (call, query) -> export(call, query, "text/csv; charset=utf-8", "csv"));
+    routes.changes(
+        "POST" + path,
+        "Sends records. It fails as a whole only if none is acknowledged.",
+        NewRecords.class,
+        Receipts.class,
+        this::send);
+  }
+
+  private RecordScan scan(Call call, RecordQuery query) {
+    String topic = call.path("topic");
+    call.user().require(Operation.READ, Resource.topic(topic));
+    return new RecordScan(
+        call.admin(), topic, query, new RecordCodec(registry, call.user().caller(), topic));
+  }
+
+  private Download export(Call call, RecordQuery query, String type, String extension) {
+    if (query.cursor() != null || (query.limit() != null && query.limit() < 1)) {
+      throw ApiError.invalid("An export takes no 'cursor', and a 'limit' from 1.");
+    }
+    var export = new RecordExport(scan(call, query), extension.equals("csv"), query.limit());
+    return new Download(type, call.path("topic") + "." + extension, export);
+  }
+
+  private Receipts send(Call call, NewRecords given) throws InterruptedException {
+    String topic = call.path("topic");
+    if (given.records.isEmpty() || given.records.size() > SENT_MAX) {
+      throw ApiError.invalid("Give 1 to " + SENT_MAX + " records.");
+    }
+    call.user().require(Operation.WRITE, Resource.topic(topic));
+    int partitions = Lookups.existingTopic(call.admin(), topic).partitions().size();
+    var codec = new RecordCodec(registry, call.user().caller(), topic);
+    List<ProducerRecord> records = new ArrayList<>();
+    for (NewRecord record : given.records) {
+      if (record.partition != null && (record.partition < 0 || record.partition >= partitions)) {
+        throw ApiError.invalid(topic + " has no partition " + record.partition + ".");
+      } else if (record.timestampMs != null && record.timestampMs < 0) {
+        throw ApiError.invalid("'timestampMs' must not be negative.");
+      }
+      records.add(
+          new ProducerRecord(
+              topic,
+              requireNonNullElse(record.partition, ProducerRecord.ANY),
+              requireNonNullElse(record.timestampMs, ProducerRecord.NOW),
+              codec.encode(record.key, true),
+              codec.encode(record.value, false),
+              headers(record)));
+    }
+    List<Clients.Sent> sent = call.user().send(records);
+    if (sent.stream().allMatch(each -> each.failure() != null)) {
+      throw requireNonNull(sent.getFirst().failure());
+    }
+    return new Receipts(sent.stream().map(RecordRoutes::receipt).toList());
+  }
+
+  /// The id of a schema is written before the data. A copied header with an id would contradict it.
+  private static List<Header> headers(NewRecord record) {
+    List<Header> headers = new ArrayList<>();
+    for (RecordHeader header : requireNonNullElse(record.headers, List.<RecordHeader>of())) {
+      Data described =
+          switch (header.name()) {
+            case WireFormat.KEY_HEADER -> record.key;
+            case WireFormat.VALUE_HEADER -> record.value;
+            default -> null;
+          };
+      if (described == null || described.encoding() != Data.Encoding.SCHEMA) {
+        headers.add(new Header(header.name(), RecordCodec.encodePlain(header.value())));
+      }
+    }
+    return headers;
+  }
+
+  private static Receipt receipt(Clients.Sent sent) {
+    return sent.failure() == null
+        ? new Receipt(sent.partition(), sent.offset(), null)
+        : new Receipt(null, null, sent.failure().getMessage());
+  }
+}

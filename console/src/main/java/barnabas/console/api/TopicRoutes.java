@@ -1,0 +1,301 @@
+package barnabas.console.api;
+
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.client.Admin;
+import barnabas.client.ConfigAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.console.api.OffsetChange.OffsetMove;
+import barnabas.console.api.OffsetChange.OffsetPreview;
+import barnabas.console.http.Call;
+import barnabas.console.http.Route.Confirmation;
+import barnabas.console.http.Routes;
+import barnabas.console.user.ApiError;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
+import barnabas.tools.admin.ConfigsCommand;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.Lookups;
+import barnabas.tools.facts.Activity;
+import barnabas.wire.CreatePartitionsResponse;
+import barnabas.wire.CreateTopicsResponse;
+import barnabas.wire.DeleteTopicsResponse;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
+import barnabas.wire.IncrementalAlterConfigsResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The routes for topics and their settings.
+final class TopicRoutes {
+  private static final byte TOPIC_SOURCE = 1;
+
+  record Topics(List<TopicRow> topics) {}
+
+  /// @param activity null if no broker has measured it yet
+  record TopicRow(
+      String name,
+      boolean internal,
+      int partitions,
+      int replicas,
+      int underReplicated,
+      int offline,
+      Activity.@Nullable TopicSummary activity) {}
+
+  /// @param permissions what the user may do with it
+  record TopicDetails(
+      String name,
+      String id,
+      List<PartitionRow> partitions,
+      Activity.TopicActivity activity,
+      List<Operation> permissions) {}
+
+  /// The leader and the offsets are null while it is offline.
+  record PartitionRow(
+      int partition,
+      @Nullable Integer leader,
+      List<Integer> replicas,
+      List<Integer> inSync,
+      @Nullable Long firstOffset,
+      @Nullable Long endOffset) {}
+
+  /// The cluster's defaults apply to what is not given.
+  record NewTopic(
+      String name,
+      @Nullable Integer partitions,
+      @Nullable Integer replicas,
+      @Nullable Map<String, String> settings) {}
+
+  /// @param partitions the new total
+  /// @param settings null restores a default
+  record TopicChange(
+      @Nullable Integer partitions, @Nullable Map<String, @Nullable String> settings) {}
+
+  record Settings(List<Setting> settings) {}
+
+  /// @param changed whether the topic has its own value
+  /// @param defaultValue what applies without its own value
+  /// @param choices empty unless only these values are valid
+  /// @param effective false for a key of Kafka's that does nothing here
+  record Setting(
+      String name,
+      @Nullable String value,
+      boolean changed,
+      @Nullable String defaultValue,
+      String source,
+      String type,
+      List<String> choices,
+      String meaning,
+      boolean effective) {}
+
+  /// @param confirm the topic's name; without it, nothing is deleted
+  record Trim(
+      @Nullable List<Integer> partitions,
+      OffsetChange.Target to,
+      @Nullable String value,
+      @Nullable String confirm) {}
+
+  private TopicRoutes() {}
+
+  static void addTo(Routes routes) {
+    routes.reads("GET topics", "Lists the topics.", Topics.class, TopicRoutes::list);
+    routes.changes("POST topics", "Creates a topic.", NewTopic.class, TopicRoutes::create);
+    routes.reads(
+        "GET topics/{topic}",
+        "Describes a topic.",
+        Period.class,
+        TopicDetails.class,
+        TopicRoutes::describe);
+    routes.changes(
+        "PATCH topics/{topic}",
+        "Adds partitions, or changes settings.",
+        TopicChange.class,
+        TopicRoutes::change);
+    routes.changes(
+        "DELETE topics/{topic}",
+        "Deletes a topic with its records.",
+        Confirmation.class,
+        TopicRoutes::delete);
+    routes.reads(
+        "GET topics/{topic}/settings",
+        "Lists a topic's settings.",
+        Settings.class,
+        TopicRoutes::settings);
+    routes.changes(
+        "POST topics/{topic}/trim",
+        "Previews or, with confirm, deletes the oldest records.",
+        Trim.class,
+        OffsetPreview.class,
+        TopicRoutes::trim);
+  }
+
+  /// Also those of the registry, SQL and Connect.
+  static boolean isInternal(String topic) {
+    return topic.startsWith("_");
+  }
+
+  private static Topics list(Call call) {
+    Map<String, Activity.TopicSummary> activity = call.user().activity().topics();
+    return new Topics(
+        call.user()
+            .topics(call.user().image())
+            .map(topic -> row(topic, activity.get(topic.name())))
+            .toList());
+  }
+
+  private static TopicRow row(Topic topic, Activity.@Nullable TopicSummary activity) {
+    int underReplicated = 0;
+    int offline = 0;
+    for (PartitionState partition : topic.partitions()) {
+      offline += partition.leaderless() ? 1 : 0;
+      underReplicated +=
+          !partition.leaderless() && partition.isr().size() < partition.settledReplicas() ? 1 : 0;
+    }
+    return new TopicRow(
+        topic.name(),
+        isInternal(topic.name()),
+        topic.partitions().size(),
+        topic.replicationFactor(),
+        underReplicated,
+        offline,
+        activity);
+  }
+
+  private static TopicDetails describe(Call call, Period period) {
+    Topology.Topic topic = Lookups.existingTopic(call.admin(), call.path("topic"));
+    Map<TopicPartition, Long> firsts =
+        Lookups.offsets(call.admin(), Lookups.online(topic), Admin.EARLIEST);
+    Map<TopicPartition, Long> ends =
+        Lookups.offsets(call.admin(), Lookups.online(topic), Admin.LATEST);
+    List<PartitionRow> rows = new ArrayList<>();
+    for (Topology.Partition one : topic.partitions()) {
+      var name = new TopicPartition(topic.name(), one.index());
+      Integer leader = one.leaderId() == Topology.NO_LEADER ? null : one.leaderId();
+      rows.add(
+          new PartitionRow(
+              one.index(),
+              leader,
+              one.replicas(),
+              one.inSyncReplicas(),
+              firsts.get(name),
+              ends.get(name)));
+    }
+    return new TopicDetails(
+        topic.name(),
+        topic.id().toString(),
+        rows,
+        call.user().activity().topic(topic.name(), period.sinceMs()),
+        Api.permissions(call.user(), Resource.topic(topic.name())));
+  }
+
+  private static void create(Call call, NewTopic topic) {
+    int partitions = positiveOrDefault("partitions", topic.partitions);
+    var replicas = (short) Math.min(Short.MAX_VALUE, positiveOrDefault("replicas", topic.replicas));
+    Map<String, String> settings = requireNonNullElse(topic.settings, Map.of());
+    call.admin()
+        .<CreateTopicsResponse.CreatableTopicResult>change(
+            (one, reply) ->
+                one.createTopic(topic.name.strip(), partitions, replicas, settings, reply));
+  }
+
+  /// Settings come first, since added partitions can't be taken back if a setting is refused.
+  private static void change(Call call, TopicChange change) {
+    String name = call.path("topic");
+    if (change.settings != null && !change.settings.isEmpty()) {
+      var settings = new TreeMap<String, @Nullable String>(change.settings);
+      call.admin()
+          .<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse>change(
+              (one, reply) ->
+                  one.configs().alter(ConfigAdmin.Resource.topic(name), settings, reply));
+    }
+    if (change.partitions instanceof Integer count) {
+      call.admin()
+          .<CreatePartitionsResponse.CreatePartitionsTopicResult>change(
+              (one, reply) -> one.createPartitions(name, count, reply));
+    }
+  }
+
+  private static void delete(Call call, Confirmation confirmation) {
+    String name = call.confirmed("topic", confirmation.confirm());
+    call.admin()
+        .<DeleteTopicsResponse.DeletableTopicResult>change(
+            (one, reply) -> one.deleteTopic(name, reply));
+  }
+
+  private static Settings settings(Call call) {
+    ConfigCatalogue catalogue = call.user().clients().configs().catalogue();
+    return new Settings(
+        ConfigsCommand.configs(call.admin(), ConfigAdmin.Resource.topic(call.path("topic")))
+            .stream()
+            .map(
+                one ->
+                    setting(
+                        one,
+                        requireNonNullElse(
+                            catalogue.topic(one.name()), ConfigKey.unknown(one.name()))))
+            .toList());
+  }
+
+  private static Setting setting(DescribeConfigsResourceResult one, ConfigKey key) {
+    boolean changed = one.configSource() == TOPIC_SOURCE;
+    String valid = key.valid();
+    return new Setting(
+        one.name(),
+        one.value(),
+        changed,
+        changed ? fallback(one, key) : one.value(),
+        ConfigsCommand.source(one.configSource()),
+        key.type().name().toLowerCase(Locale.ROOT),
+        valid.startsWith("{")
+            ? List.of(valid.substring(1, valid.length() - 1).split(",", -1))
+            : List.of(),
+        requireNonNullElse(one.documentation(), ""),
+        key.mark() != ConfigKey.SupportLevel.KNOWN);
+  }
+
+  /// A broker's key may have another unit than the topic's.
+  private static @Nullable String fallback(DescribeConfigsResourceResult one, ConfigKey key) {
+    for (var synonym : one.synonyms()) {
+      for (ConfigKey.Fallback fallback : key.fallbacks()) {
+        if (synonym.source() != TOPIC_SOURCE && fallback.name().equals(synonym.name())) {
+          return fallback.convert(synonym.value());
+        }
+      }
+    }
+    return key.defaultValue();
+  }
+
+  private static OffsetPreview trim(Call call, Trim trim) {
+    String name = call.path("topic");
+    BlockingAdmin admin = call.admin();
+    SortedMap<TopicPartition, Long> starts =
+        Lookups.offsets(admin, Lookups.existingTopic(admin, name), Admin.EARLIEST);
+    List<OffsetMove> moves =
+        new OffsetChange(name, trim.partitions, trim.to, trim.value).resolve(admin, starts);
+    if (trim.confirm != null) {
+      call.confirmed("topic", trim.confirm);
+      Map<TopicPartition, Long> before =
+          moves.stream().collect(Collectors.toMap(OffsetMove::name, OffsetMove::after));
+      admin.<SortedMap<TopicPartition, Long>>change(
+          (one, reply) -> one.deleteRecords(before, reply));
+    }
+    return new OffsetPreview(moves);
+  }
+
+  private static int positiveOrDefault(String field, @Nullable Integer count) {
+    if (count != null && count < 1) {
+      throw ApiError.invalid("'" + field + "' must be at least 1.");
+    }
+    return count == null ? -1 : count;
+  }
+}

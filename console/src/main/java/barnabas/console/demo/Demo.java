@@ -1,0 +1,121 @@
+package barnabas.console.demo;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.application.Cluster;
+import barnabas.host.Server;
+import barnabas.host.config.LauncherName;
+import barnabas.host.config.LocalNodes;
+import barnabas.host.config.StartRefused;
+import barnabas.host.logging.LogLayout;
+import barnabas.host.logging.Loggers;
+import barnabas.world.LogLevels;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Runs a temporary cluster with the traffic of a sample shop, until the process is stopped.
+@Command(
+    name = "demo",
+    description = {
+      "Runs a temporary broker with live sample traffic, and prints the console's address.",
+      "Its data is deleted when it stops."
+    })
+public final class Demo implements Callable<Integer> {
+  @Option(names = "--nodes", paramLabel = "N", description = "The number of brokers (default: 1).")
+  int nodes = 1;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "The port for Kafka clients (default: any that is free).")
+  int port;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Shows this help.")
+  boolean help;
+
+  public static void main(String[] arguments) {
+    Loggers.OF_PROCESS.begin(LogLayout.TEXT, LogLevels.Level.ERROR);
+    System.exit(
+        new CommandLine(new Demo())
+            .setCommandName(LauncherName.in("./barnabas demo"))
+            .execute(arguments));
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (nodes < 1 || nodes > LocalNodes.COUNT_MAX || port < 0 || port + 2 * nodes > 65_536) {
+      System.err.println(
+          "barnabas demo: --nodes must be from 1 to "
+              + LocalNodes.COUNT_MAX
+              + ", and --port a port");
+      return 2;
+    }
+    try {
+      run();
+      Thread.currentThread().join();
+      return 0;
+    } catch (IOException | StartRefused | CompletionException e) {
+      System.err.println("barnabas demo: " + e.getMessage());
+      return 1;
+    }
+  }
+
+  private void run() throws IOException, StartRefused, InterruptedException {
+    Path folder = Files.createTempDirectory("barnabas-demo");
+    List<Server> servers = new CopyOnWriteArrayList<>();
+    Runtime.getRuntime()
+        .addShutdownHook(Thread.ofPlatform().unstarted(() -> remove(servers, folder)));
+    LocalNodes addresses = LocalNodes.of(nodes, port);
+    Map<String, String> settings =
+        Map.of(
+            "schema.registry.listener", "127.0.0.1:0",
+            "sql.node", "1",
+            "offsets.topic.num.partitions", "3",
+            "transaction.state.log.num.partitions", "3",
+            "group.initial.rebalance.delay.ms", "0");
+    servers.addAll(Server.start(addresses, folder, settings, Demo::failed));
+    String console = requireNonNull(servers.getFirst().consoleUrl());
+    var shop = new SampleShop(Cluster.at(addresses.bootstrapServers()), URI.create(console));
+    shop.open();
+    System.out.printf(
+        """
+        The demo is up, with the live traffic of a sample shop. Its data is deleted when it stops.
+          console     at %s
+          listens at  %s
+          stop        Ctrl-C
+        """,
+        console, addresses.bootstrapServers());
+    shop.startQuery();
+  }
+
+  private static void failed(String reason) {
+    System.err.println("barnabas demo: " + reason);
+    Thread.startVirtualThread(() -> System.exit(1));
+  }
+
+  private static void remove(List<Server> servers, Path folder) {
+    servers.parallelStream().forEach(Server::stopWithCluster);
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      System.err.println("barnabas demo: failed to delete " + folder + ": " + e);
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package barnabas.console.http;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.console.user.ApiError;
+import barnabas.console.user.User;
+import barnabas.tools.connection.BlockingAdmin;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.eclipse.jetty.server.Request;
+import org.jspecify.annotations.Nullable;
+
+/// A request that has matched a route. Owned by its thread.
+public final class Call {
+  private final Request request;
+  private final Map<String, String> variables;
+  private final Supplier<User> authentication;
+  private @Nullable User user;
+
+  Call(Request request, Map<String, String> variables, Supplier<User> authentication) {
+    this.request = request;
+    this.variables = variables;
+    this.authentication = authentication;
+  }
+
+  public Request request() {
+    return request;
+  }
+
+  /// A variable of the route's path, decoded.
+  public String path(String variable) {
+    return requireNonNull(variables.get(variable), variable);
+  }
+
+  /// @throws ApiError unless the sender is authenticated
+  public User user() {
+    if (user == null) {
+      user = authentication.get();
+    }
+    return user;
+  }
+
+  public BlockingAdmin admin() {
+    return user().admin();
+  }
+
+  /// Destructive requests repeat the name of what they destroy.
+  ///
+  /// @return the name
+  public String confirmed(String variable, @Nullable String confirmation) {
+    String name = path(variable);
+    if (!name.equals(confirmation)) {
+      throw ApiError.invalid("This can't be undone. To confirm it, give the name as 'confirm'.");
+    }
+    return name;
+  }
+}

@@ -1,0 +1,76 @@
+package barnabas.console.http;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// An operation of the API. Its input is bound from the query of a GET or DELETE, and from the JSON
+/// body otherwise.
+///
+/// @param path relative to the API's root, with variables such as `{topic}`
+/// @param output a record, or [Download]
+public record Route<I, O>(
+    String method,
+    String path,
+    Kind kind,
+    String summary,
+    Class<I> input,
+    Class<O> output,
+    Action<I, O> action) {
+
+  /// Who may use a route.
+  public enum Kind {
+    /// Anybody, also in a read-only console.
+    OPEN,
+    READS,
+    CHANGES
+  }
+
+  /// The code of a route. It may block.
+  public interface Action<I, O> {
+    O run(Call call, I input) throws IOException, InterruptedException;
+  }
+
+  /// No input, or no output.
+  public record None() {}
+
+  /// The input of a destructive route.
+  ///
+  /// @param confirm the name of what is destroyed
+  public record Confirmation(@Nullable String confirm) {}
+
+  /// A response that is written as it is produced.
+  ///
+  /// @param fileName null unless a browser should save it
+  public record Download(String contentType, @Nullable String fileName, Body body) {}
+
+  /// The content of a [Download]. If it throws, the connection is aborted.
+  public interface Body {
+    void writeTo(OutputStream out) throws IOException, InterruptedException;
+  }
+
+  boolean hasBody() {
+    return !method.equals("GET") && !method.equals("DELETE");
+  }
+
+  /// Null if the path is another.
+  @Nullable Map<String, String> variablesIn(List<String> segments) {
+    List<String> parts = List.of(path.split("/", -1));
+    if (parts.size() != segments.size()) {
+      return null;
+    }
+    Map<String, String> variables = new HashMap<>();
+    for (int i = 0; i < parts.size(); i++) {
+      String part = parts.get(i);
+      if (part.startsWith("{")) {
+        variables.put(part.substring(1, part.length() - 1), segments.get(i));
+      } else if (!part.equals(segments.get(i))) {
+        return null;
+      }
+    }
+    return variables;
+  }
+}

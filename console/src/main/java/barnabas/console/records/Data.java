@@ -1,0 +1,38 @@
+package barnabas.console.records;
+
+import org.jspecify.annotations.Nullable;
+
+/// A key, a value or a header's value.
+///
+/// @param encoding when sending, `TEXT` unless given
+/// @param schemaId a number or a GUID; when sending, the subject's latest unless given
+/// @param message the name of a Protobuf message or Avro record; when sending, the first unless
+///   given
+/// @param bytes the stored size; ignored when sending
+/// @param truncated true if the text is only the beginning; such data can't be sent
+/// @param problem why data that names a schema could not be decoded
+public record Data(
+    String text,
+    @Nullable Encoding encoding,
+    @Nullable String schemaId,
+    @Nullable String message,
+    @Nullable Integer bytes,
+    @Nullable Boolean truncated,
+    @Nullable String problem) {
+
+  /// How the text stands for the bytes.
+  public enum Encoding {
+    TEXT,
+    BASE64,
+    /// JSON, which a schema of the registry converts.
+    SCHEMA
+  }
+
+  Data truncatedTo(int length) {
+    if (text.length() <= length) {
+      return this;
+    }
+    int end = Character.isLowSurrogate(text.charAt(length)) ? length - 1 : length;
+    return new Data(text.substring(0, end), encoding, schemaId, message, bytes, true, problem);
+  }
+}

@@ -1,0 +1,162 @@
+package barnabas.console.records;
+
+import barnabas.record.Header;
+import barnabas.record.Record;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.SortedSet;
+import java.util.function.Consumer;
+
+/// One partition of a [RecordScan]: its position, and the matches that were found but not yet
+/// taken. It keeps only their offsets, so that a topic with many partitions needs little memory.
+final class Lane {
+  private static final int FIRST_FETCH_BYTES = 32 << 10;
+  private static final int FETCH_BYTES_MAX = 480 << 10;
+
+  /// A backward scan reads forward through windows of about this size.
+  private static final int WINDOW_BYTES = 8 << 20;
+
+  private final PartitionReader reader;
+  private final boolean backward;
+  private final int hitsMax;
+  private final long start;
+  private final long end;
+  private final Deque<Hit> hits = new ArrayDeque<>();
+
+  /// The boundary between the scanned offsets and the others.
+  private long position;
+
+  /// The time at that boundary. A lane that was not read yet precedes all others.
+  private long positionMs;
+
+  private long windowOffsets;
+  private int fetchBytes = FIRST_FETCH_BYTES;
+  private long scannedBytes;
+
+  /// A matching record.
+  record Hit(long offset, long timestampMs, long bytes) {}
+
+  Lane(PartitionReader reader, boolean backward, int hitsMax, long start, long end, long position) {
+    this.reader = reader;
+    this.backward = backward;
+    this.hitsMax = hitsMax;
+    this.start = start;
+    this.end = end;
+    this.position = Math.max(start, backward ? Math.min(position, end) : position);
+    this.positionMs = backward ? Long.MAX_VALUE : -Long.MAX_VALUE;
+    this.windowOffsets = hitsMax;
+  }
+
+  int partition() {
+    return reader.partition().partition();
+  }
+
+  /// The lane with the lowest rank continues.
+  long rank() {
+    long timeMs = hits.isEmpty() ? positionMs : hits.getFirst().timestampMs;
+    return backward ? ~timeMs : timeMs;
+  }
+
+  boolean wasRead() {
+    return scannedBytes > 0;
+  }
+
+  boolean hasHit() {
+    return !hits.isEmpty();
+  }
+
+  Hit take() {
+    return hits.removeFirst();
+  }
+
+  /// Where the next page continues.
+  long cursor() {
+    return hits.isEmpty() ? position : hits.getFirst().offset + (backward ? 1 : 0);
+  }
+
+  long remainingOffsets() {
+    return Math.max(0, backward ? cursor() - start : end - cursor());
+  }
+
+  long scannedBytes() {
+    return scannedBytes;
+  }
+
+  /// Scans further offsets. It must have no hit, and some remaining offsets.
+  void advance(RecordFilter filter) {
+    if (backward) {
+      advanceBackward(filter);
+      return;
+    }
+    PartitionReader.Progress progress =
+        read(
+            position,
+            end,
+            record -> {
+              if (hits.size() < hitsMax && filter.matches(record)) {
+                hits.addLast(hit(record));
+              }
+            });
+    position = hits.size() == hitsMax ? hits.getLast().offset + 1 : progress.nextOffset();
+    positionMs = progress.timestampMs();
+  }
+
+  /// Reads the records of hits again. One that compaction has removed meanwhile is left out.
+  void load(SortedSet<Long> offsets, Consumer<Record> visitor) {
+    for (SortedSet<Long> left = offsets; !left.isEmpty(); ) {
+      PartitionReader.Progress progress =
+          reader.read(
+              left.first(),
+              left.last() + 1,
+              (int) Math.min(FETCH_BYTES_MAX, (long) FIRST_FETCH_BYTES * left.size()),
+              record -> {
+                if (offsets.contains(record.offset())) {
+                  visitor.accept(record);
+                }
+              });
+      left = offsets.tailSet(progress.nextOffset());
+    }
+  }
+
+  private void advanceBackward(RecordFilter filter) {
+    long first = Math.max(start, position - windowOffsets);
+    long bytesBefore = scannedBytes;
+    for (long next = first; next < position; ) {
+      PartitionReader.Progress progress =
+          read(
+              next,
+              position,
+              record -> {
+                if (filter.matches(record)) {
+                  hits.addFirst(hit(record));
+                  if (hits.size() > hitsMax) {
+                    hits.removeLast();
+                  }
+                }
+              });
+      positionMs = next == first ? progress.timestampMs() : positionMs;
+      next = progress.nextOffset();
+    }
+    position = hits.size() == hitsMax ? hits.getLast().offset : first;
+    double growth = Math.min(8, (double) WINDOW_BYTES / Math.max(1, scannedBytes - bytesBefore));
+    windowOffsets = Math.clamp((long) (windowOffsets * growth), 1, Integer.MAX_VALUE);
+  }
+
+  private PartitionReader.Progress read(long from, long until, Consumer<Record> visitor) {
+    PartitionReader.Progress progress = reader.read(from, until, fetchBytes, visitor);
+    fetchBytes = Math.min(FETCH_BYTES_MAX, 2 * fetchBytes);
+    scannedBytes += progress.bytes();
+    return progress;
+  }
+
+  private static Hit hit(Record record) {
+    long bytes = Record.HEAP_OVERHEAD_BYTES + record.payloadBytes();
+    for (Header header : record.headers()) {
+      bytes +=
+          Record.HEAP_OVERHEAD_BYTES
+              + header.key().length()
+              + (header.value() == null ? 0 : header.value().remaining());
+    }
+    return new Hit(record.offset(), record.timestampMs(), bytes);
+  }
+}

@@ -1,0 +1,83 @@
+package barnabas.console.records;
+
+import barnabas.client.BatchReader;
+import barnabas.client.TopicPartition;
+import barnabas.console.user.ApiError;
+import barnabas.record.BoundedRecords;
+import barnabas.record.Compression;
+import barnabas.record.MalformedBatchException;
+import barnabas.record.Record;
+import barnabas.record.RecordBatch;
+import barnabas.record.UnusableCodecException;
+import barnabas.tools.connection.BlockingAdmin;
+import java.util.function.Consumer;
+
+/// Reads the records of one partition through the Kafka protocol. Owned by one request.
+record PartitionReader(BlockingAdmin admin, TopicPartition partition, boolean readCommitted) {
+  /// A larger record is shown without its value.
+  private static final int RECORD_BYTES_MAX =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 128, 1 << 20, 16 << 20);
+
+  /// The result of one fetch.
+  ///
+  /// @param nextOffset where the next one continues
+  /// @param timestampMs that of the last batch; -1 if there was none
+  record Progress(long nextOffset, long bytes, long timestampMs) {}
+
+  /// Fetches once, and visits the records from `from` to before `until`. A visited record may refer
+  /// to the whole response.
+  Progress read(long from, long until, int bytesMax, Consumer<Record> visitor) {
+    BatchReader.Fetched fetched =
+        admin.ask(
+            (one, reply) ->
+                new BatchReader(one, readCommitted).fetch(partition, from, bytesMax, reply));
+    long next = from;
+    long bytes = 0;
+    long timestampMs = -1;
+    for (RecordBatch batch : fetched.batches()) {
+      if (batch.baseOffset() >= until) {
+        return new Progress(until, bytes, timestampMs);
+      }
+      if (fetched.isVisible(batch)) {
+        visit(batch, from, until, visitor);
+      }
+      next = Math.max(next, batch.nextOffset());
+      bytes += batch.sizeInBytes();
+      timestampMs = batch.maxTimestamp();
+    }
+    if (next == from) {
+      throw ApiError.unavailable(
+          partition + " has changed its leader or was truncated. Try again.");
+    }
+    return new Progress(Math.min(next, until), bytes, timestampMs);
+  }
+
+  private void visit(RecordBatch batch, long from, long until, Consumer<Record> visitor) {
+    try {
+      if (!batch.crcIsValid()) {
+        throw new MalformedBatchException("its checksum is wrong");
+      } else if (batch.compression() == Compression.NONE
+          && batch.sizeInBytes() <= RECORD_BYTES_MAX) {
+        for (Record record : batch.records(RECORD_BYTES_MAX)) {
+          if (record.offset() >= from && record.offset() < until) {
+            visitor.accept(record);
+          }
+        }
+        return;
+      }
+      try (var records = new BoundedRecords(batch, RECORD_BYTES_MAX)) {
+        while (records.hasNext()) {
+          Record record = records.next();
+          if (record.offset() >= from && record.offset() < until) {
+            visitor.accept(record);
+          }
+        }
+      }
+    } catch (MalformedBatchException | UnusableCodecException e) {
+      throw new ApiError(
+          502,
+          "The batch at offset %d of %s can't be read: %s"
+              .formatted(batch.baseOffset(), partition, e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,218 @@
+package barnabas.console.records;
+
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.auth.Bytes;
+import barnabas.console.records.Data.Encoding;
+import barnabas.console.records.TopicRecord.RecordHeader;
+import barnabas.console.user.ApiError;
+import barnabas.record.BoundedRecords;
+import barnabas.record.Header;
+import barnabas.record.Record;
+import barnabas.schemas.format.InvalidPayloadException;
+import barnabas.schemas.format.InvalidSchemaException;
+import barnabas.schemas.format.ParsedSchema;
+import barnabas.schemas.format.PayloadCodec;
+import barnabas.schemas.format.SchemaId;
+import barnabas.schemas.format.SchemaType;
+import barnabas.schemas.format.WireFormat;
+import barnabas.schemas.rest.Caller;
+import barnabas.schemas.rest.RestHandler;
+import barnabas.schemas.store.RegistryRefusal;
+import barnabas.tools.output.Utf8;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Converts the records of one topic to and from [Data], by the schemas that a user may read. Owned
+/// by one request.
+public final class RecordCodec {
+  /// Binary data can look like any id, and an unknown one costs a read of the registry's topic.
+  private static final int FAILED_LOOKUPS_MAX = 20;
+
+  private final RestHandler registry;
+  private final Caller caller;
+  private final String topic;
+  private final Map<SchemaId, Lookup> lookups = new HashMap<>();
+  private int failedLookups;
+
+  private record Lookup(@Nullable ParsedSchema schema, @Nullable String problem) {}
+
+  public RecordCodec(RestHandler registry, Caller caller, String topic) {
+    this.registry = registry;
+    this.caller = caller;
+    this.topic = topic;
+  }
+
+  /// @param lengthMax of each text
+  TopicRecord show(int partition, Record record, int lengthMax) {
+    String skipped = BoundedRecords.skipReason(record.headers());
+    List<RecordHeader> headers =
+        skipped != null
+            ? List.of()
+            : record.headers().stream()
+                .map(
+                    each -> new RecordHeader(each.key(), cut(plain(each.value(), null), lengthMax)))
+                .toList();
+    return new TopicRecord(
+        partition,
+        record.offset(),
+        record.timestampMs(),
+        cut(decode(record, true), lengthMax),
+        cut(decode(record, false), lengthMax),
+        headers,
+        skipped);
+  }
+
+  /// Whether a key or value may be encoded by a schema. It is quick, and rarely true otherwise.
+  static boolean mayNameSchema(Record record, boolean key) {
+    ByteBuffer bytes = key ? record.key() : record.value();
+    return bytes != null
+        && ((bytes.hasRemaining() && Byte.toUnsignedInt(bytes.get(bytes.position())) <= 1)
+            || schemaHeader(record, key) != null);
+  }
+
+  @Nullable Data decode(Record record, boolean key) {
+    ByteBuffer bytes = key ? record.key() : record.value();
+    WireFormat wire = bytes == null ? null : WireFormat.read(bytes, schemaHeader(record, key));
+    // Small numbers in 8 bytes begin with zeros, and ids begin at 1.
+    if (bytes == null
+        || wire == null
+        || (wire.id() instanceof SchemaId.Numeric(int id) && id < 1)) {
+      return plain(bytes, null);
+    }
+    Lookup lookup = lookUp(wire.id(), key);
+    if (lookup.schema == null) {
+      return plain(bytes, lookup.problem);
+    }
+    try {
+      PayloadCodec codec = wire.codecIn(lookup.schema);
+      String json = codec.toJson(wire.payload());
+      return new Data(
+          json,
+          Encoding.SCHEMA,
+          text(wire.id()),
+          codec.recordName(),
+          bytes.remaining(),
+          false,
+          null);
+    } catch (InvalidPayloadException e) {
+      return plain(bytes, "It does not match the schema with " + wire.id() + ": " + e.getMessage());
+    }
+  }
+
+  /// @throws ApiError if the data is not valid for its encoding
+  public @Nullable ByteBuffer encode(@Nullable Data data, boolean key) throws InterruptedException {
+    return data != null && data.encoding() == Encoding.SCHEMA
+        ? bySchema(data, key)
+        : encodePlain(data);
+  }
+
+  /// For data without a schema.
+  public static @Nullable ByteBuffer encodePlain(@Nullable Data data) {
+    if (data == null) {
+      return null;
+    }
+    requireWhole(data);
+    try {
+      return switch (requireNonNullElse(data.encoding(), Encoding.TEXT)) {
+        case TEXT -> Utf8.bytes(data.text());
+        case BASE64 ->
+            ByteBuffer.wrap(Base64.getDecoder().decode(data.text().replaceAll("\\s", "")));
+        case SCHEMA -> throw ApiError.invalid("A header has no schema.");
+      };
+    } catch (IllegalArgumentException e) {
+      throw ApiError.invalid("The text is not Base64: " + e.getMessage());
+    }
+  }
+
+  private ByteBuffer bySchema(Data data, boolean key) throws InterruptedException {
+    requireWhole(data);
+    int id = numericId(data.schemaId(), key);
+    try {
+      ParsedSchema schema = registry.schema(caller, new SchemaId.Numeric(id), subject(key));
+      PayloadCodec codec =
+          schema.codec(schema.type() == SchemaType.PROTOBUF ? data.message() : null);
+      return ByteBuffer.wrap(
+          WireFormat.write(id, codec.messageIndexes(), codec.fromJson(data.text())));
+    } catch (InvalidPayloadException | InvalidSchemaException e) {
+      throw ApiError.invalid(
+          "The %s does not match schema %d: %s"
+              .formatted(key ? "key" : "value", id, e.getMessage()));
+    }
+  }
+
+  private int numericId(@Nullable String given, boolean key) throws InterruptedException {
+    if (given != null && given.matches("\\d{1,9}")) {
+      return Integer.parseInt(given);
+    }
+    List<String> path =
+        given == null
+            ? List.of("subjects", subject(key), "versions", "latest")
+            : List.of("schemas", "guids", given, "ids");
+    return registry.call(caller, "GET", path, Map.of(), null).findPath("id").asInt();
+  }
+
+  private Lookup lookUp(SchemaId id, boolean key) {
+    Lookup lookup = lookups.get(id);
+    if (lookup == null && failedLookups == FAILED_LOOKUPS_MAX) {
+      return new Lookup(null, null);
+    } else if (lookup == null) {
+      try {
+        lookup = new Lookup(registry.schema(caller, id, subject(key)), null);
+      } catch (RegistryRefusal | InvalidSchemaException e) {
+        failedLookups++;
+        lookup =
+            new Lookup(null, "It may be encoded by the schema with " + id + ": " + e.getMessage());
+      }
+      lookups.put(id, lookup);
+    }
+    return lookup;
+  }
+
+  private String subject(boolean key) {
+    return topic + (key ? "-key" : "-value");
+  }
+
+  private static void requireWhole(Data data) {
+    if (Boolean.TRUE.equals(data.truncated())) {
+      throw ApiError.invalid("Truncated data can't be sent. Read the record with full=true.");
+    }
+  }
+
+  private static @Nullable Data plain(@Nullable ByteBuffer bytes, @Nullable String problem) {
+    if (bytes == null) {
+      return null;
+    }
+    String text = Utf8.text(bytes.duplicate());
+    if (text != null && text.chars().noneMatch(each -> each < '\t')) {
+      return new Data(text, Encoding.TEXT, null, null, bytes.remaining(), false, null);
+    }
+    String base64 = Base64.getEncoder().encodeToString(Bytes.copy(bytes));
+    return new Data(base64, Encoding.BASE64, null, null, bytes.remaining(), false, problem);
+  }
+
+  private static @Nullable Data cut(@Nullable Data data, int lengthMax) {
+    return data == null ? null : data.truncatedTo(lengthMax);
+  }
+
+  private static String text(SchemaId id) {
+    return switch (id) {
+      case SchemaId.Numeric numeric -> Integer.toString(numeric.id());
+      case SchemaId.Guid guid -> guid.guid().toString();
+    };
+  }
+
+  private static @Nullable ByteBuffer schemaHeader(Record record, boolean key) {
+    List<Header> headers = record.headers();
+    for (int i = headers.size() - 1; i >= 0; i--) {
+      if (headers.get(i).key().equals(key ? WireFormat.KEY_HEADER : WireFormat.VALUE_HEADER)) {
+        return headers.get(i).value();
+      }
+    }
+    return null;
+  }
+}

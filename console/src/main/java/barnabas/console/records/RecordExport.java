@@ -1,0 +1,84 @@
+package barnabas.console.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.client.TopicPartition;
+import barnabas.console.http.Binding;
+import barnabas.console.http.Route;
+import barnabas.console.user.ApiError;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Writes all records of a query that exist when it begins. Owned by one request.
+public final class RecordExport implements Route.Body {
+  /// Spreadsheets would run such a cell as a formula. A plain number is safe.
+  private static final Pattern FORMULA =
+      Pattern.compile("(?s)(?![-+]?[\\d.]+$)(\\s*[=+@-]|[\\t\\r]).*");
+
+  private final RecordScan scan;
+  private final boolean csv;
+  private final long limit;
+  private final SortedMap<TopicPartition, Long> ends;
+
+  /// @param limit null for all
+  public RecordExport(RecordScan scan, boolean csv, @Nullable Integer limit) {
+    this.scan = scan;
+    this.csv = csv;
+    this.limit = limit == null ? Long.MAX_VALUE : limit;
+    this.ends = scan.ends();
+  }
+
+  @Override
+  public void writeTo(OutputStream out) throws IOException {
+    String cursor = null;
+    for (long left = limit; left > 0; ) {
+      RecordScan.RecordPage page =
+          scan.page(cursor, (int) Math.min(left, RecordScan.LIMIT_MAX), true, ends);
+      if (!page.offlinePartitions().isEmpty()) {
+        throw ApiError.unavailable(
+            "The export would lack the offline partitions " + page.offlinePartitions() + ".");
+      } else if (csv && cursor == null) {
+        out.write(
+            "partition,offset,timestamp,key,value,headers,key_encoding,value_encoding,problem\r\n"
+                .getBytes(UTF_8));
+      }
+      for (TopicRecord record : page.records()) {
+        out.write(
+            (csv ? row(record) + "\r\n" : Binding.JSON.writeValueAsString(record) + "\n")
+                .getBytes(UTF_8));
+      }
+      out.flush();
+      left = page.remainingOffsets() == 0 ? 0 : left - page.records().size();
+      cursor = page.cursor();
+    }
+  }
+
+  private static String row(TopicRecord record) {
+    Data key = record.key();
+    Data value = record.value();
+    ArrayNode headers = Binding.JSON.createArrayNode();
+    for (TopicRecord.RecordHeader header : record.headers()) {
+      headers.addObject().put(header.name(), header.value() == null ? null : header.value().text());
+    }
+    return String.join(
+        ",",
+        Integer.toString(record.partition()),
+        Long.toString(record.offset()),
+        record.timestampMs() < 0 ? "" : Instant.ofEpochMilli(record.timestampMs()).toString(),
+        key == null ? "" : cell(key.text()),
+        value == null ? "" : cell(value.text()),
+        headers.isEmpty() ? "" : cell(headers.toString()),
+        key == null ? "" : String.valueOf(key.encoding()),
+        value == null ? "" : String.valueOf(value.encoding()),
+        record.problem() == null ? "" : cell(record.problem()));
+  }
+
+  private static String cell(String text) {
+    return "\"" + (FORMULA.matcher(text).matches() ? "'" : "") + text.replace("\"", "\"\"") + "\"";
+  }
+}

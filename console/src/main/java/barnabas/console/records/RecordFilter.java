@@ -1,0 +1,124 @@
+package barnabas.console.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.console.http.Binding;
+import barnabas.record.Header;
+import barnabas.record.Record;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The conditions of a query on a record's content. Owned by one request.
+final class RecordFilter {
+  private final RecordCodec codec;
+  private final @Nullable String key;
+  private final @Nullable ByteBuffer keyBytes;
+  private final String text;
+  private final @Nullable TextSearch search;
+  private final @Nullable List<String> field;
+
+  /// Whether JSON can only spell the text as it is, so that other values need no parsing.
+  private final boolean literal;
+
+  RecordFilter(RecordQuery query, RecordCodec codec) {
+    this.codec = codec;
+    key = query.key();
+    keyBytes = key == null ? null : UTF_8.encode(key);
+    text = requireNonNullElse(query.text(), "");
+    search = text.isEmpty() ? null : new TextSearch(text);
+    String path = requireNonNullElse(query.field(), "").strip();
+    field = path.isEmpty() ? null : List.of(path.split("\\.", -1));
+    literal = text.matches("[A-Za-z][\\w .:@-]*");
+  }
+
+  boolean matches(Record record) {
+    if (key != null && !hasKey(record)) {
+      return false;
+    } else if (field != null) {
+      return hasField(record, field);
+    }
+    return search == null
+        || has(record, false, search)
+        || has(record, true, search)
+        || hasHeader(record, search);
+  }
+
+  private boolean hasKey(Record record) {
+    ByteBuffer bytes = record.key();
+    if (bytes == null || bytes.equals(keyBytes)) {
+      return bytes != null;
+    }
+    return (RecordCodec.mayNameSchema(record, true) || isBase64Length(bytes))
+        && codec.decode(record, true) instanceof Data data
+        && data.text().equals(key);
+  }
+
+  private boolean isBase64Length(ByteBuffer bytes) {
+    return key != null && key.length() == (bytes.remaining() + 2) / 3 * 4;
+  }
+
+  private boolean has(Record record, boolean ofKey, TextSearch wanted) {
+    ByteBuffer bytes = ofKey ? record.key() : record.value();
+    if (RecordCodec.mayNameSchema(record, ofKey)
+        && codec.decode(record, ofKey) instanceof Data data
+        && data.encoding() == Data.Encoding.SCHEMA) {
+      return wanted.isIn(data.text());
+    }
+    return bytes != null && wanted.isIn(bytes);
+  }
+
+  private static boolean hasHeader(Record record, TextSearch wanted) {
+    for (int i = 0; i < record.headers().size(); i++) {
+      Header header = record.headers().get(i);
+      if (wanted.isIn(header.key()) || (header.value() != null && wanted.isIn(header.value()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean hasField(Record record, List<String> path) {
+    if (literal && search != null && !has(record, false, search)) {
+      return false;
+    }
+    Data value = codec.decode(record, false);
+    try {
+      return value != null
+          && value.encoding() != Data.Encoding.BASE64
+          && isAt(Binding.JSON.readTree(value.text()), path);
+    } catch (JsonProcessingException _) {
+      return false;
+    }
+  }
+
+  /// An array matches if any element does. Without a text, the field only has to exist.
+  private boolean isAt(JsonNode json, List<String> path) {
+    if (json.isArray()) {
+      return json.valueStream().anyMatch(each -> isAt(each, path));
+    } else if (!path.isEmpty()) {
+      return json.propertyStream()
+          .anyMatch(
+              each ->
+                  each.getKey().equalsIgnoreCase(path.getFirst())
+                      && isAt(each.getValue(), path.subList(1, path.size())));
+    }
+    // Avro's JSON wraps the value of a union in an object that names its type.
+    JsonNode value = json.isObject() && json.size() == 1 ? json.elements().next() : json;
+    return text.isEmpty()
+        || value.asText().equalsIgnoreCase(text)
+        || (value.isNumber() && isNumber(value));
+  }
+
+  private boolean isNumber(JsonNode value) {
+    try {
+      return new BigDecimal(text).compareTo(value.decimalValue()) == 0;
+    } catch (NumberFormatException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package barnabas.console.records;
+
+import org.jspecify.annotations.Nullable;
+
+/// Which records of a topic to read. All conditions must hold.
+///
+/// @param order `NEWEST` first unless given
+/// @param offset the first one to show; it applies to each partition
+/// @param time where to begin: ISO 8601, how long ago (`10m`), or milliseconds since 1970
+/// @param key the whole key, as it is shown
+/// @param text in any letter case: a part of the key, the value or a header; with `field`, that
+///   field's whole value
+/// @param field a path into a value that is JSON or has a schema, such as `customer.address.city`
+/// @param cursor of the page before; it replaces `offset` and `time`
+/// @param uncommitted whether to include open and aborted transactions
+/// @param full whether long texts are returned whole
+public record RecordQuery(
+    @Nullable Order order,
+    @Nullable Integer partition,
+    @Nullable Long offset,
+    @Nullable String time,
+    @Nullable String key,
+    @Nullable String text,
+    @Nullable String field,
+    @Nullable Integer limit,
+    @Nullable String cursor,
+    @Nullable Boolean uncommitted,
+    @Nullable Boolean full) {
+
+  /// The direction of reading. Partitions are merged by timestamp.
+  public enum Order {
+    NEWEST,
+    OLDEST,
+    /// Like `OLDEST`, but it begins at the end, to follow new records.
+    LIVE
+  }
+
+  boolean isBackward() {
+    return order == null || order == Order.NEWEST;
+  }
+}

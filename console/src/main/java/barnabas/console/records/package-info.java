@@ -1,0 +1,3 @@
+/// Browses, searches and converts records. Start with [RecordScan].
+@org.jspecify.annotations.NullMarked
+package barnabas.console.records;

@@ -1,0 +1,54 @@
+package barnabas.console.user;
+
+import barnabas.host.config.LauncherName;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ErrorCode;
+
+/// Ends a request with an HTTP status and a message for the user.
+public final class ApiError extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final int status;
+
+  public ApiError(int status, String message) {
+    super(message, null, false, false);
+    this.status = status;
+  }
+
+  public static ApiError invalid(String message) {
+    return new ApiError(400, message);
+  }
+
+  public static ApiError forbidden(String message) {
+    return new ApiError(403, message);
+  }
+
+  public static ApiError missing(String message) {
+    return new ApiError(404, message);
+  }
+
+  public static ApiError unavailable(String message) {
+    return new ApiError(503, message);
+  }
+
+  /// The error of the code that the console shares with the command line.
+  public static ApiError of(ToolFailure failure) {
+    ErrorCode code = failure.code();
+    int status =
+        switch (code) {
+          case TOPIC_AUTHORIZATION_FAILED,
+              GROUP_AUTHORIZATION_FAILED,
+              TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+              CLUSTER_AUTHORIZATION_FAILED ->
+              403;
+          case UNKNOWN_TOPIC_OR_PARTITION, GROUP_ID_NOT_FOUND, TRANSACTIONAL_ID_NOT_FOUND -> 404;
+          case TOPIC_ALREADY_EXISTS, NON_EMPTY_GROUP, SECURITY_DISABLED -> 409;
+          default -> code != ErrorCode.NONE && code.retriable() ? 503 : 400;
+        };
+    return new ApiError(status, LauncherName.in(String.valueOf(failure.getMessage())));
+  }
+
+  public int status() {
+    return status;
+  }
+}

@@ -1,0 +1,167 @@
+package barnabas.console.user;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.application.ClientThread;
+import barnabas.auth.Principal;
+import barnabas.broker.Delegation;
+import barnabas.broker.Node;
+import barnabas.broker.session.Delegator;
+import barnabas.client.ClientSettings;
+import barnabas.client.Connector;
+import barnabas.client.Delivery;
+import barnabas.client.Producer;
+import barnabas.client.ProducerRecord;
+import barnabas.client.ProducerSettings;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
+import barnabas.schemas.rest.Caller;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.ToolLoop;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Outcome;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Scheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The Kafka clients of all users, on one thread. Thread-safe.
+public final class Clients implements AutoCloseable {
+  private static final Duration IDLE_TIME_MAX = Duration.ofMinutes(2);
+  private static final int USERS_MAX = 256;
+  private static final long NODE_TIMEOUT_MS = 10_000;
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "bootstrap.servers", Delegation.OWN_BROKER.toString(),
+          "client.id", "barnabas-console",
+          "default.api.timeout.ms", "15000",
+          "request.timeout.ms", "10000");
+  private static final Map<String, String> PRODUCER_SETTINGS =
+      Map.of(
+          "allow.auto.create.topics", "false",
+          "linger.ms", "0",
+          "max.block.ms", "10000",
+          "delivery.timeout.ms", "20000",
+          "max.request.size", Integer.toString(8 << 20));
+
+  private final ClientThread thread = new ClientThread();
+  private final Delegation delegation;
+  private final Cache<Key, BlockingAdmin> admins =
+      Caffeine.newBuilder()
+          .expireAfterAccess(IDLE_TIME_MAX)
+          .maximumSize(USERS_MAX)
+          .scheduler(Scheduler.systemScheduler())
+          .executor(Thread::startVirtualThread)
+          .<Key, BlockingAdmin>evictionListener((_, admin, _) -> requireNonNull(admin).close())
+          .build();
+
+  /// ACLs depend on both.
+  private record Key(String principal, String host) {}
+
+  public Clients(Node node) throws IOException {
+    try {
+      delegation =
+          thread
+              .<Delegation>ask(
+                  promise ->
+                      Delegation.open(
+                          node,
+                          thread.loop(),
+                          Outcome.of(promise::complete, promise::completeExceptionally)))
+              .join();
+    } catch (CompletionException e) {
+      thread.close();
+      throw new IOException("the console cannot connect to its broker", e);
+    }
+  }
+
+  public int nodeId() {
+    return delegation.nodeId();
+  }
+
+  public Configs configs() {
+    return delegation.configs();
+  }
+
+  /// This node's metadata, unfiltered. Reading it costs the network threads nothing.
+  ClusterImage image() {
+    var image = new CompletableFuture<@Nullable ClusterImage>();
+    delegation.image(image::complete);
+    ClusterImage found =
+        image.completeOnTimeout(null, NODE_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+    if (found == null) {
+      throw ApiError.unavailable("The node does not answer.");
+    }
+    return found;
+  }
+
+  BlockingAdmin admin(Caller caller) {
+    return admins.get(
+        new Key(caller.principal(), caller.from().host()),
+        _ -> new BlockingAdmin(loop(caller), ClientSettings.of(SETTINGS)));
+  }
+
+  /// Sends records in order, with a producer of their own.
+  List<Sent> send(Caller caller, List<ProducerRecord> records) {
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    settings.putAll(PRODUCER_SETTINGS);
+    ToolLoop loop = loop(caller);
+    return loop.await(
+        promise -> {
+          var producer =
+              new Producer(
+                  loop.loop(), loop.connector(), loop.randomness(), ProducerSettings.of(settings));
+          var outcomes = new Sent[records.size()];
+          for (int i = 0; i < outcomes.length; i++) {
+            Delivery delivery = delivery(outcomes, i);
+            if (!producer.send(records.get(i), delivery)) {
+              delivery.failed(ErrorCode.MESSAGE_TOO_LARGE, "the records are too large together");
+            }
+          }
+          producer.close(() -> promise.complete(List.of(outcomes)));
+        });
+  }
+
+  @Override
+  public void close() {
+    thread
+        .<Boolean>ask(
+            promise -> {
+              delegation.close();
+              promise.complete(true);
+            })
+        .join();
+    admins.invalidateAll();
+    thread.close();
+  }
+
+  private static Delivery delivery(Sent[] outcomes, int index) {
+    return Delivery.of(
+        (partition, offset) -> outcomes[index] = new Sent(partition.partition(), offset, null),
+        (code, message) ->
+            outcomes[index] =
+                new Sent(-1, -1, new ToolFailure(code, BlockingAdmin.errorMessage(code, message))));
+  }
+
+  private ToolLoop loop(Caller caller) {
+    String principal = caller.principal();
+    int colon = principal.indexOf(':');
+    var user =
+        new Delegator(
+            new Principal(principal.substring(0, colon), principal.substring(colon + 1)),
+            caller.from());
+    return new ToolLoop(thread, Connector.plain(delegation.networkOf(user)));
+  }
+
+  /// The outcome of one record.
+  public record Sent(int partition, long offset, @Nullable ToolFailure failure) {}
+}

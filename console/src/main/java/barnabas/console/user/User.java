@@ -1,0 +1,61 @@
+package barnabas.console.user;
+
+import barnabas.broker.HttpAccess;
+import barnabas.client.ProducerRecord;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Topic;
+import barnabas.schemas.rest.Caller;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.facts.Activity;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The authenticated sender of one request. Brokers check the permissions of what it asks through
+/// [#admin]. What it reads from the [#image] must be filtered by [#may].
+public record User(Logins.Identity identity, Clients clients) {
+  public Caller caller() {
+    return identity.caller();
+  }
+
+  public BlockingAdmin admin() {
+    return clients.admin(caller());
+  }
+
+  public List<Clients.Sent> send(List<ProducerRecord> records) {
+    return clients.send(caller(), records);
+  }
+
+  public ClusterImage image() {
+    return clients.image();
+  }
+
+  public Activity activity() {
+    ClusterImage image = image();
+    return new Activity(
+        admin(), image.brokers().keySet().stream().filter(image::isActive).toList());
+  }
+
+  /// Asks without an audit event.
+  public boolean may(Operation operation, Resource resource) {
+    return caller().permissions().allow(operation, resource);
+  }
+
+  /// Audits a refusal.
+  public void require(Operation operation, Resource resource) {
+    if (!may(operation, resource)) {
+      if (caller().access() instanceof HttpAccess access) {
+        access.refused(caller().from(), caller().principal(), "Console", operation, resource);
+      }
+      throw ApiError.forbidden(
+          "%s needs the permission %s on %s.".formatted(caller().principal(), operation, resource));
+    }
+  }
+
+  /// The topics of an image that it may describe.
+  public Stream<Topic> topics(ClusterImage image) {
+    return image.topics().values().stream()
+        .filter(topic -> may(Operation.DESCRIBE, Resource.topic(topic.name())));
+  }
+}
