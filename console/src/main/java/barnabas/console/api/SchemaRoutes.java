@@ -11,7 +11,6 @@ import barnabas.tools.schemas.SchemaText;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.difflib.DiffUtils;
-import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
 import com.github.difflib.patch.AbstractDelta;
 import com.github.difflib.patch.DeltaType;
 import java.util.ArrayList;
@@ -141,8 +140,7 @@ record SchemaRoutes(RestHandler registry) {
     List<String> from = lines(version(call, Integer.toString(pair.from)));
     List<String> to = lines(version(call, Integer.toString(pair.to)));
     List<DiffLine> lines = new ArrayList<>();
-    for (AbstractDelta<String> delta :
-        DiffUtils.diff(from, to, new MyersDiffWithLinearSpace<>(), null, true).getDeltas()) {
+    for (AbstractDelta<String> delta : DiffUtils.diff(from, to, true).getDeltas()) {
       boolean same = delta.getType() == DeltaType.EQUAL;
       delta
           .getSource()

@@ -81,6 +81,9 @@ public final class ApiHandler {
       callback.failed(error);
       return;
     }
+    if (!request.consumeAvailable()) {
+      response.getHeaders().put(HttpHeader.CONNECTION, "close");
+    }
     response.setStatus(error.status());
     response.getHeaders().remove(HttpHeader.CONTENT_DISPOSITION);
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");

@@ -97,8 +97,7 @@ final class Lane {
                 hits.addLast(hit(record));
               }
             });
-    position = hits.size() == hitsMax ? hits.getLast().offset + 1 : progress.nextOffset();
-    positionMs = progress.timestampMs();
+    moveTo(progress.nextOffset(), progress.timestampMs());
   }
 
   /// Reads the records of hits again. One that compaction has removed meanwhile is left out.
@@ -121,6 +120,7 @@ final class Lane {
   private void advanceBackward(RecordFilter filter) {
     long first = Math.max(start, position - windowOffsets);
     long bytesBefore = scannedBytes;
+    long firstMs = -1;
     for (long next = first; next < position; ) {
       PartitionReader.Progress progress =
           read(
@@ -134,12 +134,23 @@ final class Lane {
                   }
                 }
               });
-      positionMs = next == first ? progress.timestampMs() : positionMs;
+      firstMs = firstMs < 0 ? progress.timestampMs() : firstMs;
       next = progress.nextOffset();
     }
-    position = hits.size() == hitsMax ? hits.getLast().offset : first;
+    moveTo(first, firstMs);
     double growth = Math.min(8, (double) WINDOW_BYTES / Math.max(1, scannedBytes - bytesBefore));
     windowOffsets = Math.clamp((long) (windowOffsets * growth), 1, Integer.MAX_VALUE);
+  }
+
+  /// Records beyond the last hit are scanned again if there was no space for their hits.
+  private void moveTo(long offset, long timeMs) {
+    if (hits.size() == hitsMax) {
+      position = hits.getLast().offset + (backward ? 0 : 1);
+      positionMs = hits.getLast().timestampMs;
+    } else {
+      position = offset;
+      positionMs = timeMs < 0 ? positionMs : timeMs;
+    }
   }
 
   private PartitionReader.Progress read(long from, long until, Consumer<Record> visitor) {

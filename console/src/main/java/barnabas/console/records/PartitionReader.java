@@ -21,7 +21,7 @@ record PartitionReader(BlockingAdmin admin, TopicPartition partition, boolean re
   /// The result of one fetch.
   ///
   /// @param nextOffset where the next one continues
-  /// @param timestampMs that of the last batch; -1 if there was none
+  /// @param timestampMs that of the last visible batch; -1 if there was none
   record Progress(long nextOffset, long bytes, long timestampMs) {}
 
   /// Fetches once, and visits the records from `from` to before `until`. A visited record may refer
@@ -40,10 +40,10 @@ record PartitionReader(BlockingAdmin admin, TopicPartition partition, boolean re
       }
       if (fetched.isVisible(batch)) {
         visit(batch, from, until, visitor);
+        timestampMs = batch.maxTimestamp();
       }
       next = Math.max(next, batch.nextOffset());
       bytes += batch.sizeInBytes();
-      timestampMs = batch.maxTimestamp();
     }
     if (next == from) {
       throw ApiError.unavailable(

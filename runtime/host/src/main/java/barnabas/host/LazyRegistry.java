@@ -27,7 +27,6 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -54,7 +53,7 @@ public final class LazyRegistry implements SchemaValidator {
   private volatile @Nullable Bound bound;
   private volatile String reason = "it was not started";
   private volatile @Nullable EmbeddedRegistry registry;
-  private volatile String consoleMode = "off";
+  private volatile ConsoleMode consoleMode = ConsoleMode.OFF;
   private boolean closed;
 
   /// @param selector waits for the first connection
@@ -91,9 +90,10 @@ public final class LazyRegistry implements SchemaValidator {
       reason = closed ? "the broker is stopping" : LISTENER + " is off, or the node is no broker";
       return;
     }
-    consoleMode = keys.text("console.mode").toLowerCase(Locale.ROOT);
     try {
-      bound = bind(keys.listener(LISTENER, NAME, usualSetting(keys)), earlierPort);
+      ListenerSetting listener = keys.listener(LISTENER, NAME, usualSetting(keys));
+      consoleMode = ConsoleMode.of(keys, listener);
+      bound = bind(listener, earlierPort);
     } catch (IOException e) {
       reason = String.valueOf(e.getMessage());
       LOG.warn("this node serves no schema registry: {}", reason);
@@ -117,7 +117,7 @@ public final class LazyRegistry implements SchemaValidator {
   /// The address of the web console; null if there is none.
   @Nullable String consoleUrl() {
     String url = url();
-    return url != null && hasConsole() ? url + "/console/" : null;
+    return url != null && consoleMode != ConsoleMode.OFF ? url + "/console/" : null;
   }
 
   /// Why it has no URL.
@@ -221,17 +221,12 @@ public final class LazyRegistry implements SchemaValidator {
             security == null
                 ? null
                 : new HttpAccess(Objects.requireNonNull(node), NAME, security.sessions()),
-            hasConsole()
+            consoleMode != ConsoleMode.OFF
                 ? new ConsoleSettings(
                     Objects.requireNonNull(node),
-                    consoleMode.equals("read-only"),
+                    consoleMode == ConsoleMode.READ_ONLY,
                     Release.RUNNING.name())
                 : null);
-  }
-
-  private boolean hasConsole() {
-    return !consoleMode.equals("off")
-        && LazyRegistry.class.getResource("/barnabas/console/WebConsole.class") != null;
   }
 
   private synchronized SchemaValidator validatorOrRefusal() {

@@ -77,13 +77,12 @@ public record ClusterSnapshot(
         admin.ask((one, reply) -> new ClusterAdmin(one).brokers(reply));
     var brokers = new TreeMap<Integer, DescribeClusterBroker>();
     cluster.brokers().forEach(broker -> brokers.put(broker.brokerId(), broker));
-    List<Integer> live =
-        brokers.values().stream()
-            .filter(one -> !one.isFenced())
-            .map(DescribeClusterBroker::brokerId)
-            .toList();
+    // It also teaches the client the addresses that it probes.
+    Topology live = admin.ask((one, reply) -> one.describe(List.of(), reply));
     SortedSet<Integer> silent =
-        admin.probe((one, reply) -> new ClusterAdmin(one).silent(live, ANSWER_MS_MAX, reply));
+        admin.probe(
+            (one, reply) ->
+                new ClusterAdmin(one).silent(live.brokers().keySet(), ANSWER_MS_MAX, reply));
     return new ClusterSnapshot(cluster.clusterId(), quorum, brokers, silent, partitions);
   }
 

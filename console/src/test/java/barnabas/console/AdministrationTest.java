@@ -1,0 +1,237 @@
+package barnabas.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.application.Cluster;
+import barnabas.application.Consumer;
+import barnabas.application.Producer;
+import barnabas.console.http.Binding;
+import barnabas.host.config.StartRefused;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The routes that describe and change a cluster without authentication.
+class AdministrationTest {
+  private static final Path DESCRIPTION = Path.of("../docs/reference/console-api.json");
+
+  @TempDir static Path folder;
+  private static SingleNode node;
+  private static ApiClient api;
+
+  @BeforeAll
+  static void start() throws StartRefused {
+    node = SingleNode.start(folder, Map.of());
+    api = node.api();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  /// `-Dconsole.write=true` writes the file, with a line for each path and each schema.
+  @Test
+  void theManualHasTheCurrentOpenApiDescription() throws IOException {
+    JsonNode description = api.get("openapi.json");
+    if (Boolean.getBoolean("console.write")) {
+      Files.writeString(
+          DESCRIPTION,
+          description
+                  .toString()
+                  .replaceAll("(\"/[^\"]*\":\\{|\"[A-Z]\\w*\":\\{\"type\"|\"components\":)", "\n$1")
+              + "\n");
+    }
+
+    assertThat(Binding.JSON.readTree(DESCRIPTION.toFile()))
+        .as("run this test with -Dconsole.write=true")
+        .isEqualTo(description);
+  }
+
+  @Test
+  void topicIsChangedAndNeedsItsNameToBeTrimmedOrDeleted() {
+    api.send("POST topics", "{'name':'t','partitions':1,'settings':{'retention.ms':'1000000'}}")
+        .done();
+    api.send("POST topics/t/records", "{'records':[{},{},{}]}").done();
+
+    assertThat(api.send("POST topics", "{'name':'t'}").refused(409)).contains("exists");
+    assertThat(setting("retention.ms").toString())
+        .contains("\"value\":\"1000000\",\"changed\":true,\"defaultValue\":\"604800000\"");
+    api.send("PATCH topics/t", "{'partitions':9,'settings':{'retention.ms':'soon'}}").refused(400);
+    api.send("PATCH topics/t", "{'settings':{'retention.ms':null}}").done();
+    assertThat(setting("retention.ms").path("changed").asBoolean()).isFalse();
+    assertThat(
+            api.send("POST topics/t/trim", "{'to':'offset','value':'2'}")
+                .done()
+                .at("/moves/0/after")
+                .asInt())
+        .isEqualTo(2);
+    api.send("POST topics/t/trim", "{'to':'latest','confirm':'T'}").refused(400);
+    assertThat(api.get("topics/t").findValuesAsText("firstOffset")).containsExactly("0");
+    api.send("POST topics/t/trim", "{'to':'offset','value':'2','confirm':'t'}").done();
+    assertThat(api.get("topics/t").findValuesAsText("firstOffset")).containsExactly("2");
+    api.send("DELETE topics/t", "").refused(400);
+    api.send("DELETE topics/t?confirm=t", "").done();
+    api.send("GET topics/t", "").refused(404);
+  }
+
+  @Test
+  void groupIsResetOnlyWithoutMembersAndAfterAConfirmation() {
+    String group = "groups/a%2F%3Cb%3E";
+    String reset = "{'topics':[{'topic':'read','to':'shift','value':'-1'}],'confirm':'a/<b>'}";
+    api.send("POST topics", "{'name':'read','partitions':1}").done();
+    api.send("POST topics/read/records", "{'records':[{},{},{}]}").done();
+    try (Cluster cluster = node.cluster();
+        Consumer consumer =
+            cluster.consumer(Map.of("group.id", "a/<b>", "auto.offset.reset", "earliest"))) {
+      consumer.subscribe("read");
+      assertThat(consumer.poll(Duration.ofMinutes(1))).hasSize(3);
+      consumer.commit().join();
+
+      assertThat(api.get(group).at("/members/0/partitions/0/topic").asText()).isEqualTo("read");
+      assertThat(api.get(group).path("rebalances")).isNotEmpty();
+      assertThat(api.send("POST " + group + "/reset", reset).refused(409)).contains("1 member");
+    }
+
+    assertThat(api.send("POST " + group + "/reset", reset).done().at("/moves/0/after").asInt())
+        .isEqualTo(2);
+    String preview = "{'topics':[{'topic':'read','to':'earliest'}]}";
+    api.send("POST " + group + "/reset", preview).done();
+    assertThat(api.send("POST " + group + "/reset", preview).done().at("/moves/0/before").asInt())
+        .isEqualTo(2);
+    api.send("DELETE " + group + "?confirm=a%2F%3Cb%3E", "").done();
+    api.send("GET " + group, "").refused(404);
+  }
+
+  @Test
+  void openTransactionIsShownAndAborted() {
+    api.send("POST topics", "{'name':'held','partitions':1}").done();
+    try (Cluster cluster = node.cluster()) {
+      Producer producer = cluster.producer(Map.of("transactional.id", "slow"));
+      producer.initTransactions().join();
+      producer.begin().join();
+      producer.send("held", "value").join();
+
+      assertThat(
+              api.get("transactions").at("/transactions/0/open/partitions/0/heldOffsets").asInt())
+          .isEqualTo(1);
+      api.send("POST transactions/slow/abort", "{'confirm':'slow'}").done();
+      api.send("POST transactions/slow/abort", "{'confirm':'slow'}").refused(409);
+    }
+  }
+
+  @Test
+  void schemasAreComparedAndAnIncompatibleOneIsRefused() {
+    String schema = "{'type':'AVRO','text':'{\\'type\\':\\'array\\',\\'items\\':\\'%s\\'}'}";
+    api.send("POST schemas/a%2Fb", schema.formatted("int")).done();
+    api.send("POST schemas/a%2Fb", schema.formatted("long")).done();
+
+    api.send("POST schemas/a%2Fb", schema.formatted("string")).refused(409);
+    assertThat(api.get("schemas").at("/subjects/0/version").asInt()).isEqualTo(2);
+    assertThat(api.get("schemas/a%2Fb").path("compatibility").asText()).isEqualTo("BACKWARD");
+    assertThat(api.get("schemas/a%2Fb/diff?from=1&to=2").findValuesAsText("change"))
+        .containsExactly("SAME", "SAME", "REMOVED", "ADDED", "SAME");
+  }
+
+  @Test
+  void quotasAreSetAndRemoved() {
+    api.send("PATCH quotas", "{'entity':{'user':null},'values':{'producer_byte_rate':1000000}}")
+        .done();
+    assertThat(api.get("quotas").at("/quotas/0/values/producer_byte_rate").asInt())
+        .isEqualTo(1_000_000);
+
+    api.send("PATCH quotas", "{'entity':{'user':null},'values':{'producer_byte_rate':null}}")
+        .done();
+    assertThat(api.get("quotas").path("quotas")).isEmpty();
+  }
+
+  @Test
+  void otherWebPagesAreRefusedAlsoOnThisHost() throws IOException {
+    URI console = URI.create(api.console());
+    for (ApiClient page :
+        List.of(
+            api.with("Sec-Fetch-Site", "same-site"),
+            api.with("Origin", "http://127.0.0.1:1"),
+            api.with("Origin", "null"),
+            api.with("Referer", "http://127.0.0.1:1/" + console.getAuthority()))) {
+      page.send("POST topics", "{'name':'forged'}").refused(403);
+      page.send("GET topics", "").refused(403);
+    }
+
+    assertThat(api.with("Origin", "http://" + console.getAuthority()).get("topics").toString())
+        .doesNotContain("forged");
+    try (var socket = new Socket(console.getHost(), console.getPort())) {
+      socket
+          .getOutputStream()
+          .write(
+              "GET /console/api/v1/topics HTTP/1.0\r\nHost: rebound.example\r\n\r\n"
+                  .getBytes(UTF_8));
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .contains(" 403 ", "Unknown Host");
+    }
+  }
+
+  @Test
+  void readOnlyConsoleRefusesEachChangingRoute(@TempDir Path other) throws StartRefused {
+    try (SingleNode readOnly = SingleNode.start(other, Map.of("console.mode", "read-only"))) {
+      Set<String> reading =
+          Set.of("/session", "/topics/{topic}/records/search", "/sql/statements", "/sql/query");
+      for (var path : api.get("openapi.json").path("paths").properties()) {
+        for (var operation : path.getValue().properties()) {
+          if (!operation.getKey().equals("get") && !reading.contains(path.getKey())) {
+            String route =
+                operation.getKey().toUpperCase(Locale.ROOT)
+                    + " "
+                    + path.getKey().substring(1).replaceAll("[{}]", "");
+            assertThat(readOnly.api().send(route, "{}").refused(403))
+                .as(route)
+                .contains("read-only");
+          }
+        }
+      }
+      assertThat(
+              readOnly
+                  .api()
+                  .send("POST sql/statements", "{'sql':'SHOW TABLES; DROP TABLE t;'}")
+                  .refused(403))
+          .contains("read-only");
+      assertThat(readOnly.api().get("overview").path("advice")).isEmpty();
+    }
+  }
+
+  @Test
+  void consoleIsOffIfSetOrIfTheRegistryHasItsOwnUsers(@TempDir Path other) throws StartRefused {
+    String users =
+        "org.apache.kafka.common.security.plain.PlainLoginModule required user_schemas=\"secret\";";
+    try (SingleNode off = SingleNode.start(other, Map.of("console.mode", "off"))) {
+      assertThat(off.server().consoleUrl()).isNull();
+      off.api().send("GET topics", "").refused(404);
+    }
+    try (SingleNode own =
+        SingleNode.start(other, Map.of("listener.name.registry.plain.sasl.jaas.config", users))) {
+      assertThat(own.server().consoleUrl()).isNull();
+    }
+  }
+
+  private static JsonNode setting(String name) {
+    return api.get("topics/t/settings")
+        .path("settings")
+        .valueStream()
+        .filter(each -> each.path("name").asText().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+}
