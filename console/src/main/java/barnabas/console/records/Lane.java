@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /// taken. It keeps only their offsets, so that a topic with many partitions needs little memory.
 final class Lane {
   private static final int FIRST_FETCH_BYTES = 32 << 10;
-  private static final int FETCH_BYTES_MAX = 480 << 10;
+  private static final int FETCH_BYTES_MAX = 256 << 10;
 
   /// A backward scan reads forward through windows of about this size.
   private static final int WINDOW_BYTES = 8 << 20;
@@ -92,6 +92,7 @@ final class Lane {
         read(
             position,
             end,
+            filter,
             record -> {
               if (hits.size() < hitsMax && filter.matches(record)) {
                 hits.addLast(hit(record));
@@ -108,6 +109,7 @@ final class Lane {
               left.first(),
               left.last() + 1,
               (int) Math.min(FETCH_BYTES_MAX, (long) FIRST_FETCH_BYTES * left.size()),
+              _ -> true,
               record -> {
                 if (offsets.contains(record.offset())) {
                   visitor.accept(record);
@@ -126,6 +128,7 @@ final class Lane {
           read(
               next,
               position,
+              filter,
               record -> {
                 if (filter.matches(record)) {
                   hits.addFirst(hit(record));
@@ -153,8 +156,10 @@ final class Lane {
     }
   }
 
-  private PartitionReader.Progress read(long from, long until, Consumer<Record> visitor) {
-    PartitionReader.Progress progress = reader.read(from, until, fetchBytes, visitor);
+  private PartitionReader.Progress read(
+      long from, long until, RecordFilter filter, Consumer<Record> visitor) {
+    PartitionReader.Progress progress =
+        reader.read(from, until, fetchBytes, filter::mayMatch, visitor);
     fetchBytes = Math.min(FETCH_BYTES_MAX, 2 * fetchBytes);
     scannedBytes += progress.bytes();
     return progress;

@@ -11,9 +11,10 @@ import barnabas.record.RecordBatch;
 import barnabas.record.UnusableCodecException;
 import barnabas.tools.connection.BlockingAdmin;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Reads the records of one partition through the Kafka protocol. Owned by one request.
-record PartitionReader(BlockingAdmin admin, TopicPartition partition, boolean readCommitted) {
+record PartitionReader(BlockingAdmin admin, TopicPartition partition, BatchReader batches) {
   /// A larger record is shown without its value.
   private static final int RECORD_BYTES_MAX =
       Math.clamp(Runtime.getRuntime().maxMemory() / 128, 1 << 20, 16 << 20);
@@ -24,13 +25,16 @@ record PartitionReader(BlockingAdmin admin, TopicPartition partition, boolean re
   /// @param timestampMs that of the last visible batch; -1 if there was none
   record Progress(long nextOffset, long bytes, long timestampMs) {}
 
-  /// Fetches once, and visits the records from `from` to before `until`. A visited record may refer
-  /// to the whole response.
-  Progress read(long from, long until, int bytesMax, Consumer<Record> visitor) {
+  /// Fetches once, and visits the records from `from` to before `until`. A visited record is valid
+  /// until the next fetch.
+  Progress read(
+      long from,
+      long until,
+      int bytesMax,
+      Predicate<RecordBatch> wanted,
+      Consumer<Record> visitor) {
     BatchReader.Fetched fetched =
-        admin.ask(
-            (one, reply) ->
-                new BatchReader(one, readCommitted).fetch(partition, from, bytesMax, reply));
+        admin.ask((one, reply) -> batches.fetch(one, partition, from, bytesMax, reply));
     long next = from;
     long bytes = 0;
     long timestampMs = -1;
@@ -39,7 +43,7 @@ record PartitionReader(BlockingAdmin admin, TopicPartition partition, boolean re
         return new Progress(until, bytes, timestampMs);
       }
       if (fetched.isVisible(batch)) {
-        visit(batch, from, until, visitor);
+        visit(batch, from, until, wanted, visitor);
         timestampMs = batch.maxTimestamp();
       }
       next = Math.max(next, batch.nextOffset());
@@ -52,10 +56,17 @@ record PartitionReader(BlockingAdmin admin, TopicPartition partition, boolean re
     return new Progress(Math.min(next, until), bytes, timestampMs);
   }
 
-  private void visit(RecordBatch batch, long from, long until, Consumer<Record> visitor) {
+  private void visit(
+      RecordBatch batch,
+      long from,
+      long until,
+      Predicate<RecordBatch> wanted,
+      Consumer<Record> visitor) {
     try {
       if (!batch.crcIsValid()) {
         throw new MalformedBatchException("its checksum is wrong");
+      } else if (!wanted.test(batch)) {
+        return;
       } else if (batch.compression() == Compression.NONE
           && batch.sizeInBytes() <= RECORD_BYTES_MAX) {
         for (Record record : batch.records(RECORD_BYTES_MAX)) {

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// Converts the records of one topic to and from [Data], by the schemas that a user may read. Owned
 /// by one request.
 public final class RecordCodec {
+  /// The highest first byte of data that begins with a schema's id.
+  static final int MAGIC_MAX = 1;
+
   /// Binary data can look like any id, and an unknown one costs a read of the registry's topic.
   private static final int FAILED_LOOKUPS_MAX = 20;
 
@@ -71,7 +74,7 @@ public final class RecordCodec {
   static boolean mayNameSchema(Record record, boolean key) {
     ByteBuffer bytes = key ? record.key() : record.value();
     return bytes != null
-        && ((bytes.hasRemaining() && Byte.toUnsignedInt(bytes.get(bytes.position())) <= 1)
+        && ((bytes.hasRemaining() && Byte.toUnsignedInt(bytes.get(bytes.position())) <= MAGIC_MAX)
             || schemaHeader(record, key) != null);
   }
 

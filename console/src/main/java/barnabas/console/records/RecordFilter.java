@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.console.http.Binding;
+import barnabas.record.BatchPeek;
+import barnabas.record.BoundedRecords;
 import barnabas.record.Header;
 import barnabas.record.Record;
+import barnabas.record.RecordBatch;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The conditions of a query on a record's content. Owned by one request.
 final class RecordFilter {
+  private static final TextSearch SCHEMA_HEADERS = new TextSearch("_schema_id");
+
+  private final BatchPeek peek = new BatchPeek();
   private final RecordCodec codec;
   private final @Nullable String key;
   private final @Nullable ByteBuffer keyBytes;
@@ -25,6 +31,9 @@ final class RecordFilter {
   /// Whether JSON can only spell the text as it is, so that other values need no parsing.
   private final boolean literal;
 
+  /// What the bytes of each match contain, unless it has a schema; null if nothing is known.
+  private final @Nullable TextSearch required;
+
   RecordFilter(RecordQuery query, RecordCodec codec) {
     this.codec = codec;
     key = query.key();
@@ -34,11 +43,31 @@ final class RecordFilter {
     String path = requireNonNullElse(query.field(), "").strip();
     field = path.isEmpty() ? null : List.of(path.split("\\.", -1));
     literal = text.matches("[A-Za-z][\\w .:@-]*");
+    if (search != null && search.isAscii() && (field == null || literal)) {
+      required = search;
+    } else {
+      // A binary key is shown in Base64, whose length is a multiple of 4.
+      TextSearch ofKey = key == null || key.length() % 4 == 0 ? null : new TextSearch(key);
+      required = ofKey != null && ofKey.isAscii() ? ofKey : null;
+    }
   }
 
+  /// False if no record of the batch matches. It is much quicker than looking at each.
+  boolean mayMatch(RecordBatch batch) {
+    ByteBuffer bytes = required == null ? null : peek.read(batch);
+    return required == null
+        || bytes == null
+        || peek.lowestFirstByte() <= RecordCodec.MAGIC_MAX
+        || required.isIn(bytes)
+        || (peek.hasHeaders() && SCHEMA_HEADERS.isIn(bytes));
+  }
+
+  /// A record that is too large to read may match, so it is shown.
   boolean matches(Record record) {
     if (key != null && !hasKey(record)) {
       return false;
+    } else if (BoundedRecords.skipReason(record.headers()) != null) {
+      return true;
     } else if (field != null) {
       return hasField(record, field);
     }

@@ -3,6 +3,7 @@ package barnabas.console.records;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.client.Admin;
+import barnabas.client.BatchReader;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.console.user.ApiError;
@@ -40,6 +41,7 @@ public final class RecordScan {
   private final RecordQuery query;
   private final RecordCodec codec;
   private final RecordFilter filter;
+  private final BatchReader batches;
   private final Topology.Topic topic;
   private final List<Integer> offline;
 
@@ -63,6 +65,7 @@ public final class RecordScan {
     this.query = query;
     this.codec = codec;
     this.filter = new RecordFilter(query, codec);
+    this.batches = new BatchReader(readsCommitted());
     Topology.Topic whole = Lookups.existingTopic(admin, name);
     List<Topology.Partition> chosen =
         whole.partitions().stream()
@@ -176,7 +179,7 @@ public final class RecordScan {
         (partition, end) ->
             lanes.add(
                 new Lane(
-                    new PartitionReader(admin, partition, readsCommitted()),
+                    new PartitionReader(admin, partition, batches),
                     query.isBackward(),
                     hitsMax,
                     starts.getOrDefault(partition, 0L),

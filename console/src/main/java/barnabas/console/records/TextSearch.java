@@ -27,6 +27,10 @@ final class TextSearch {
     }
   }
 
+  boolean isAscii() {
+    return ascii != null;
+  }
+
   boolean isIn(String text) {
     return text.toLowerCase(Locale.ROOT).contains(lowerCase);
   }

@@ -13,6 +13,7 @@ import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Fetches record batches at any offset, one request at a time, for readers that choose their own
 /// order. Owned by the admin's loop.
@@ -22,26 +23,32 @@ public final class BatchReader {
 
   private static final int NO_SESSION_EPOCH = -1;
 
-  private final Cluster cluster;
+  private static final int REUSED_BYTES_MAX = 4 << 20;
+
   private final boolean readCommitted;
 
-  public BatchReader(Admin admin, boolean readCommitted) {
-    this.cluster = admin.cluster();
+  /// Reused, since the garbage of a long scan would pause a broker that runs in the same process.
+  private ByteBuffer buffer = ByteBuffer.allocate(0);
+
+  public BatchReader(boolean readCommitted) {
     this.readCommitted = readCommitted;
   }
 
-  /// Does not wait for records.
+  /// Does not wait for records. The next fetch overwrites the result.
   ///
   /// @param bytesMax the first batch may exceed it
-  public void fetch(TopicPartition partition, long offset, int bytesMax, Reply<Fetched> outcome) {
+  public void fetch(
+      Admin admin, TopicPartition partition, long offset, int bytesMax, Reply<Fetched> outcome) {
+    Cluster cluster = admin.cluster();
     new LeaderRequest<FetchResponse, Fetched>(
-            cluster, _ -> call(partition, offset, bytesMax), this::parts)
+            cluster, _ -> call(cluster, partition, offset, bytesMax), this::parts)
         .ask(
             List.of(partition),
             outcome.after(all -> outcome.answered(requireNonNull(all.get(partition)))));
   }
 
-  private Call<FetchResponse> call(TopicPartition partition, long offset, int bytesMax) {
+  private Call<FetchResponse> call(
+      Cluster cluster, TopicPartition partition, long offset, int bytesMax) {
     var wanted =
         FetchRequest.FetchPartition.DEFAULT
             .withPartition(partition.partition())
@@ -55,7 +62,16 @@ public final class BatchReader {
             .withTopics(
                 List.of(
                     new FetchRequest.FetchTopic(partition.topic(), Uuid.ZERO, List.of(wanted))));
-    return cluster.call(request, FetchResponse.class).upTo(HIGHEST);
+    return cluster.call(request, FetchResponse.class).upTo(HIGHEST).receivingInto(this::memory);
+  }
+
+  private @Nullable ByteBuffer memory(int bytes) {
+    if (bytes > REUSED_BYTES_MAX) {
+      return null;
+    } else if (bytes > buffer.capacity()) {
+      buffer = ByteBuffer.allocate(bytes + bytes / 8);
+    }
+    return buffer.slice(0, bytes);
   }
 
   private List<LeaderRequest.Part<Fetched>> parts(FetchResponse response) {

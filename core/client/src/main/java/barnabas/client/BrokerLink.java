@@ -367,7 +367,7 @@ final class BrokerLink {
 
   /// One connection, from its opening to its close.
   private final class BrokerConnection implements ConnectionHandler, Login.Channel {
-    private final FrameReader frames = ResponseFrames.reader();
+    private final FrameReader frames = ResponseFrames.reader(inFlight);
     private @Nullable Connection connection;
     private boolean ended;
     private boolean answers;

@@ -1,6 +1,7 @@
 package barnabas.client;
 
 import barnabas.wire.FrameReader;
+import java.util.Queue;
 
 /// The limits of a client's incoming frames, and the detection of peers that speak another
 /// protocol.
@@ -14,8 +15,11 @@ final class ResponseFrames {
 
   private ResponseFrames() {}
 
-  static FrameReader reader() {
-    return new FrameReader(INPUT_BYTES);
+  /// @param inFlight the first of them gets the next response
+  static FrameReader reader(Queue<PendingRequest<?>> inFlight) {
+    return new FrameReader(
+        INPUT_BYTES,
+        bytes -> inFlight.isEmpty() ? null : inFlight.element().call.memory().apply(bytes));
   }
 
   /// Whether the rejected length is the start of a TLS alert.

@@ -1,0 +1,142 @@
+#!/usr/bin/python3
+"""The web console under load: a search beside a producer, and lists of 10,000 topics and 1,000 groups.
+
+The targets: a search reads 200 MB/s and at most doubles a producer's p99; each list answers within 300 ms; no iteration
+of a network loop takes more than 5 ms meanwhile. Needs python3-confluent-kafka.
+
+  usage: console.py [search|lists]
+"""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import time
+import urllib.request
+
+from confluent_kafka import Producer
+from confluent_kafka.admin import AdminClient, NewTopic
+
+from kafka import batch, produce
+from rig import Broker, folder, gone, percentile, say
+
+RECORDS = 4_000_000
+TOPICS = 10_000
+GROUPS = 1_000
+HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+def call(api, path, body=None):
+    data = None if body is None else json.dumps(body).encode()
+    with HTTP.open(api + path, data) as response:
+        return response.read()
+
+
+def scan(api, order):
+    """Searches the whole topic for a text that no record has; returns the megabytes per second."""
+    began, scanned, query = time.monotonic(), 0, {"text": "reykjavik", "order": order}
+    while True:
+        page = json.loads(call(api, "topics/large/records/search", query))
+        scanned += page["scannedBytes"]
+        query["cursor"] = page["cursor"]
+        if page["remainingOffsets"] == 0:
+            return scanned / 1e6 / (time.monotonic() - began)
+
+
+def producer_p99_ms(broker, seconds):
+    """Of one record each 2 ms, with acks=all."""
+    connection, taken = broker.connect(), []
+    frame = produce([("small", [(0, batch(b"x" * 100, int(time.time() * 1000)))])])
+    end = time.monotonic() + seconds
+    while (began := time.monotonic()) < end:
+        assert connection.produce(frame)[0][0] == 0
+        taken.append(time.monotonic() - began)
+        time.sleep(0.002)
+    connection.close()
+    return 1000 * percentile(sorted(taken), 0.99)
+
+
+def search(broker, api, _):
+    call(api, "topics", {"name": "large", "partitions": 4})
+    call(api, "topics", {"name": "small", "partitions": 1})
+    producer = Producer({"bootstrap.servers": f"127.0.0.1:{broker.port}", "batch.size": 16384})
+    for number in range(RECORDS):
+        value = b'{"id":%d,"origin":"LAX","destination":"BNA","delay":%d,"distance":1797,"note":"on time"}' % (number, number % 90)
+        producer.produce("large", value, b"key%d" % (number % 9999))
+        if number % 50_000 == 0:
+            producer.flush()
+    producer.flush()
+    scan(api, "NEWEST")
+    scan(api, "OLDEST")
+    rates = {order: scan(api, order) for order in ("NEWEST", "OLDEST")}
+    say(f"a search reads {rates['NEWEST']:.0f} MB/s from the newest record, and {rates['OLDEST']:.0f} MB/s from the oldest")
+    producer_p99_ms(broker, 5)
+    alone = producer_p99_ms(broker, 8)
+    with subprocess.Popen([sys.executable, __file__, "--keep-searching", api]) as searching:
+        beside = producer_p99_ms(broker, 8)
+        searching.kill()
+    say(f"a producer's p99 is {alone:.2f} ms alone, and {beside:.2f} ms beside a search: ×{beside / alone:.1f}")
+    return min(rates.values()) >= 200 and beside <= 2 * alone
+
+
+def turns_above(metrics, seconds):
+    """The iterations of network loops that have certainly taken longer, by the histogram's buckets."""
+    buckets = re.findall(r'^barnabas_loop_turn_seconds_bucket\{(?=.*loop="(loop-\d+)").*le="([^"]+)".* (\S+)$', call(metrics, "").decode(), re.M)
+    count = 0
+    for loop in {name for name, _, _ in buckets}:
+        own = sorted((float(bound), float(total)) for name, bound, total in buckets if name == loop)
+        count += own[-1][1] - next(total for bound, total in own if bound >= seconds)
+    return int(count)
+
+
+def lists(broker, api, metrics):
+    admin = AdminClient({"bootstrap.servers": f"127.0.0.1:{broker.port}"})
+    for first in range(0, TOPICS, 500):
+        for created in admin.create_topics([NewTopic(f"topic-{n}", 1) for n in range(first, first + 500)]).values():
+            created.result()
+    del admin
+    for n in range(GROUPS):
+        call(api, f"topics/topic-{n}/records", {"records": [{"value": {"text": "x"}}]})
+        call(api, f"groups/group-{n}/reset", {"topics": [{"topic": f"topic-{n}", "to": "EARLIEST"}], "confirm": f"group-{n}"})
+    views = ["overview", "topics", "groups", "topics/topic-1", "groups/group-1", "transactions", "moves"]
+    for view in 5 * views:
+        call(api, view)
+    # A scrape occupies the loops too, which two scrapes in a row show.
+    first, second = turns_above(metrics, 0.004), turns_above(metrics, 0.004)
+    taken = {view: [] for view in views}
+    for view in 20 * views:
+        began = time.monotonic()
+        call(api, view)
+        taken[view].append(1000 * (time.monotonic() - began))
+        time.sleep(0.1)
+    slow = turns_above(metrics, 0.004) - second
+    for view, times in taken.items():
+        say(f"{view}: median {sorted(times)[len(times) // 2]:.0f} ms, at most {max(times):.0f} ms")
+    say(f"{slow} loop iterations took more than 4.2 ms during {20 * len(views)} requests and a scrape; {second - first} during a scrape alone")
+    assert len(json.loads(call(api, "groups"))["groups"]) == GROUPS
+    return max(map(max, taken.values())) <= 300 and slow <= second - first
+
+
+def run(trial):
+    data = folder("console")
+    broker = Broker(data / "data", metrics_listener="127.0.0.1:0")
+    try:
+        broker.start()
+        while "  stop " not in broker.log():
+            time.sleep(0.05)
+        api, metrics = (re.search(name + r" +at (\S+)", broker.log())[1] for name in ("console", "metrics"))
+        return trial(broker, api + "api/v1/", metrics)
+    finally:
+        broker.end()
+        gone(data)
+
+
+if __name__ == "__main__":
+    while sys.argv[1:2] == ["--keep-searching"]:
+        scan(sys.argv[2], "NEWEST")
+    # The sizes that the launcher chooses for this machine.
+    os.environ.setdefault("KAFKA_HEAP_OPTS", "")
+    held = all([run(trial) for trial in (search, lists) if sys.argv[1:] in ([], [trial.__name__])])
+    say("HOLDS" if held else "DOES NOT HOLD")
+    sys.exit(0 if held else 1)
