@@ -290,7 +290,7 @@ final class FakeBroker {
 
   /// One connection.
   private final class Session implements ConnectionHandler {
-    private final FrameReader frames = ResponseFrames.reader();
+    private final FrameReader frames = new FrameReader(16 << 10);
     private Connection connection;
     private boolean dead;
     private boolean deaf;

@@ -117,7 +117,7 @@ final class FaultProxy {
 
   /// A client's connection and the one to the broker behind it.
   private final class Session implements ConnectionHandler {
-    private final FrameReader frames = ResponseFrames.reader();
+    private final FrameReader frames = new FrameReader(16 << 10);
     private final ArrayDeque<Exchange> exchanges = new ArrayDeque<>();
     private final List<List<Payload>> early = new ArrayList<>();
     private Connection client;
@@ -226,7 +226,7 @@ final class FaultProxy {
   /// The broker's side of a session.
   private static final class Upstream implements ConnectionHandler {
     private final Session session;
-    private final FrameReader frames = ResponseFrames.reader();
+    private final FrameReader frames = new FrameReader(16 << 10);
 
     Upstream(Session session) {
       this.session = session;
