@@ -14,7 +14,6 @@ import java.net.http.HttpResponse;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -91,7 +90,6 @@ record ApiClient(HttpClient http, String console, List<String> headers) {
         return answer;
       }
       assertThat(System.nanoTime() - deadlineNanos).as(answer.text()).isNegative();
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
 }
