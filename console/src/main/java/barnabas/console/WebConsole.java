@@ -10,6 +10,7 @@ import barnabas.console.user.Logins;
 import barnabas.schemas.server.ConsoleProvider;
 import barnabas.security.http.HttpRules;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.eclipse.jetty.server.Request;
@@ -74,6 +75,11 @@ public final class WebConsole implements ConsoleProvider.Console {
   }
 
   @Override
+  public boolean hasFailed() {
+    return clients.haveFailed();
+  }
+
+  @Override
   public void close() {
     services.close();
     clients.close();
@@ -86,9 +92,18 @@ public final class WebConsole implements ConsoleProvider.Console {
     if (site != null) {
       return !site.equals("same-origin") && !site.equals("none");
     }
-    return Stream.of(headers.first("Origin"), headers.first("Referer"))
-        .filter(Objects::nonNull)
-        .map(url -> url.replaceFirst("^https?://([^/]*).*", "$1"))
-        .anyMatch(host -> !host.equalsIgnoreCase(headers.first("Host")));
+    List<String> pages =
+        Stream.of(headers.first("Origin"), headers.first("Referer"))
+            .filter(Objects::nonNull)
+            .toList();
+    // Another page can suppress both. Scripts lack the one header or the other.
+    boolean browser =
+        headers.first("Accept-Language") != null
+            && String.valueOf(headers.first("User-Agent")).startsWith("Mozilla/");
+    return pages.isEmpty()
+        ? browser
+        : pages.stream()
+            .map(url -> url.replaceFirst("^https?://([^/]*).*", "$1"))
+            .anyMatch(host -> !host.equalsIgnoreCase(headers.first("Host")));
   }
 }

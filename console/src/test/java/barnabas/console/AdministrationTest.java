@@ -147,6 +147,20 @@ class AdministrationTest {
   }
 
   @Test
+  void oversizedInputFailsOnlyItsOwnRequest() {
+    String name = "n".repeat(40_000);
+
+    assertThat(api.send("POST topics", "{'name':'" + name + "'}").refused(400))
+        .contains("too long");
+    assertThat(
+            api.send("PATCH quotas", "{'entity':{'user':'" + name + "'},'values':{}}").refused(400))
+        .contains("too long");
+    assertThat(api.send("POST acls", "{'acls':[" + "{},".repeat(1_000_000) + "{}]}").refused(400))
+        .contains("Token count");
+    assertThat(api.get("overview").path("nodes")).hasSize(1);
+  }
+
+  @Test
   void quotasAreSetAndRemoved() {
     api.send("PATCH quotas", "{'entity':{'user':null},'values':{'producer_byte_rate':1000000}}")
         .done();
@@ -166,6 +180,7 @@ class AdministrationTest {
             api.with("Sec-Fetch-Site", "same-site"),
             api.with("Origin", "http://127.0.0.1:1"),
             api.with("Origin", "null"),
+            api.with("User-Agent", "Mozilla/5.0").with("Accept-Language", "en"),
             api.with("Referer", "http://127.0.0.1:1/" + console.getAuthority()))) {
       page.send("POST topics", "{'name':'forged'}").refused(403);
       page.send("GET topics", "").refused(403);

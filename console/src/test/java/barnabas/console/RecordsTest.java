@@ -8,12 +8,17 @@ import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.host.config.StartRefused;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -158,6 +163,61 @@ class RecordsTest {
                 .refused(400))
         .contains("Truncated");
     assertThat(all("long", "full=true").getFirst()).hasSize(100_000);
+  }
+
+  @Test
+  void unknownSchemaIdsDoNotStopTheDecodingOfKnownOnes() {
+    api.send("POST schemas/binary-value", "{'type':'AVRO','text':'\\'int\\''}").done();
+    Stream<String> unknown =
+        IntStream.range(1_000, 1_050)
+            .mapToObj(
+                id ->
+                    Base64.getEncoder()
+                        .encodeToString(ByteBuffer.allocate(8).putInt(1, id).array()))
+            .map(bytes -> "{'value':{'encoding':'BASE64','text':'" + bytes + "'}}");
+    create(
+        "binary",
+        Stream.concat(unknown, Stream.of("{'value':{'encoding':'SCHEMA','text':'7'}}"))
+            .toArray(String[]::new));
+
+    assertThat(all("binary", "order=oldest&limit=100").getLast()).isEqualTo("7");
+  }
+
+  @Test
+  void pageEndsByTheDecodedSizeOfItsRecords() {
+    String symbol = "s".repeat(100_000);
+    api.send(
+            "POST schemas/wordy-value",
+            "{'type':'AVRO','text':'{\\'type\\':\\'enum\\',\\'name\\':\\'E\\',\\'symbols\\':[\\'"
+                + symbol
+                + "\\']}'}")
+        .done();
+    int id = api.get("schemas/wordy-value/versions/1").path("id").asInt();
+    String bytes = Base64.getEncoder().encodeToString(ByteBuffer.allocate(6).putInt(1, id).array());
+    create(
+        "wordy",
+        Collections.nCopies(100, "{'value':{'encoding':'BASE64','text':'" + bytes + "'}}")
+            .toArray(String[]::new));
+
+    assertThat(api.get("topics/wordy/records?full=true&limit=100").path("records").size())
+        .isBetween(1, 45);
+    assertThat(offsets("wordy", "limit=100")).hasSize(100);
+  }
+
+  @Test
+  void largeRecordsBehindSmallOnesAreFoundBackwards() {
+    create("uneven", "{'key':{'text':'first'}}");
+    for (int i = 0; i < 15; i++) {
+      api.send(
+              "POST topics/uneven/records",
+              "{'records':[{'value':{'text':'" + "x".repeat(900_000) + "'}}]}")
+          .done();
+    }
+    api.send("POST topics/uneven/records", "{'records':[" + "{},".repeat(99) + "{}]}").done();
+
+    assertThat(records("uneven", "key=first")).hasSize(1);
+    assertThat(records("uneven", "limit=1000").stream().map(each -> each.path("offset").asInt()))
+        .isEqualTo(IntStream.range(0, 116).boxed().toList().reversed());
   }
 
   @Test

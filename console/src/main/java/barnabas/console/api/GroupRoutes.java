@@ -107,7 +107,9 @@ final class GroupRoutes {
     }
     SortedMap<TopicPartition, Long> before = Lookups.committedOffsets(admin, group);
     List<OffsetMove> moves =
-        reset.topics.stream().flatMap(change -> change.resolve(admin, before).stream()).toList();
+        reset.topics.stream()
+            .flatMap(change -> change.resolve(call.user(), before).stream())
+            .toList();
     if (reset.confirm != null) {
       call.confirmed("group", reset.confirm);
       GroupDescription.of(admin, group).requireNoMembers();

@@ -4,6 +4,7 @@ import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.console.user.ApiError;
+import barnabas.console.user.User;
 import barnabas.tools.admin.OffsetTarget;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.Lookups;
@@ -37,8 +38,9 @@ record OffsetChange(
     }
   }
 
-  List<OffsetMove> resolve(BlockingAdmin admin, SortedMap<TopicPartition, Long> before) {
-    Topology.Topic known = Lookups.existingTopic(admin, topic);
+  List<OffsetMove> resolve(User user, SortedMap<TopicPartition, Long> before) {
+    BlockingAdmin admin = user.admin();
+    Topology.Topic known = user.topic(topic);
     String time = to == Target.TIME ? text() : null;
     OffsetTarget target =
         OffsetTarget.of(

@@ -21,13 +21,16 @@ import barnabas.metadata.acl.Resource;
 import barnabas.record.Header;
 import barnabas.schemas.format.WireFormat;
 import barnabas.schemas.rest.RestHandler;
-import barnabas.tools.connection.Lookups;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// The routes that read and write records.
-record RecordRoutes(RestHandler registry) {
+record RecordRoutes(RestHandler registry, Semaphore scans) {
+  /// Each takes a core, and may hold a page and a batch.
+  private static final int SCANS_MAX = 4;
+
   private static final int SENT_MAX = 10_000;
 
   record NewRecords(List<NewRecord> records) {}
@@ -47,6 +50,10 @@ record RecordRoutes(RestHandler registry) {
 
   /// Either the place of a record, or why it was not acknowledged.
   record Receipt(@Nullable Integer partition, @Nullable Long offset, @Nullable String error) {}
+
+  RecordRoutes(RestHandler registry) {
+    this(registry, new Semaphore(SCANS_MAX, true));
+  }
 
   void addTo(Routes routes) {
     String path = " topics/{topic}/records";
@@ -86,7 +93,7 @@ record RecordRoutes(RestHandler registry) {
     String topic = call.path("topic");
     call.user().require(Operation.READ, Resource.topic(topic));
     return new RecordScan(
-        call.admin(), topic, query, new RecordCodec(registry, call.user().caller(), topic));
+        call.user(), scans, topic, query, new RecordCodec(registry, call.user().caller(), topic));
   }
 
   private Download export(Call call, RecordQuery query, String type, String extension) {
@@ -103,7 +110,7 @@ record RecordRoutes(RestHandler registry) {
       throw ApiError.invalid("Give 1 to " + SENT_MAX + " records.");
     }
     call.user().require(Operation.WRITE, Resource.topic(topic));
-    int partitions = Lookups.existingTopic(call.admin(), topic).partitions().size();
+    int partitions = call.user().topic(topic).partitions().size();
     var codec = new RecordCodec(registry, call.user().caller(), topic);
     List<ProducerRecord> records = new ArrayList<>();
     for (NewRecord record : given.records) {

@@ -32,7 +32,7 @@ public final class ServiceClient implements AutoCloseable {
   private static final Duration ANSWER_TIME_MAX = Duration.ofSeconds(100);
 
   private static final Duration CONNECT_TIME_MAX = Duration.ofSeconds(5);
-  private static final int ANSWER_BYTES_MAX = 16 << 20;
+  private static final int ANSWER_BYTES_MAX = 4 << 20;
 
   private final @Nullable TlsContext tls;
 

@@ -12,6 +12,8 @@ import barnabas.console.http.Route.None;
 import barnabas.console.http.Routes;
 import barnabas.console.user.ApiError;
 import barnabas.console.user.User;
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.os.HostNames;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.acl.Acl;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -182,13 +185,29 @@ record SqlRoutes(ServiceClient services, boolean readOnly) {
     for (Topology.Broker broker : ServiceClient.brokers(user)) {
       SqlServer server =
           ServiceClient.describe(user, broker, NodeAdmin::describeSqlServer).sqlServer();
-      if (server != null && !server.url().isEmpty()) {
+      if (server != null && isOnOtherLoopback(server, broker, user)) {
+        best =
+            SqlServer.DEFAULT
+                .withState("disabled")
+                .withReason(
+                    "It listens only on the loopback address of node "
+                        + broker.id()
+                        + "; use that node's console.");
+      } else if (server != null && !server.url().isEmpty()) {
         return server;
       } else if (server != null && rank(server) < rank(best)) {
         best = server;
       }
     }
     return best;
+  }
+
+  /// Another program on this machine may have that port, and must not get the user's password.
+  private static boolean isOnOtherLoopback(SqlServer server, Topology.Broker broker, User user) {
+    return broker.id() != user.clients().nodeId()
+        && !server.url().isEmpty()
+        && ListenerSetting.isLoopback(URI.create(server.url()).getHost().replaceAll("[\\[\\]]", ""))
+        && !HostNames.isThisMachine(broker.address().host());
   }
 
   private static int rank(SqlServer server) {

@@ -172,7 +172,7 @@ final class TopicRoutes {
   }
 
   private static TopicDetails describe(Call call, Period period) {
-    Topology.Topic topic = Lookups.existingTopic(call.admin(), call.path("topic"));
+    Topology.Topic topic = call.user().topic(call.path("topic"));
     Map<TopicPartition, Long> firsts =
         Lookups.offsets(call.admin(), Lookups.online(topic), Admin.EARLIEST);
     Map<TopicPartition, Long> ends =
@@ -279,9 +279,9 @@ final class TopicRoutes {
     String name = call.path("topic");
     BlockingAdmin admin = call.admin();
     SortedMap<TopicPartition, Long> starts =
-        Lookups.offsets(admin, Lookups.existingTopic(admin, name), Admin.EARLIEST);
+        Lookups.offsets(admin, call.user().topic(name), Admin.EARLIEST);
     List<OffsetMove> moves =
-        new OffsetChange(name, trim.partitions, trim.to, trim.value).resolve(admin, starts);
+        new OffsetChange(name, trim.partitions, trim.to, trim.value).resolve(call.user(), starts);
     if (trim.confirm != null) {
       call.confirmed("topic", trim.confirm);
       Map<TopicPartition, Long> before =

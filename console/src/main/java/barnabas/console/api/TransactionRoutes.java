@@ -7,7 +7,9 @@ import barnabas.console.user.ApiError;
 import barnabas.tools.admin.OpenTransactions;
 import barnabas.tools.admin.TransactionStates;
 import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeTransactionsResponse;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.ListTransactionsResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,16 +80,30 @@ final class TransactionRoutes {
     return new OpenDetails(
         state.transactionStartTimeMs(),
         state.transactionTimeoutMs(),
-        new OpenTransactions(admin, topics)
-            .of(state).stream()
-                .map(
-                    one ->
-                        new HeldPartition(
-                            one.partition().topic(),
-                            one.partition().partition(),
-                            one.firstOffset(),
-                            one.held()))
-                .toList());
+        held(admin, topics, state).stream()
+            .map(
+                one ->
+                    new HeldPartition(
+                        one.partition().topic(),
+                        one.partition().partition(),
+                        one.firstOffset(),
+                        one.held()))
+            .toList());
+  }
+
+  /// It needs READ on the topics, which listing the transactions does not.
+  private static List<OpenTransactions.OpenTransaction> held(
+      BlockingAdmin admin,
+      List<String> topics,
+      DescribeTransactionsResponse.TransactionState state) {
+    try {
+      return new OpenTransactions(admin, topics).of(state);
+    } catch (ToolFailure e) {
+      if (e.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+        throw e;
+      }
+      return List.of();
+    }
   }
 
   private static void abort(Call call, Confirmation confirmation) {

@@ -1,7 +1,5 @@
 package barnabas.console.http;
 
-import static java.util.Objects.requireNonNullElse;
-
 import barnabas.console.user.ApiError;
 import barnabas.console.user.Clients;
 import barnabas.console.user.Logins;
@@ -11,19 +9,19 @@ import barnabas.schemas.store.RegistryRefusal;
 import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.Fields;
-import org.eclipse.jetty.util.UrlEncoded;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +33,8 @@ public final class ApiHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ApiHandler.class);
   private static final int BODY_BYTES_MAX = 4 << 20;
 
-  /// For a sender that is not authenticated yet.
-  private static final int OPEN_BODY_BYTES_MAX = 16 << 10;
+  /// A larger body needs authentication, and only one is in memory at a time.
+  private static final int SMALL_BODY_BYTES_MAX = 32 << 10;
 
   /// Authenticated requests that are being computed or sent. Others wait for a while.
   private static final int REQUESTS_MAX = 16;
@@ -44,13 +42,12 @@ public final class ApiHandler {
   /// Exports and push queries, which may last for hours.
   private static final int DOWNLOADS_MAX = 16;
 
-  private static final long WAIT_MS_MAX = 5_000;
-
   private final List<Route<?, ?>> routes;
   private final Logins logins;
   private final Clients clients;
   private final boolean readOnly;
   private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
+  private final Semaphore largeBodies = new Semaphore(1, true);
   private final Semaphore downloads = new Semaphore(DOWNLOADS_MAX);
 
   /// The body of each response with a status from 400.
@@ -147,18 +144,29 @@ public final class ApiHandler {
       throw ApiError.forbidden("This console is read-only (console.mode).");
     }
     Semaphore limit = route.output() == Route.Download.class ? downloads : requests;
-    int permits = open ? 0 : 1;
-    if (!limit.tryAcquire(permits, WAIT_MS_MAX, TimeUnit.MILLISECONDS)) {
-      throw ApiError.unavailable("Too many requests are in progress. Try again.");
-    }
-    try {
-      JsonNode input =
+    Request request = call.request();
+    try (var _ = Permit.take(limit, open ? 0 : 1)) {
+      O result =
           route.hasBody()
-              ? body(call.request(), open ? OPEN_BODY_BYTES_MAX : BODY_BYTES_MAX)
-              : query(call.request());
-      send(route.action().run(call, Binding.bind(input, route.input())), call.request(), response);
-    } finally {
-      limit.release(permits);
+              ? runWithBody(route, call)
+              : route.action().run(call, Binding.bind(query(request), route.input()));
+      send(result, request, response);
+    }
+  }
+
+  private <I, O> O runWithBody(Route<I, O> route, Call call)
+      throws IOException, InterruptedException {
+    InputStream in = Content.Source.asInputStream(call.request());
+    byte[] start = in.readNBytes(SMALL_BODY_BYTES_MAX + 1);
+    boolean large = start.length > SMALL_BODY_BYTES_MAX;
+    int bytesMax = route.kind() == Route.Kind.OPEN ? SMALL_BODY_BYTES_MAX : BODY_BYTES_MAX;
+    try (var _ = Permit.take(largeBodies, large && bytesMax > SMALL_BODY_BYTES_MAX ? 1 : 0)) {
+      byte[] body =
+          new SequenceInputStream(new ByteArrayInputStream(start), in).readNBytes(bytesMax + 1);
+      if (body.length > bytesMax) {
+        throw new ApiError(413, "The request has more than " + bytesMax + " bytes.");
+      }
+      return route.action().run(call, Binding.bind(Binding.parse(body), route.input()));
     }
   }
 
@@ -183,24 +191,13 @@ public final class ApiHandler {
     out.close();
   }
 
-  private static JsonNode body(Request request, int bytesMax) throws IOException {
-    byte[] body = Content.Source.asInputStream(request).readNBytes(bytesMax + 1);
-    if (body.length > bytesMax) {
-      throw new ApiError(413, "The request has more than " + bytesMax + " bytes.");
-    }
-    return Binding.parse(body);
-  }
-
   private static JsonNode query(Request request) {
-    var fields = new Fields(true);
-    String text = requireNonNullElse(request.getHttpURI().getQuery(), "");
+    ObjectNode json = Binding.JSON.createObjectNode();
     try {
-      UrlEncoded.decodeUtf8To(text, 0, text.length(), fields);
+      RestHandler.query(request).forEach(field -> json.put(field.getName(), field.getValue()));
     } catch (IllegalArgumentException _) {
       throw ApiError.invalid("The query has a malformed escape sequence.");
     }
-    ObjectNode json = Binding.JSON.createObjectNode();
-    fields.forEach(field -> json.put(field.getName(), field.getValue()));
     return json;
   }
 }

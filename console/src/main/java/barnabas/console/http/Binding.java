@@ -1,7 +1,9 @@
 package barnabas.console.http;
 
 import barnabas.console.user.ApiError;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -23,8 +25,16 @@ import org.jspecify.annotations.Nullable;
 /// Converts between JSON and the API's records. A field is required unless it is `@Nullable` or a
 /// boolean.
 public final class Binding {
+  /// A tree takes many times the size of its text.
+  private static final int TOKENS_MAX = 250_000;
+
   public static final ObjectMapper JSON =
-      JsonMapper.builder()
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
+                  .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                  .build())
           .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
@@ -38,7 +48,7 @@ public final class Binding {
     try {
       return body.length == 0 ? JSON.createObjectNode() : JSON.readTree(body);
     } catch (JsonProcessingException e) {
-      throw ApiError.invalid("The request is not valid JSON: " + e.getOriginalMessage());
+      throw ApiError.invalid("The request can't be read as JSON: " + e.getOriginalMessage());
     }
   }
 

@@ -3,21 +3,24 @@ package barnabas.console.records;
 import barnabas.client.BatchReader;
 import barnabas.client.TopicPartition;
 import barnabas.console.user.ApiError;
+import barnabas.console.user.User;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Compression;
 import barnabas.record.MalformedBatchException;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.record.UnusableCodecException;
-import barnabas.tools.connection.BlockingAdmin;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Reads the records of one partition through the Kafka protocol. Owned by one request.
-record PartitionReader(BlockingAdmin admin, TopicPartition partition, BatchReader batches) {
+record PartitionReader(User user, TopicPartition partition, BatchReader batches) {
   /// A larger record is shown without its value.
   private static final int RECORD_BYTES_MAX =
       Math.clamp(Runtime.getRuntime().maxMemory() / 128, 1 << 20, 16 << 20);
+
+  /// Such a batch needs no limit on its records.
+  private static final int SMALL_BATCH_BYTES = 128 << 10;
 
   /// The result of one fetch.
   ///
@@ -34,7 +37,7 @@ record PartitionReader(BlockingAdmin admin, TopicPartition partition, BatchReade
       Predicate<RecordBatch> wanted,
       Consumer<Record> visitor) {
     BatchReader.Fetched fetched =
-        admin.ask((one, reply) -> batches.fetch(one, partition, from, bytesMax, reply));
+        user.admin().ask((one, reply) -> batches.fetch(one, partition, from, bytesMax, reply));
     long next = from;
     long bytes = 0;
     long timestampMs = -1;
@@ -68,7 +71,7 @@ record PartitionReader(BlockingAdmin admin, TopicPartition partition, BatchReade
       } else if (!wanted.test(batch)) {
         return;
       } else if (batch.compression() == Compression.NONE
-          && batch.sizeInBytes() <= RECORD_BYTES_MAX) {
+          && batch.sizeInBytes() <= SMALL_BATCH_BYTES) {
         for (Record record : batch.records(RECORD_BYTES_MAX)) {
           if (record.offset() >= from && record.offset() < until) {
             visitor.accept(record);

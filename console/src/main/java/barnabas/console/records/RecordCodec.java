@@ -70,6 +70,24 @@ public final class RecordCodec {
         skipped);
   }
 
+  /// About the heap that it takes when it is shown. A few bytes can decode to a long text.
+  long shownBytes(Record record) {
+    long bytes = Record.HEAP_OVERHEAD_BYTES + record.payloadBytes();
+    for (Header header : record.headers()) {
+      bytes +=
+          Record.HEAP_OVERHEAD_BYTES
+              + header.key().length()
+              + (header.value() == null ? 0 : header.value().remaining());
+    }
+    return bytes + decodedLength(record, true) + decodedLength(record, false);
+  }
+
+  private int decodedLength(Record record, boolean key) {
+    return mayNameSchema(record, key) && decode(record, key) instanceof Data data
+        ? data.text().length()
+        : 0;
+  }
+
   /// Whether a key or value may be encoded by a schema. It is quick, and rarely true otherwise.
   static boolean mayNameSchema(Record record, boolean key) {
     ByteBuffer bytes = key ? record.key() : record.value();
@@ -136,7 +154,7 @@ public final class RecordCodec {
     requireWhole(data);
     int id = numericId(data.schemaId(), key);
     try {
-      ParsedSchema schema = registry.schema(caller, new SchemaId.Numeric(id), subject(key));
+      ParsedSchema schema = registry.schema(caller, new SchemaId.Numeric(id), subject(key), true);
       PayloadCodec codec =
           schema.codec(schema.type() == SchemaType.PROTOBUF ? data.message() : null);
       return ByteBuffer.wrap(
@@ -161,17 +179,21 @@ public final class RecordCodec {
 
   private Lookup lookUp(SchemaId id, boolean key) {
     Lookup lookup = lookups.get(id);
-    if (lookup == null && failedLookups == FAILED_LOOKUPS_MAX) {
-      return new Lookup(null, null);
-    } else if (lookup == null) {
+    if (lookup == null) {
+      boolean latest = failedLookups < FAILED_LOOKUPS_MAX;
       try {
-        lookup = new Lookup(registry.schema(caller, id, subject(key)), null);
+        lookup = new Lookup(registry.schema(caller, id, subject(key), latest), null);
       } catch (RegistryRefusal | InvalidSchemaException e) {
+        if (e instanceof RegistryRefusal refusal && refusal.error().status() >= 500) {
+          throw e;
+        }
         failedLookups++;
         lookup =
             new Lookup(null, "It may be encoded by the schema with " + id + ": " + e.getMessage());
       }
-      lookups.put(id, lookup);
+      if (latest || lookup.schema != null) {
+        lookups.put(id, lookup);
+      }
     }
     return lookup;
   }

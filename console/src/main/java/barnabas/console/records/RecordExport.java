@@ -34,7 +34,7 @@ public final class RecordExport implements Route.Body {
   }
 
   @Override
-  public void writeTo(OutputStream out) throws IOException {
+  public void writeTo(OutputStream out) throws IOException, InterruptedException {
     String cursor = null;
     for (long left = limit; left > 0; ) {
       RecordScan.RecordPage page =

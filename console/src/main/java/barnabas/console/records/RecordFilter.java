@@ -3,14 +3,15 @@ package barnabas.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
-import barnabas.console.http.Binding;
 import barnabas.record.BatchPeek;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Header;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -20,11 +21,14 @@ import org.jspecify.annotations.Nullable;
 final class RecordFilter {
   private static final TextSearch SCHEMA_HEADERS = new TextSearch("_schema_id");
 
+  private static final JsonFactory JSON = new JsonFactory();
+
   private final BatchPeek peek = new BatchPeek();
   private final RecordCodec codec;
   private final @Nullable String key;
   private final @Nullable ByteBuffer keyBytes;
   private final String text;
+  private final @Nullable BigDecimal number;
   private final @Nullable TextSearch search;
   private final @Nullable List<String> field;
 
@@ -39,6 +43,7 @@ final class RecordFilter {
     key = query.key();
     keyBytes = key == null ? null : UTF_8.encode(key);
     text = requireNonNullElse(query.text(), "");
+    number = text.matches("[-+]?\\d{1,100}(\\.\\d{1,100})?") ? new BigDecimal(text) : null;
     search = text.isEmpty() ? null : new TextSearch(text);
     String path = requireNonNullElse(query.field(), "").strip();
     field = path.isEmpty() ? null : List.of(path.split("\\.", -1));
@@ -116,36 +121,44 @@ final class RecordFilter {
       return false;
     }
     Data value = codec.decode(record, false);
-    try {
-      return value != null
-          && value.encoding() != Data.Encoding.BASE64
-          && isAt(Binding.JSON.readTree(value.text()), path);
-    } catch (JsonProcessingException _) {
+    if (value == null || value.encoding() == Data.Encoding.BASE64) {
+      return false;
+    }
+    try (JsonParser in = JSON.createParser(value.text())) {
+      return in.nextToken() != null && isAt(in, path);
+    } catch (IOException _) {
       return false;
     }
   }
 
   /// An array matches if any element does. Without a text, the field only has to exist.
-  private boolean isAt(JsonNode json, List<String> path) {
-    if (json.isArray()) {
-      return json.valueStream().anyMatch(each -> isAt(each, path));
-    } else if (!path.isEmpty()) {
-      return json.propertyStream()
-          .anyMatch(
-              each ->
-                  each.getKey().equalsIgnoreCase(path.getFirst())
-                      && isAt(each.getValue(), path.subList(1, path.size())));
+  private boolean isAt(JsonParser in, List<String> path) throws IOException {
+    if (path.isEmpty() && text.isEmpty()) {
+      return true;
+    } else if (!in.currentToken().isStructStart()) {
+      return path.isEmpty()
+          && (in.getText().equalsIgnoreCase(text)
+              || (in.currentToken().isNumeric() && isNumber(in)));
     }
-    // Avro's JSON wraps the value of a union in an object that names its type.
-    JsonNode value = json.isObject() && json.size() == 1 ? json.elements().next() : json;
-    return text.isEmpty()
-        || value.asText().equalsIgnoreCase(text)
-        || (value.isNumber() && isNumber(value));
+    boolean array = in.currentToken() == JsonToken.START_ARRAY;
+    while (!in.nextToken().isStructEnd()) {
+      boolean named =
+          !array && !path.isEmpty() && in.currentName().equalsIgnoreCase(path.getFirst());
+      if (!array) {
+        in.nextToken();
+      }
+      if (!array && !named) {
+        in.skipChildren();
+      } else if (isAt(in, array ? path : path.subList(1, path.size()))) {
+        return true;
+      }
+    }
+    return false;
   }
 
-  private boolean isNumber(JsonNode value) {
+  private boolean isNumber(JsonParser in) throws IOException {
     try {
-      return new BigDecimal(text).compareTo(value.decimalValue()) == 0;
+      return number != null && number.compareTo(in.getDecimalValue()) == 0;
     } catch (NumberFormatException _) {
       return false;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param text in any letter case: a part of the key, the value or a header; with `field`, that
 ///   field's whole value
 /// @param field a path into a value that is JSON or has a schema, such as `customer.address.city`
-/// @param cursor of the page before; it replaces `offset` and `time`
+/// @param cursor of the page before, which had the same query
 /// @param uncommitted whether to include open and aborted transactions
 /// @param full whether long texts are returned whole
 public record RecordQuery(

@@ -6,10 +6,13 @@ import barnabas.client.Admin;
 import barnabas.client.BatchReader;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.console.http.Permit;
 import barnabas.console.user.ApiError;
-import barnabas.tools.connection.BlockingAdmin;
+import barnabas.console.user.User;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.output.Times;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,8 +24,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads pages of a topic's records. A page ends after a short time even if it is empty, so a
@@ -31,13 +34,15 @@ import org.jspecify.annotations.Nullable;
 public final class RecordScan {
   static final int LIMIT_MAX = 10_000;
 
+  private static final int ATTEMPTS_MAX = 3;
   private static final int LIMIT_DEFAULT = 50;
   private static final long PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
   private static final long PAGE_BYTES_MAX =
       Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 256);
   private static final int SHORT_TEXT_LENGTH = 16 << 10;
 
-  private final BlockingAdmin admin;
+  private final User user;
+  private final Semaphore scans;
   private final RecordQuery query;
   private final RecordCodec codec;
   private final RecordFilter filter;
@@ -60,13 +65,15 @@ public final class RecordScan {
 
   private record Place(int partition, long offset) {}
 
-  public RecordScan(BlockingAdmin admin, String name, RecordQuery query, RecordCodec codec) {
-    this.admin = admin;
+  /// @param scans limits the pages that are read at one time
+  public RecordScan(User user, Semaphore scans, String name, RecordQuery query, RecordCodec codec) {
+    this.user = user;
+    this.scans = scans;
     this.query = query;
     this.codec = codec;
     this.filter = new RecordFilter(query, codec);
     this.batches = new BatchReader(readsCommitted());
-    Topology.Topic whole = Lookups.existingTopic(admin, name);
+    Topology.Topic whole = user.topic(name);
     List<Topology.Partition> chosen =
         whole.partitions().stream()
             .filter(each -> query.partition() == null || query.partition() == each.index())
@@ -85,7 +92,7 @@ public final class RecordScan {
   }
 
   /// The page that the query asks for.
-  public RecordPage page() {
+  public RecordPage page() throws InterruptedException {
     int limit = requireNonNullElse(query.limit(), LIMIT_DEFAULT);
     if (limit < 1 || limit > LIMIT_MAX) {
       throw ApiError.invalid("'limit' must be from 1 to " + LIMIT_MAX + ".");
@@ -99,93 +106,126 @@ public final class RecordScan {
     topic
         .partitions()
         .forEach(each -> latest.put(new TopicPartition(topic.name(), each.index()), Admin.LATEST));
-    return admin.ask(
-        (one, reply) -> {
-          if (readsCommitted()) {
-            one.listStableOffsets(latest, reply);
-          } else {
-            one.listOffsets(latest, reply);
-          }
-        });
+    return user.admin()
+        .ask(
+            (one, reply) -> {
+              if (readsCommitted()) {
+                one.listStableOffsets(latest, reply);
+              } else {
+                one.listOffsets(latest, reply);
+              }
+            });
   }
 
+  /// Repeats a page whose records retention has deleted while it was read.
   RecordPage page(
-      @Nullable String cursor, int limit, boolean full, SortedMap<TopicPartition, Long> ends) {
-    SortedMap<Integer, Long> positions = cursor == null ? firstPositions(ends) : parse(cursor);
-    List<Lane> lanes = lanes(positions, limit, ends);
-    long before = lanes.stream().mapToLong(Lane::remainingOffsets).sum();
-    List<Place> found = scan(lanes, limit);
-    lanes.forEach(lane -> positions.put(lane.partition(), lane.cursor()));
-    long remaining = lanes.stream().mapToLong(Lane::remainingOffsets).sum();
+      @Nullable String cursor, int limit, boolean full, SortedMap<TopicPartition, Long> ends)
+      throws InterruptedException {
+    try (var _ = Permit.take(scans, 1)) {
+      for (int attempt = 1; ; attempt++) {
+        try {
+          return read(positions(cursor, ends), limit, full, ends);
+        } catch (ToolFailure e) {
+          if (e.code() != ErrorCode.OFFSET_OUT_OF_RANGE || attempt == ATTEMPTS_MAX) {
+            throw e;
+          }
+        }
+      }
+    }
+  }
+
+  private SortedMap<Integer, Long> positions(
+      @Nullable String text, SortedMap<TopicPartition, Long> ends) {
+    SortedMap<Integer, Long> positions =
+        text == null ? firstPositions(ends) : Cursor.parse(text, topic.id());
+    if (positions.containsValue(Cursor.NOT_BEGUN)) {
+      firstPositions(ends)
+          .forEach((partition, first) -> positions.replace(partition, Cursor.NOT_BEGUN, first));
+    }
+    offline.forEach(partition -> positions.putIfAbsent(partition, Cursor.NOT_BEGUN));
+    return positions;
+  }
+
+  private RecordPage read(
+      SortedMap<Integer, Long> positions,
+      int limit,
+      boolean full,
+      SortedMap<TopicPartition, Long> ends) {
+    List<PartitionScan> parts = parts(positions, limit, ends);
+    long before = parts.stream().mapToLong(PartitionScan::remainingOffsets).sum();
+    List<Place> found = scan(parts, limit);
+    parts.forEach(part -> positions.put(part.partition(), part.cursor()));
+    long remaining = parts.stream().mapToLong(PartitionScan::remainingOffsets).sum();
     return new RecordPage(
-        load(lanes, found, full ? Integer.MAX_VALUE : SHORT_TEXT_LENGTH),
-        positions.entrySet().stream()
-            .map(each -> each.getKey() + "_" + each.getValue())
-            .collect(Collectors.joining(".")),
+        load(parts, found, full ? Integer.MAX_VALUE : SHORT_TEXT_LENGTH),
+        Cursor.text(topic.id(), positions),
         before - remaining,
-        lanes.stream().mapToLong(Lane::scannedBytes).sum(),
+        parts.stream().mapToLong(PartitionScan::scannedBytes).sum(),
         remaining,
         offline);
   }
 
-  private List<Place> scan(List<Lane> lanes, int limit) {
+  private List<Place> scan(List<PartitionScan> parts, int limit) {
     var waiting =
-        new PriorityQueue<>(Comparator.comparingLong(Lane::rank).thenComparingInt(Lane::partition));
-    lanes.stream().filter(lane -> lane.remainingOffsets() > 0).forEach(waiting::add);
+        new PriorityQueue<>(
+            Comparator.comparingLong(PartitionScan::rank)
+                .thenComparingInt(PartitionScan::partition));
+    parts.stream().filter(part -> part.remainingOffsets() > 0).forEach(waiting::add);
     List<Place> found = new ArrayList<>();
     long bytes = 0;
     long beganNanos = System.nanoTime();
     while (!waiting.isEmpty() && found.size() < limit && bytes < PAGE_BYTES_MAX) {
-      Lane lane = waiting.remove();
-      if (lane.hasHit()) {
-        Lane.Hit hit = lane.take();
-        found.add(new Place(lane.partition(), hit.offset()));
+      PartitionScan part = waiting.remove();
+      if (part.hasHit()) {
+        PartitionScan.Hit hit = part.take();
+        found.add(new Place(part.partition(), hit.offset()));
         bytes += hit.bytes();
-      } else if (lane.wasRead() && System.nanoTime() - beganNanos > PAGE_NANOS) {
+      } else if (part.hasMoved() && System.nanoTime() - beganNanos > PAGE_NANOS) {
         break;
       } else {
-        lane.advance(filter);
+        part.advance(filter);
       }
-      if (lane.remainingOffsets() > 0) {
-        waiting.add(lane);
+      if (part.remainingOffsets() > 0) {
+        waiting.add(part);
       }
     }
     return found;
   }
 
-  private List<TopicRecord> load(List<Lane> lanes, List<Place> found, int lengthMax) {
+  private List<TopicRecord> load(List<PartitionScan> parts, List<Place> found, int lengthMax) {
     Map<Integer, SortedSet<Long>> offsets = new HashMap<>();
     found.forEach(
         each -> offsets.computeIfAbsent(each.partition, _ -> new TreeSet<>()).add(each.offset));
     Map<Place, TopicRecord> records = new HashMap<>();
-    for (Lane lane : lanes) {
-      lane.load(
-          offsets.getOrDefault(lane.partition(), new TreeSet<>()),
+    for (PartitionScan part : parts) {
+      part.load(
+          offsets.getOrDefault(part.partition(), new TreeSet<>()),
           record ->
               records.put(
-                  new Place(lane.partition(), record.offset()),
-                  codec.show(lane.partition(), record, lengthMax)));
+                  new Place(part.partition(), record.offset()),
+                  codec.show(part.partition(), record, lengthMax)));
     }
     return found.stream().map(records::get).filter(Objects::nonNull).toList();
   }
 
   /// A partition that the positions lack was added later, so all its records are newer.
-  private List<Lane> lanes(
+  private List<PartitionScan> parts(
       Map<Integer, Long> positions, int limit, SortedMap<TopicPartition, Long> ends) {
-    SortedMap<TopicPartition, Long> starts = Lookups.offsets(admin, topic, Admin.EARLIEST);
+    SortedMap<TopicPartition, Long> starts = Lookups.offsets(user.admin(), topic, Admin.EARLIEST);
     int hitsMax = Math.clamp(4L * limit / Math.max(1, ends.size()), Math.min(limit, 16), limit);
-    List<Lane> lanes = new ArrayList<>();
+    List<PartitionScan> parts = new ArrayList<>();
     ends.forEach(
         (partition, end) ->
-            lanes.add(
-                new Lane(
-                    new PartitionReader(admin, partition, batches),
+            parts.add(
+                new PartitionScan(
+                    new PartitionReader(user, partition, batches),
+                    codec,
                     query.isBackward(),
                     hitsMax,
                     starts.getOrDefault(partition, 0L),
                     end,
                     positions.getOrDefault(partition.partition(), 0L))));
-    return lanes;
+    return parts;
   }
 
   private SortedMap<Integer, Long> firstPositions(SortedMap<TopicPartition, Long> ends) {
@@ -195,7 +235,7 @@ public final class RecordScan {
         time == null
             ? Map.of()
             : Lookups.offsets(
-                admin,
+                user.admin(),
                 topic,
                 Times.toSearchFor("time: ", time, System.currentTimeMillis()) + inclusive);
     SortedMap<Integer, Long> positions = new TreeMap<>();
@@ -215,17 +255,5 @@ public final class RecordScan {
 
   private boolean readsCommitted() {
     return !Boolean.TRUE.equals(query.uncommitted());
-  }
-
-  private static SortedMap<Integer, Long> parse(String cursor) {
-    SortedMap<Integer, Long> positions = new TreeMap<>();
-    for (String part : cursor.isEmpty() ? List.<String>of() : List.of(cursor.split("\\.", -1))) {
-      if (!part.matches("\\d{1,9}_\\d{1,18}")) {
-        throw ApiError.invalid("'cursor' is not one that a page has returned.");
-      }
-      int bar = part.indexOf('_');
-      positions.put(Integer.parseInt(part, 0, bar, 10), Long.parseLong(part.substring(bar + 1)));
-    }
-    return positions;
   }
 }

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.application.ClientThread;
 import barnabas.auth.Principal;
-import barnabas.broker.Delegation;
+import barnabas.broker.Impersonation;
 import barnabas.broker.Node;
-import barnabas.broker.session.Delegator;
+import barnabas.broker.session.ImpersonatedUser;
 import barnabas.client.ClientSettings;
 import barnabas.client.Connector;
 import barnabas.client.Delivery;
@@ -33,15 +33,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The Kafka clients of all users, on one thread. Thread-safe.
 public final class Clients implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Clients.class);
   private static final Duration IDLE_TIME_MAX = Duration.ofMinutes(2);
   private static final int USERS_MAX = 256;
   private static final long NODE_TIMEOUT_MS = 10_000;
   private static final Map<String, String> SETTINGS =
       Map.of(
-          "bootstrap.servers", Delegation.OWN_BROKER.toString(),
+          "bootstrap.servers", Impersonation.OWN_BROKER.toString(),
           "client.id", "barnabas-console",
           "default.api.timeout.ms", "15000",
           "request.timeout.ms", "10000");
@@ -54,7 +57,11 @@ public final class Clients implements AutoCloseable {
           "max.request.size", Integer.toString(8 << 20));
 
   private final ClientThread thread = new ClientThread();
-  private final Delegation delegation;
+
+  /// Fails when the thread ends.
+  private final CompletableFuture<?> alive = thread.ask(_ -> {});
+
+  private final Impersonation impersonation;
   private final Cache<Key, BlockingAdmin> admins =
       Caffeine.newBuilder()
           .expireAfterAccess(IDLE_TIME_MAX)
@@ -64,16 +71,25 @@ public final class Clients implements AutoCloseable {
           .<Key, BlockingAdmin>evictionListener((_, admin, _) -> requireNonNull(admin).close())
           .build();
 
+  private volatile boolean closing;
+
   /// ACLs depend on both.
   private record Key(String principal, String host) {}
 
   public Clients(Node node) throws IOException {
+    var _ =
+        alive.whenComplete(
+            (_, cause) -> {
+              if (!closing) {
+                LOG.error("the console's clients have failed; its next request restarts it", cause);
+              }
+            });
     try {
-      delegation =
+      impersonation =
           thread
-              .<Delegation>ask(
+              .<Impersonation>ask(
                   promise ->
-                      Delegation.open(
+                      Impersonation.open(
                           node,
                           thread.loop(),
                           Outcome.of(promise::complete, promise::completeExceptionally)))
@@ -85,17 +101,17 @@ public final class Clients implements AutoCloseable {
   }
 
   public int nodeId() {
-    return delegation.nodeId();
+    return impersonation.nodeId();
   }
 
   public Configs configs() {
-    return delegation.configs();
+    return impersonation.configs();
   }
 
   /// This node's metadata, unfiltered. Reading it costs the network threads nothing.
   ClusterImage image() {
     var image = new CompletableFuture<@Nullable ClusterImage>();
-    delegation.image(image::complete);
+    impersonation.image(image::complete);
     ClusterImage found =
         image.completeOnTimeout(null, NODE_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
     if (found == null) {
@@ -131,17 +147,17 @@ public final class Clients implements AutoCloseable {
         });
   }
 
+  /// Whether a bug has ended the clients' thread.
+  public boolean haveFailed() {
+    return alive.isDone();
+  }
+
   @Override
   public void close() {
-    thread
-        .<Boolean>ask(
-            promise -> {
-              delegation.close();
-              promise.complete(true);
-            })
-        .join();
+    closing = true;
     admins.invalidateAll();
     thread.close();
+    impersonation.close();
   }
 
   private static Delivery delivery(Sent[] outcomes, int index) {
@@ -156,10 +172,10 @@ public final class Clients implements AutoCloseable {
     String principal = caller.principal();
     int colon = principal.indexOf(':');
     var user =
-        new Delegator(
+        new ImpersonatedUser(
             new Principal(principal.substring(0, colon), principal.substring(colon + 1)),
             caller.from());
-    return new ToolLoop(thread, Connector.plain(delegation.networkOf(user)));
+    return new ToolLoop(thread, Connector.plain(impersonation.networkOf(user)));
   }
 
   /// The outcome of one record.

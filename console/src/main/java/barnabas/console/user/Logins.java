@@ -25,7 +25,11 @@ import org.jspecify.annotations.Nullable;
 public final class Logins {
   private static final String SCHEME = "Session ";
   private static final Duration IDLE_TIME_MAX = Duration.ofHours(8);
-  private static final int SESSIONS_MAX = 10_000;
+
+  /// Of all sessions, each of which counts as its credentials and an overhead.
+  private static final int SESSIONS_BYTES_MAX = 4 << 20;
+
+  private static final int SESSION_BYTES = 300;
   private static final int TOKEN_BYTES = 32;
 
   private final @Nullable Authenticator authenticator;
@@ -35,7 +39,8 @@ public final class Logins {
   private final Cache<String, Secret> sessions =
       Caffeine.newBuilder()
           .expireAfterAccess(IDLE_TIME_MAX)
-          .maximumSize(SESSIONS_MAX)
+          .maximumWeight(SESSIONS_BYTES_MAX)
+          .<String, Secret>weigher((_, login) -> SESSION_BYTES + login.reveal().length())
           .executor(Runnable::run)
           .build();
 

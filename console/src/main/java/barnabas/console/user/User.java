@@ -2,12 +2,15 @@ package barnabas.console.user;
 
 import barnabas.broker.HttpAccess;
 import barnabas.client.ProducerRecord;
+import barnabas.client.Topology;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
 import barnabas.schemas.rest.Caller;
 import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.Lookups;
+import barnabas.tools.connection.MissingTopics;
 import barnabas.tools.facts.Activity;
 import java.util.List;
 import java.util.stream.Stream;
@@ -51,6 +54,14 @@ public record User(Logins.Identity identity, Clients clients) {
       throw ApiError.forbidden(
           "%s needs the permission %s on %s.".formatted(caller().principal(), operation, resource));
     }
+  }
+
+  /// Takes the suggestion for a mistyped name from the image.
+  public Topology.Topic topic(String name) {
+    if (Lookups.topic(admin(), name) instanceof Topology.Topic topic) {
+      return Lookups.described(topic);
+    }
+    throw MissingTopics.missing(topics(image()).map(Topic::name).toList(), name);
   }
 
   /// The topics of an image that it may describe.

@@ -155,7 +155,7 @@ public final class Node {
     this.schemaLogs = shards.stream().map(this::newSchemaLog).toList();
     for (Shard shard : shards) {
       listenerContexts.add(listenerContexts(shard, quotas.get(shard.number())));
-      Delegation.serve(this, shard);
+      Impersonation.serve(this, shard);
     }
   }
 

@@ -5,13 +5,10 @@ import static barnabas.wire.ErrorCode.REQUEST_TIMED_OUT;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.Frame;
 import barnabas.wire.FrameReader;
 import barnabas.wire.MalformedMessageException;
-import barnabas.wire.RequestHeader;
-import barnabas.wire.RequestMessage;
+import barnabas.wire.Payload;
 import barnabas.wire.ResponseMessage;
-import barnabas.wire.Writer;
 import barnabas.world.Backoff;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
@@ -157,31 +154,19 @@ final class BrokerLink {
 
   private <R extends ResponseMessage> void transmit(
       BrokerConnection current, PendingRequest<R> pending) {
-    Call<R> call = pending.call;
-    int version = versions.of(call);
-    if (version == ServedVersions.NONE) {
-      String why = "%s does not support the required version of %s".formatted(address, call.api());
-      pending.fail(ErrorCode.UNSUPPORTED_VERSION, why);
+    List<Payload> frame =
+        pending.encode(versions, address, ++lastCorrelationId, settings.clientId());
+    if (frame == null) {
       return;
     }
-    pending.version = (short) version;
-    int correlationId = transmit(current, call.body().at(pending.version), pending.version);
+    current.connection().send(frame);
     if (pending.sent == null) {
-      pending.correlationId = correlationId;
       inFlight.add(pending);
     } else {
       pending.timer.cancel();
       answers(current);
       pending.sent.run();
     }
-  }
-
-  private int transmit(BrokerConnection current, RequestMessage body, short version) {
-    int correlationId = ++lastCorrelationId;
-    RequestHeader header =
-        new RequestHeader(body.apiKey().id(), version, correlationId, settings.clientId());
-    current.connection().send(Frame.request(new Writer(), header, body));
-    return correlationId;
   }
 
   private void timedOut(PendingRequest<?> pending) {
@@ -259,7 +244,11 @@ final class BrokerLink {
   private void negotiate(BrokerConnection current, short version) {
     state = State.NEGOTIATING;
     current.negotiatedVersion = version;
-    transmit(current, ServedVersions.REQUEST, version);
+    current
+        .connection()
+        .send(
+            PendingRequest.frame(
+                ServedVersions.REQUEST, version, ++lastCorrelationId, settings.clientId()));
   }
 
   /// Stops sending for the throttle time that a quota imposes (KIP-219).

@@ -1,9 +1,11 @@
 package barnabas.host;
 
+import barnabas.host.config.HttpSetting;
 import barnabas.host.config.ListenerSetting;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,8 +17,8 @@ enum ConsoleMode {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConsoleMode.class);
   private static final String KEY = "console.mode";
-  private static final String OWN_USERS =
-      "listener\\.name\\.registry\\..*(sasl\\.|truststore\\.|client\\.auth).*";
+  private static final String OWN_CERTIFICATE_RULES =
+      "listener\\.name\\.registry\\.ssl\\.(truststore|client\\.auth|principal).*";
 
   /// The console can do all that the Kafka protocol can. So it has to be asked for on a port that
   /// admits clients whom no Kafka listener admits.
@@ -26,7 +28,10 @@ enum ConsoleMode {
     } else if (!keys.text(KEY).isEmpty()) {
       return valueOf(keys.text(KEY).toUpperCase(Locale.ROOT).replace('-', '_'));
     }
-    boolean ownUsers = keys.values().keySet().stream().anyMatch(key -> key.matches(OWN_USERS));
+    SortedMap<String, String> values = keys.values();
+    boolean ownUsers =
+        HttpSetting.hasOwnUsers(LazyRegistry.NAME, values)
+            || values.keySet().stream().anyMatch(key -> key.matches(OWN_CERTIFICATE_RULES));
     if (ownUsers || isWiderThan(keys.settings().listeners(), registry)) {
       LOG.info(
           "the console is off, since the schema registry's port admits other clients than the Kafka listeners do; {}=on serves it there",

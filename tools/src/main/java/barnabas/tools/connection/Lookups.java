@@ -25,9 +25,15 @@ public final class Lookups {
     if (topic == null) {
       throw MissingTopics.missing(admin.topicsToSuggest(), name);
     }
+    return described(topic);
+  }
+
+  /// @throws ToolFailure if the broker has answered with an error
+  public static Topology.Topic described(Topology.Topic topic) {
     if (topic.error() != ErrorCode.NONE) {
       throw new ToolFailure(
-          topic.error(), BlockingAdmin.errorMessage(topic.error(), name + ": " + topic.error()));
+          topic.error(),
+          BlockingAdmin.errorMessage(topic.error(), topic.name() + ": " + topic.error()));
     }
     return topic;
   }

@@ -41,7 +41,7 @@ public final class Session implements ConnectionHandler {
   private final InFlight inFlight;
   private final Attachments attachments = new Attachments();
   private final @Nullable SessionMove move;
-  private final @Nullable Delegator delegator;
+  private final @Nullable ImpersonatedUser impersonated;
   private @Nullable SessionState inherited;
   private @Nullable Connection connection;
   private @Nullable Login login;
@@ -60,7 +60,7 @@ public final class Session implements ConnectionHandler {
   }
 
   /// A session for a user whom a node has authenticated. It stays on its loop.
-  public static Session onBehalfOf(Delegator user, ListenerContext listenerContext) {
+  public static Session onBehalfOf(ImpersonatedUser user, ListenerContext listenerContext) {
     return new Session(listenerContext, null, user);
   }
 
@@ -72,8 +72,8 @@ public final class Session implements ConnectionHandler {
   private Session(
       ListenerContext listenerContext,
       @Nullable SessionState inherited,
-      @Nullable Delegator delegator) {
-    this.delegator = delegator;
+      @Nullable ImpersonatedUser impersonated) {
+    this.impersonated = impersonated;
     this.inherited = inherited;
     this.listenerContext = listenerContext;
     this.frames =
@@ -84,7 +84,7 @@ public final class Session implements ConnectionHandler {
     this.admission = new Admission(listenerContext, this, inherited == null);
     this.pace = new SessionTimeouts(listenerContext);
     this.inFlight = new InFlight(listenerContext);
-    this.move = delegator == null ? SessionMove.of(this, inherited) : null;
+    this.move = impersonated == null ? SessionMove.of(this, inherited) : null;
   }
 
   @Override
@@ -100,8 +100,8 @@ public final class Session implements ConnectionHandler {
       LOG.debug("{}: connected", whoAndWhere());
     }
     Certificate certificate = opened.peerCertificate();
-    if (delegator != null) {
-      principal = delegator.principal();
+    if (impersonated != null) {
+      principal = impersonated.principal();
     } else if (listenerContext.security().protocol().hasSasl()) {
       login = new Login(this, opened);
       frames.continueWith(
@@ -166,7 +166,7 @@ public final class Session implements ConnectionHandler {
 
   Audit.Actor who(String claimed, String clientId) {
     return new Audit.Actor(
-        claimed, client(), delegator == null ? listener() : Delegator.LISTENER, clientId);
+        claimed, client(), impersonated == null ? listener() : ImpersonatedUser.LISTENER, clientId);
   }
 
   /// Requests may begin, or begin again.
@@ -274,7 +274,7 @@ public final class Session implements ConnectionHandler {
   }
 
   private Network.Address remote(Connection open) {
-    return delegator == null ? open.remote() : delegator.address();
+    return impersonated == null ? open.remote() : impersonated.address();
   }
 
   /// The client's host, as Kafka writes it for members of groups: `/127.0.0.1`.

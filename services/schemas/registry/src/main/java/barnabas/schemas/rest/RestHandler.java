@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -131,7 +132,13 @@ public final class RestHandler extends Handler.Abstract {
     var fields = new Fields(true);
     query.forEach(fields::add);
     try {
-      Object result = apply(routes.match(method, path), caller, fields, body);
+      Object result =
+          apply(
+              routes.match(method, path),
+              caller,
+              fields,
+              body == null ? 0 : 1,
+              () -> body == null ? Json.object() : body);
       return Json.parse(Json.bytes(Map.of("result", result))).path("result");
     } catch (InvalidSchemaException e) {
       throw RegistryError.INVALID_SCHEMA.refusal(
@@ -143,17 +150,19 @@ public final class RestHandler extends Handler.Abstract {
 
   /// The schema with an id, as `GET /schemas/ids/ID?subject=SUBJECT` finds it.
   ///
+  /// @param latest whether to ask the leader if this node does not know the id
   /// @throws RegistryRefusal if there is none, or the caller may not read it
-  public ParsedSchema schema(Caller caller, SchemaId id, String subject) {
-    return routes.schemas().parsed(caller, id, subject);
+  public ParsedSchema schema(Caller caller, SchemaId id, String subject, boolean latest) {
+    return routes.schemas().parsed(caller, id, subject, latest);
   }
 
-  private Object apply(Routes.Match match, Caller caller, Fields query, @Nullable ObjectNode body)
+  /// @param permits 1 if it may parse a schema
+  private Object apply(
+      Routes.Match match, Caller caller, Fields query, int permits, Supplier<ObjectNode> body)
       throws InterruptedException {
-    int permits = body == null ? 0 : 1;
     acquire(parsing, permits);
     try {
-      ObjectNode json = body == null ? Json.object() : body;
+      ObjectNode json = body.get();
       return match
           .action()
           .apply(new Call(caller, match.context(), match.variables(), query, json));
@@ -174,11 +183,10 @@ public final class RestHandler extends Handler.Abstract {
     }
     Caller caller = caller(request);
     List<String> segments;
-    Fields query = new Fields(true);
+    Fields query;
     try {
       segments = segments(request.getHttpURI().getPath());
-      String text = Objects.requireNonNullElse(request.getHttpURI().getQuery(), "");
-      UrlEncoded.decodeUtf8To(text, 0, text.length(), query);
+      query = query(request);
     } catch (IllegalArgumentException _) {
       throw RegistryError.BAD_REQUEST.refusal("The URL has a malformed escape sequence.");
     }
@@ -187,15 +195,7 @@ public final class RestHandler extends Handler.Abstract {
     byte[] body = hasBody ? readBody(request) : new byte[0];
     int permits = hasBody || query.get("format") != null ? 1 : 0;
     try {
-      acquire(parsing, permits);
-      try {
-        ObjectNode json = hasBody ? parse(body) : Json.object();
-        return match
-            .action()
-            .apply(new Call(caller, match.context(), match.variables(), query, json));
-      } finally {
-        parsing.release(permits);
-      }
+      return apply(match, caller, query, permits, () -> hasBody ? parse(body) : Json.object());
     } finally {
       bodyBytes.release(body.length);
     }
@@ -273,6 +273,14 @@ public final class RestHandler extends Handler.Abstract {
       throw RegistryError.BAD_REQUEST.refusal(
           "The request can't be read as JSON: %s", String.valueOf(reason));
     }
+  }
+
+  /// @throws IllegalArgumentException if an escape sequence is malformed
+  public static Fields query(Request request) {
+    var query = new Fields(true);
+    String text = Objects.requireNonNullElse(request.getHttpURI().getQuery(), "");
+    UrlEncoded.decodeUtf8To(text, 0, text.length(), query);
+    return query;
   }
 
   /// A subject may contain an escaped slash, so the path is split first.

@@ -50,7 +50,7 @@ record SchemaRoutes(SchemaStore store, ParsedSchemas schemas) {
     return json;
   }
 
-  ParsedSchema parsed(Caller caller, SchemaId id, String subject) {
+  ParsedSchema parsed(Caller caller, SchemaId id, String subject, boolean latest) {
     var query = new Fields(true);
     query.add("subject", subject);
     String text =
@@ -59,10 +59,15 @@ record SchemaRoutes(SchemaStore store, ParsedSchemas schemas) {
           case SchemaId.Guid guid -> guid.guid().toString();
         };
     var call = new Call(caller, Subject.DEFAULT_CONTEXT, List.of(text), query, Json.object());
-    Found found =
-        find(
-            call,
-            state -> id instanceof SchemaId.Guid ? withGuid(call, state) : withId(call, state));
+    Function<RegistryState, Stream<SchemaVersion>> candidates =
+        state -> id instanceof SchemaId.Guid ? withGuid(call, state) : withId(call, state);
+    if (!latest
+        && candidates
+            .apply(store.cached())
+            .noneMatch(each -> caller.mayRead(each.key(), store.cached()))) {
+      throw notFound(call);
+    }
+    Found found = find(call, candidates);
     return schemas.of(found.version, found.state);
   }
 

@@ -29,6 +29,9 @@ public interface ConsoleProvider {
 
   /// A running console. Its handler may block.
   interface Console extends Request.Handler, AutoCloseable {
+    /// Whether a bug has ended it, so that it has to be replaced.
+    boolean hasFailed();
+
     @Override
     void close();
   }

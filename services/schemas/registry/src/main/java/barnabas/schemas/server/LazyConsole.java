@@ -45,6 +45,10 @@ final class LazyConsole extends Handler.Wrapper {
   }
 
   private synchronized ConsoleProvider.Console load() throws IOException {
+    if (console != null && console.hasFailed()) {
+      console.close();
+      console = null;
+    }
     if (console == null) {
       console =
           ServiceLoader.load(ConsoleProvider.class, LazyConsole.class.getClassLoader())

@@ -1,6 +1,5 @@
 package barnabas.console.records;
 
-import barnabas.record.Header;
 import barnabas.record.Record;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,14 +8,17 @@ import java.util.function.Consumer;
 
 /// One partition of a [RecordScan]: its position, and the matches that were found but not yet
 /// taken. It keeps only their offsets, so that a topic with many partitions needs little memory.
-final class Lane {
+final class PartitionScan {
   private static final int FIRST_FETCH_BYTES = 32 << 10;
   private static final int FETCH_BYTES_MAX = 256 << 10;
 
   /// A backward scan reads forward through windows of about this size.
-  private static final int WINDOW_BYTES = 8 << 20;
+  private static final int WINDOW_BYTES = 4 << 20;
+
+  private static final int FIRST_WINDOW_OFFSETS = 64;
 
   private final PartitionReader reader;
+  private final RecordCodec codec;
   private final boolean backward;
   private final int hitsMax;
   private final long start;
@@ -26,39 +28,48 @@ final class Lane {
   /// The boundary between the scanned offsets and the others.
   private long position;
 
-  /// The time at that boundary. A lane that was not read yet precedes all others.
+  /// The time at that boundary. A part that was not read yet precedes all others.
   private long positionMs;
 
   private long windowOffsets;
   private int fetchBytes = FIRST_FETCH_BYTES;
   private long scannedBytes;
+  private boolean moved;
 
   /// A matching record.
   record Hit(long offset, long timestampMs, long bytes) {}
 
-  Lane(PartitionReader reader, boolean backward, int hitsMax, long start, long end, long position) {
+  PartitionScan(
+      PartitionReader reader,
+      RecordCodec codec,
+      boolean backward,
+      int hitsMax,
+      long start,
+      long end,
+      long position) {
     this.reader = reader;
+    this.codec = codec;
     this.backward = backward;
     this.hitsMax = hitsMax;
     this.start = start;
     this.end = end;
     this.position = Math.max(start, backward ? Math.min(position, end) : position);
     this.positionMs = backward ? Long.MAX_VALUE : -Long.MAX_VALUE;
-    this.windowOffsets = hitsMax;
+    this.windowOffsets = Math.min(hitsMax, FIRST_WINDOW_OFFSETS);
   }
 
   int partition() {
     return reader.partition().partition();
   }
 
-  /// The lane with the lowest rank continues.
+  /// The part with the lowest rank continues.
   long rank() {
     long timeMs = hits.isEmpty() ? positionMs : hits.getFirst().timestampMs;
     return backward ? ~timeMs : timeMs;
   }
 
-  boolean wasRead() {
-    return scannedBytes > 0;
+  boolean hasMoved() {
+    return moved;
   }
 
   boolean hasHit() {
@@ -124,6 +135,12 @@ final class Lane {
     long bytesBefore = scannedBytes;
     long firstMs = -1;
     for (long next = first; next < position; ) {
+      if (scannedBytes - bytesBefore > 2L * WINDOW_BYTES) {
+        // The window has grown over a gap or over small records, and is tried again smaller.
+        hits.clear();
+        windowOffsets = Math.max(1, (position - first) / 8);
+        return;
+      }
       PartitionReader.Progress progress =
           read(
               next,
@@ -142,11 +159,13 @@ final class Lane {
     }
     moveTo(first, firstMs);
     double growth = Math.min(8, (double) WINDOW_BYTES / Math.max(1, scannedBytes - bytesBefore));
+    growth = Math.min(growth, (double) hitsMax / Math.max(1, hits.size()));
     windowOffsets = Math.clamp((long) (windowOffsets * growth), 1, Integer.MAX_VALUE);
   }
 
   /// Records beyond the last hit are scanned again if there was no space for their hits.
   private void moveTo(long offset, long timeMs) {
+    moved = true;
     if (hits.size() == hitsMax) {
       position = hits.getLast().offset + (backward ? 0 : 1);
       positionMs = hits.getLast().timestampMs;
@@ -165,14 +184,7 @@ final class Lane {
     return progress;
   }
 
-  private static Hit hit(Record record) {
-    long bytes = Record.HEAP_OVERHEAD_BYTES + record.payloadBytes();
-    for (Header header : record.headers()) {
-      bytes +=
-          Record.HEAP_OVERHEAD_BYTES
-              + header.key().length()
-              + (header.value() == null ? 0 : header.value().remaining());
-    }
-    return new Hit(record.offset(), record.timestampMs(), bytes);
+  private Hit hit(Record record) {
+    return new Hit(record.offset(), record.timestampMs(), codec.shownBytes(record));
   }
 }

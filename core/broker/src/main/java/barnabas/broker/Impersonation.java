@@ -1,6 +1,6 @@
 package barnabas.broker;
 
-import barnabas.broker.session.Delegator;
+import barnabas.broker.session.ImpersonatedUser;
 import barnabas.broker.shard.Shard;
 import barnabas.link.Link;
 import barnabas.link.LinkHandler;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Another broker is reached over a link, on which this node authenticates as a node. A single node
 /// accepts no links, so the own broker is reached at a loopback port that requires a secret.
-public final class Delegation {
+public final class Impersonation {
   /// The bootstrap address of the clients, which stands for the own broker.
   public static final Network.Address OWN_BROKER = new Network.Address("this-node", 9092);
 
@@ -40,7 +40,7 @@ public final class Delegation {
   private final byte[] secret;
   private final Network.Listener ownPort;
 
-  private Delegation(Node node, Loop loop, byte[] secret, Network.Listener ownPort) {
+  private Impersonation(Node node, Loop loop, byte[] secret, Network.Listener ownPort) {
     this.node = node;
     this.loop = loop;
     this.links = node.newLinks(loop, node.settings().cluster().interBrokerListener());
@@ -48,8 +48,11 @@ public final class Delegation {
     this.ownPort = ownPort;
   }
 
-  /// Opens the loopback port. To be called on `loop`, which also gets the outcome.
-  public static void open(Node node, Loop loop, Outcome<Delegation> outcome) {
+  /// Opens the loopback port.
+  ///
+  /// @param loop that of the clients
+  /// @param outcome called on the quorum's loop
+  public static void open(Node node, Loop loop, Outcome<Impersonation> outcome) {
     var secret = ByteBuffer.allocate(SECRET_BYTES);
     while (secret.hasRemaining()) {
       secret.putLong(node.ports().randomness().nextLong());
@@ -58,12 +61,12 @@ public final class Delegation {
     node.ports()
         .network()
         .listen(
-            loop,
+            node.ports().quorumLoop(),
             new Network.Address("127.0.0.1", 0),
             loops,
             on -> session(node, node.shards().get(loops.indexOf(on)), secret.array()),
             Outcome.of(
-                port -> outcome.done(new Delegation(node, loop, secret.array(), port)),
+                port -> outcome.done(new Impersonation(node, loop, secret.array(), port)),
                 outcome::failed));
   }
 
@@ -72,11 +75,12 @@ public final class Delegation {
     shard
         .links()
         .serve(
-            Service.DELEGATION, () -> new HandOver(() -> session(node, shard, NO_SECRET), _ -> {}));
+            Service.IMPERSONATION,
+            () -> new HandOver(() -> session(node, shard, NO_SECRET), _ -> {}));
   }
 
   /// A network on which clients need no credentials, and have the permissions of this user.
-  public Network networkOf(Delegator user) {
+  public Network networkOf(ImpersonatedUser user) {
     return new Network() {
       @Override
       public void listen(
@@ -110,13 +114,16 @@ public final class Delegation {
     return node.settings().configs();
   }
 
+  /// Closes the loopback port. Callable on any thread.
   public void close() {
-    ownPort.close();
-    links.close();
+    node.ports().quorumLoop().post(ownPort::close);
   }
 
   private void dial(
-      ClusterImage image, Network.Address address, Delegator user, ConnectionHandler client) {
+      ClusterImage image,
+      Network.Address address,
+      ImpersonatedUser user,
+      ConnectionHandler client) {
     Broker broker = address.equals(OWN_BROKER) ? null : brokerAt(image, address);
     Broker.Endpoint endpoint = broker == null ? null : broker.interBrokerEndpoint();
     if (address.equals(OWN_BROKER) || (broker != null && broker.id() == node.id())) {
@@ -127,7 +134,7 @@ public final class Delegation {
       links.join(image.clusterId());
       links.dial(
           links.peer(broker.id(), endpoint.listener(), endpoint.address()),
-          Service.DELEGATION,
+          Service.IMPERSONATION,
           new HandOver(() -> new Client(client, user, NO_SECRET), client::closed));
     }
   }
@@ -146,7 +153,7 @@ public final class Delegation {
   }
 
   private static ConnectionHandler session(Node node, Shard shard, byte[] secret) {
-    return new DelegatedSession(node.listenerContexts(shard).get(listenerIndex(node)), secret);
+    return new ImpersonatedSession(node.listenerContexts(shard).get(listenerIndex(node)), secret);
   }
 
   /// That of the inter-broker listener, which all brokers have, or else the first.
@@ -178,10 +185,10 @@ public final class Delegation {
   /// Names the user before the client's first request.
   private static final class Client implements ConnectionHandler {
     private final ConnectionHandler client;
-    private final Delegator user;
+    private final ImpersonatedUser user;
     private final byte[] secret;
 
-    Client(ConnectionHandler client, Delegator user, byte[] secret) {
+    Client(ConnectionHandler client, ImpersonatedUser user, byte[] secret) {
       this.client = client;
       this.user = user;
       this.secret = secret;
@@ -189,7 +196,7 @@ public final class Delegation {
 
     @Override
     public void opened(Connection connection) {
-      connection.send(DelegatedSession.firstFrame(secret, user));
+      connection.send(ImpersonatedSession.firstFrame(secret, user));
       client.opened(connection);
     }
 

@@ -6,7 +6,7 @@ import barnabas.auth.Bytes;
 import barnabas.auth.Principal;
 import barnabas.broker.peer.ActFor;
 import barnabas.broker.peer.BrokerMessage;
-import barnabas.broker.session.Delegator;
+import barnabas.broker.session.ImpersonatedUser;
 import barnabas.broker.session.ListenerContext;
 import barnabas.broker.session.Session;
 import barnabas.wire.MalformedMessageException;
@@ -22,9 +22,9 @@ import java.security.MessageDigest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the first frame of a connection, which names a [Delegator], and then continues as that
-/// user's [Session]. Owned by the connection's loop.
-final class DelegatedSession implements ConnectionHandler {
+/// Reads the first frame of a connection, which names a [ImpersonatedUser], and then continues as
+/// that user's [Session]. Owned by the connection's loop.
+final class ImpersonatedSession implements ConnectionHandler {
   private static final int FRAME_BYTES_MAX = 16 << 10;
   private static final long WAIT_MS_MAX = 5_000;
 
@@ -40,13 +40,13 @@ final class DelegatedSession implements ConnectionHandler {
   private @Nullable Session session;
 
   /// @param secret empty if the peer has authenticated as a node
-  DelegatedSession(ListenerContext context, byte[] secret) {
+  ImpersonatedSession(ListenerContext context, byte[] secret) {
     this.context = context;
     this.secret = secret;
     deadline = context.loop().after(WAIT_MS_MAX, () -> close("it has named no user"));
   }
 
-  static List<Payload> firstFrame(byte[] secret, Delegator user) {
+  static List<Payload> firstFrame(byte[] secret, ImpersonatedUser user) {
     var out = new Writer();
     int start = out.beginFrame();
     new ActFor(
@@ -111,7 +111,7 @@ final class DelegatedSession implements ConnectionHandler {
       deadline.cancel();
       var principal = new Principal(user.principalType(), user.principalName());
       var address = new Network.Address(user.host(), user.port());
-      session = Session.onBehalfOf(new Delegator(principal, address), context);
+      session = Session.onBehalfOf(new ImpersonatedUser(principal, address), context);
       session.opened(requireNonNull(connection));
     } else {
       close("it is not this node's console");
