@@ -2,6 +2,7 @@ package barnabas.broker;
 
 import barnabas.auth.Audit;
 import barnabas.auth.ScramUsers;
+import barnabas.broker.activity.ActivityMonitor;
 import barnabas.broker.api.ApiTable;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.coordination.Coordinators;
@@ -43,6 +44,7 @@ import barnabas.quorum.Quorum;
 import barnabas.quorum.QuorumStatus;
 import barnabas.replica.Partitions;
 import barnabas.replica.model.Placement;
+import barnabas.world.Disk;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
 import barnabas.world.Network;
@@ -84,6 +86,7 @@ public final class Node {
   private final List<Coordinators> coordinators = new ArrayList<>();
   private final Map<Loop, AuthenticationContext> authenticationContexts = new LinkedHashMap<>();
   private final NodeMonitors watches;
+  private final ActivityMonitor activity;
   private final List<SchemaLog> schemaLogs;
   private final NodeStart start;
   private final Readiness readiness = new Readiness(this);
@@ -152,11 +155,22 @@ public final class Node {
     List<Quotas> quotas = shards.stream().map(shard -> new Quotas(shard, rateWindows())).toList();
     Quotas.introduce(quotas);
     this.watches = new NodeMonitors(shards.getFirst(), coordinators);
+    this.activity =
+        new ActivityMonitor(shards.getFirst(), world.work(), watches, disks(), this::connections);
     this.schemaLogs = shards.stream().map(this::newSchemaLog).toList();
     for (Shard shard : shards) {
       listenerContexts.add(listenerContexts(shard, quotas.get(shard.number())));
       Impersonation.serve(this, shard);
     }
+  }
+
+  private List<Disk> disks() {
+    return ports.directories().stream().map(Ports.Directory::disk).toList();
+  }
+
+  /// On the shard's loop.
+  private int connections(Shard shard) {
+    return listenerContexts(shard).stream().mapToInt(each -> each.sessions().count()).sum();
   }
 
   private ControllerClient controllerClient(Loop loop) {
@@ -246,10 +260,11 @@ public final class Node {
             controllerClient(shard.loop()),
             settings.configs(),
             List.copyOf(coordinators),
-            ports.directories().stream().map(Ports.Directory::disk).toList(),
+            disks(),
             ports.logLevels(),
             ports.process(),
             this::securityUpdates,
+            activity,
             (int) random.nextLong());
     RequestDispatcher requests = interception.before(shard.loop(), new ApiTable(apis));
     LoopLoad load = new LoopLoad(shard.loop());

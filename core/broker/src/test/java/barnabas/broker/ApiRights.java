@@ -71,6 +71,7 @@ final class ApiRights {
           UNREGISTER_BROKER ->
           List.of("ALTER CLUSTER");
       case DESCRIBE_ACLS,
+          DESCRIBE_ACTIVITY,
           DESCRIBE_LOG_DIRS,
           DESCRIBE_NODE,
           DESCRIBE_QUORUM,
@@ -135,6 +136,8 @@ final class ApiRights {
           "For a group's configs, on the group; for brokers and loggers, on the cluster.";
       case DESCRIBE_LOG_DIRS -> "Before version 3, a refusal is an empty response.";
       case DESCRIBE_CLUSTER -> "On the controller listener, `DESCRIBE` on the cluster.";
+      case DESCRIBE_ACTIVITY ->
+          "For topics and groups, `DESCRIBE` on each instead; others are omitted. Keys and producers need `READ` on the topic.";
       case DESCRIBE_NODE ->
           "Any authenticated user may ask for only the state and the addresses of the SQL server and the schema registry.";
       default -> "";

@@ -199,6 +199,12 @@ public final class Cluster {
     overLink(brokerId, reply, link -> link.sendUnanswered(call, sent, reply));
   }
 
+  /// Whether a request to a broker would be sent at once.
+  boolean isConnected(int brokerId) {
+    BrokerLink link = links.get(brokerId);
+    return link != null && link.ready();
+  }
+
   private void overLink(int brokerId, Reply<?> reply, Consumer<BrokerLink> send) {
     BrokerLink link = links.get(brokerId);
     if (link == null) {

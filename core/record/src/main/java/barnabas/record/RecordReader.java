@@ -12,6 +12,7 @@ public final class RecordReader implements AutoCloseable {
   private final int count;
   private int index;
   private long end;
+  private int length;
   private long timestampDelta;
   private int offsetDelta;
   private int keyBytes;
@@ -40,7 +41,7 @@ public final class RecordReader implements AutoCloseable {
       return false;
     }
     index++;
-    int length = input.varint();
+    length = input.varint();
     end = input.position() + length;
     input.int8();
     timestampDelta = input.varlong();
@@ -48,6 +49,11 @@ public final class RecordReader implements AutoCloseable {
     keyBytes = input.varint();
     valueReached = false;
     return true;
+  }
+
+  /// The record's uncompressed size, without its length field.
+  public int sizeBytes() {
+    return length;
   }
 
   public long offset() {

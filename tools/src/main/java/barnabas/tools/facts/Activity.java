@@ -1,35 +1,213 @@
 package barnabas.tools.facts;
 
+import barnabas.client.ActivityAdmin;
 import barnabas.tools.connection.BlockingAdmin;
+import barnabas.wire.ActivityScope;
+import barnabas.wire.DescribeActivityRequest;
+import barnabas.wire.DescribeActivityResponse;
+import barnabas.wire.DescribeActivityResponse.GroupRow;
+import barnabas.wire.DescribeActivityResponse.LagRow;
+import barnabas.wire.DescribeActivityResponse.NodeRow;
+import barnabas.wire.DescribeActivityResponse.PartitionRow;
+import barnabas.wire.DescribeActivityResponse.TopicRow;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Traffic, lag, skew and their history, merged from the brokers that answer. It has only what the
 /// user may describe. Rates are per second, and `sinceMs` is the start of a history.
 public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
-  /// Needs DESCRIBE on the cluster.
+  /// Empty without DESCRIBE on the cluster.
+  ///
+  /// @param sinceMs a time in the future for no history
   public ClusterActivity cluster(long sinceMs) {
-    return new ClusterActivity(List.of(), List.of(), List.of());
+    DescribeActivityRequest request = request(ActivityScope.NODE, "", sinceMs);
+    long nowMs = request.nowMs();
+    SortedMap<Integer, List<DescribeActivityResponse>> answers = ask(request);
+    List<NodeActivity> nodes = new ArrayList<>();
+    List<String> advice = new ArrayList<>();
+    answers.forEach(
+        (id, pages) -> {
+          NodeRow node = pages.getFirst().node();
+          if (node != null) {
+            nodes.add(node(id, node, nowMs));
+            advice.addAll(ActivityAdvice.onDisks(id, node));
+          }
+        });
+    List<DescribeActivityResponse> pages = firstPages(answers);
+    advice.addAll(
+        ActivityAdvice.onGroups(
+            pages.stream().flatMap(page -> page.groups().stream()).toList(), nowMs));
+    advice.addAll(new Activity(admin, answers.keySet()).hotPartitions(pages));
+    List<ClusterSample> history =
+        ActivityHistory.sum(pages, nowMs).stream()
+            .map(
+                at ->
+                    new ClusterSample(
+                        at.atMs(),
+                        at.value(0),
+                        at.value(1),
+                        at.value(2),
+                        at.latencyMs(0.5),
+                        at.latencyMs(0.99)))
+            .toList();
+    return new ClusterActivity(nodes, history, advice);
   }
 
   /// All topics by name. One that was just created may be missing.
   public Map<String, TopicSummary> topics() {
-    return Map.of();
+    Map<String, TopicSummary> topics = new HashMap<>();
+    TopicTotals.byName(allPages(ask(request(ActivityScope.TOPICS, "", Long.MAX_VALUE))))
+        .forEach((name, totals) -> topics.put(name, totals.summary()));
+    return topics;
   }
 
   /// All groups, sorted by id.
   public List<GroupSummary> groups() {
-    return List.of();
+    SortedMap<String, GroupSummary> groups = new TreeMap<>();
+    for (var page : allPages(ask(request(ActivityScope.GROUPS, "", Long.MAX_VALUE)))) {
+      page.groups().forEach(row -> groups.put(row.id(), summary(row)));
+    }
+    return List.copyOf(groups.values());
   }
 
   public TopicActivity topic(String name, long sinceMs) {
-    return new TopicActivity(List.of(), List.of(), List.of(), null);
+    DescribeActivityRequest request = request(ActivityScope.TOPIC, name, sinceMs);
+    SortedMap<Integer, List<DescribeActivityResponse>> answers = ask(request);
+    SortedMap<Integer, PartitionActivity> partitions = new TreeMap<>();
+    for (DescribeActivityResponse page : allPages(answers)) {
+      for (PartitionRow row : page.partitions()) {
+        partitions.put(
+            row.partition(),
+            new PartitionActivity(
+                row.partition(), row.sizeBytes(), row.bytesIn(), row.recordsIn()));
+      }
+    }
+    HotPartition hot = HotPartition.find(name, firstPages(answers));
+    return new TopicActivity(
+        List.copyOf(partitions.values()),
+        ActivityHistory.sum(firstPages(answers), request.nowMs()).stream()
+            .map(at -> new TopicSample(at.atMs(), at.value(0), at.value(1), at.value(2)))
+            .toList(),
+        lags(allPages(answers)),
+        hot == null ? null : hot.skew());
   }
 
+  /// The history is empty unless the user may describe all of the group's topics.
   public GroupActivity group(String id, long sinceMs) {
-    return new GroupActivity(List.of(), List.of());
+    DescribeActivityRequest request = request(ActivityScope.GROUP, id, sinceMs);
+    SortedMap<Integer, List<DescribeActivityResponse>> answers = ask(request);
+    // Two brokers answer for a moment when the group's coordinator changes.
+    List<DescribeActivityResponse> one =
+        firstPages(answers).stream().filter(page -> !page.history().isEmpty()).limit(1).toList();
+    return new GroupActivity(
+        lags(allPages(answers)),
+        ActivityHistory.sum(one, request.nowMs()).stream()
+            .map(at -> new GroupSample(at.atMs(), at.value(0), at.value(1)))
+            .toList());
+  }
+
+  /// Advice about the busiest of the topics with a hot partition.
+  ///
+  /// @param nodes the answers in the node's scope, whose candidates each need a closer look
+  private List<String> hotPartitions(List<DescribeActivityResponse> nodes) {
+    return TopicTotals.byName(nodes).values().stream()
+        .filter(TopicTotals::mayBeSkewed)
+        .map(TopicTotals::row)
+        .sorted(Comparator.comparingDouble(TopicRow::busiestBytesIn).reversed())
+        .limit(ActivityAdvice.LINES_MAX)
+        .map(TopicRow::name)
+        .sorted()
+        .flatMap(
+            name ->
+                Stream.ofNullable(
+                    HotPartition.find(
+                        name, firstPages(ask(request(ActivityScope.TOPIC, name, Long.MAX_VALUE))))))
+        .map(HotPartition::summary)
+        .toList();
+  }
+
+  private static DescribeActivityRequest request(ActivityScope scope, String name, long sinceMs) {
+    long nowMs = System.currentTimeMillis();
+    int historyMs = Math.clamp(nowMs - Math.max(0, sinceMs), 0, Integer.MAX_VALUE);
+    return new DescribeActivityRequest(scope.code(), name, null, 0, nowMs, historyMs);
+  }
+
+  private SortedMap<Integer, List<DescribeActivityResponse>> ask(DescribeActivityRequest request) {
+    return admin.probe((one, reply) -> ActivityAdmin.describe(one, brokerIds, request, reply));
+  }
+
+  private static List<DescribeActivityResponse> firstPages(
+      Map<Integer, List<DescribeActivityResponse>> answers) {
+    return answers.values().stream().map(List::getFirst).toList();
+  }
+
+  private static List<DescribeActivityResponse> allPages(
+      Map<Integer, List<DescribeActivityResponse>> answers) {
+    return answers.values().stream().flatMap(List::stream).toList();
+  }
+
+  private static NodeActivity node(int id, NodeRow node, long nowMs) {
+    List<DiskActivity> disks =
+        node.disks().stream()
+            .map(
+                disk ->
+                    new DiskActivity(
+                        disk.path(),
+                        disk.totalBytes(),
+                        disk.usableBytes(),
+                        disk.offline(),
+                        disk.fullInMs() < 0 ? null : nowMs + disk.fullInMs()))
+            .toList();
+    return new NodeActivity(id, node.bytesIn(), node.bytesOut(), node.connections(), disks);
+  }
+
+  private static GroupSummary summary(GroupRow row) {
+    return new GroupSummary(
+        row.id(),
+        row.state(),
+        row.members(),
+        row.topics(),
+        row.lagRecords(),
+        row.lagSeconds(),
+        row.deletedAtMs() < 0 ? null : row.deletedAtMs(),
+        row.endangered(),
+        row.lostRecords());
+  }
+
+  /// Sorted, and each once.
+  private static List<PartitionLag> lags(List<DescribeActivityResponse> pages) {
+    SortedSet<LagRow> rows =
+        new TreeSet<>(
+            Comparator.comparing(LagRow::group)
+                .thenComparing(LagRow::topic)
+                .thenComparingInt(LagRow::partition));
+    pages.forEach(page -> rows.addAll(page.lags()));
+    return rows.stream().map(Activity::lag).toList();
+  }
+
+  private static PartitionLag lag(LagRow row) {
+    return new PartitionLag(
+        row.group(),
+        row.topic(),
+        row.partition(),
+        row.committed(),
+        row.end(),
+        row.lagRecords(),
+        row.lagSeconds(),
+        row.deletedAtMs() < 0 ? null : row.deletedAtMs(),
+        row.reason(),
+        row.endangered(),
+        row.lostRecords());
   }
 
   /// The activity of all nodes.

@@ -59,6 +59,7 @@ final class Packages {
           "barnabas.broker.quota",
           "barnabas.broker.coordination",
           "barnabas.broker.measure",
+          "barnabas.broker.activity",
           "barnabas.broker.api.common",
           "barnabas.broker.api.access",
           "barnabas.broker.api.records",

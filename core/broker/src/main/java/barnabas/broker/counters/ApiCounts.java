@@ -52,6 +52,10 @@ public final class ApiCounts implements ErrorSink {
     errors.merge(code, 1L, Long::sum);
   }
 
+  LatencyHistogram.Reading latency() {
+    return total.read();
+  }
+
   /// Returns a snapshot.
   ApiMetrics read() {
     SortedMap<Integer, Long> versions = new TreeMap<>();

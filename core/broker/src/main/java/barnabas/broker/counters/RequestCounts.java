@@ -19,6 +19,12 @@ public final class RequestCounts {
     return known;
   }
 
+  /// A snapshot of one API's total latency.
+  public LatencyHistogram.Reading latency(ApiKey key) {
+    ApiCounts known = counts[key.ordinal()];
+    return known == null ? LatencyHistogram.Reading.NONE : known.latency();
+  }
+
   /// A snapshot of the APIs that have been used.
   public List<ApiMetrics> read() {
     List<ApiMetrics> readings = new ArrayList<>();

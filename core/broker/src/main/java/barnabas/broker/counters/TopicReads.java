@@ -1,7 +1,9 @@
 package barnabas.broker.counters;
 
 import barnabas.wire.Uuid;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Counts the data that one loop's connections have fetched, by topic. Owned by that loop.
@@ -18,6 +20,17 @@ public final class TopicReads {
   /// A topic was deleted.
   public void forget(Uuid topicId) {
     topics.remove(topicId);
+  }
+
+  /// The topics that have been fetched.
+  public List<Uuid> topics() {
+    return new ArrayList<>(topics.keySet());
+  }
+
+  /// The bytes that were fetched from a topic.
+  public long bytes(Uuid topicId) {
+    Counts counts = topics.get(topicId);
+    return counts == null ? 0 : counts.bytes;
   }
 
   /// As they are now.

@@ -36,6 +36,11 @@ public final class LagMonitor {
     this.inquiries = inquiries;
   }
 
+  /// The last poll's report; an empty one at time 0 before the first.
+  public LagReport last() {
+    return warnings.last();
+  }
+
   /// Polls now. A caller during a running poll gets that poll's result.
   public void poll(Consumer<LagReport> report) {
     waiting.add(report);

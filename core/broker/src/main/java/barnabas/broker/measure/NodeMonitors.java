@@ -4,6 +4,7 @@ import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.shard.Shard;
 import barnabas.world.Loop;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Runs a node's periodic monitors of consumer lag and transactions. They share one timer, so that
 /// an idle node wakes up only once. Owned by the first loop of its node.
@@ -16,6 +17,7 @@ public final class NodeMonitors {
   private final Loop loop;
   private final LagMonitor lag;
   private final TransactionMonitor transactions;
+  private Consumer<LagReport> afterPoll = _ -> {};
   private boolean detailedCheckIsDue;
   private boolean stopped;
 
@@ -36,6 +38,15 @@ public final class NodeMonitors {
     return transactions;
   }
 
+  /// Sets the receiver of the regular lag polls. To be called before the start.
+  public void afterRegularPoll(Consumer<LagReport> receiver) {
+    afterPoll = receiver;
+  }
+
+  public boolean isStopped() {
+    return stopped;
+  }
+
   /// Starts polling.
   public void start() {
     loop.after(POLL_MS, this::tick);
@@ -48,7 +59,7 @@ public final class NodeMonitors {
 
   private void tick() {
     if (!stopped) {
-      lag.poll(_ -> {});
+      lag.poll(afterPoll);
       transactions.poll(this::found);
       loop.after(POLL_MS, this::tick);
     }

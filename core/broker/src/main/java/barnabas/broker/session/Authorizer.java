@@ -5,6 +5,7 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
+import java.util.function.BiPredicate;
 
 /// Authorizes a client's operations. Called on the connection's loop, and answers synchronously.
 /// The default methods implement a node without ACLs.
@@ -15,6 +16,12 @@ public interface Authorizer {
 
   /// @param request identifies the client and its address
   boolean allows(RequestContext request, Operation operation, Resource resource);
+
+  /// The client's present permissions, which any thread may query.
+  default BiPredicate<Operation, Resource> snapshot(RequestContext request) {
+    boolean all = !enforcesAcls();
+    return (_, _) -> all;
+  }
 
   /// Whether the client may do this with at least one resource of the type (KIP-679).
   default boolean allowsAny(RequestContext request, Operation operation, ResourceType type) {

@@ -14,6 +14,7 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -54,6 +55,16 @@ public final class AclAuthorizer implements Authorizer {
   @Override
   public boolean allows(RequestContext request, Operation operation, Resource resource) {
     return decide(request, operation, resource).allowed();
+  }
+
+  @Override
+  public BiPredicate<Operation, Resource> snapshot(RequestContext request) {
+    AccessPolicy deciding = policy();
+    Acls acls = acls();
+    String principal = request.session().principal().toString();
+    String host = request.session().host();
+    return (operation, resource) ->
+        deciding.decide(acls, principal, host, operation, resource).allowed();
   }
 
   @Override

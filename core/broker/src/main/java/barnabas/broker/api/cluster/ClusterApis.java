@@ -14,6 +14,7 @@ public final class ClusterApis {
   public static void registerOnBroker(Handlers handlers, ApiContext apis, CatchUp catchUp) {
     handlers.add(ApiKey.ALTER_REPLICA_LOG_DIRS, new AlterReplicaLogDirsHandler(apis));
     handlers.add(ApiKey.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(apis));
+    handlers.add(ApiKey.DESCRIBE_ACTIVITY, new DescribeActivityHandler(apis));
     handlers.addAfterCatchUp(
         ApiKey.DESCRIBE_CLUSTER, DescribeClusterHandler.ofBrokers(apis, catchUp));
     handlers.add(

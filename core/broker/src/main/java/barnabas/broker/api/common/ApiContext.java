@@ -1,5 +1,6 @@
 package barnabas.broker.api.common;
 
+import barnabas.broker.activity.ActivityMonitor;
 import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.coordination.TopicCoordinators;
 import barnabas.broker.shard.BrokerSettings;
@@ -33,6 +34,7 @@ public record ApiContext(
     LogLevels logLevels,
     NodeProcess process,
     Supplier<SecurityUpdates> security,
+    ActivityMonitor activity,
     int firstFetchSessionId) {
 
   public AdminContext admin() {

@@ -1,8 +1,10 @@
 package barnabas.broker.api.records;
 
+import barnabas.broker.activity.ProduceSampler;
 import barnabas.broker.api.common.LeaderHints;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Shard;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
 import barnabas.record.BatchVerdict;
 import barnabas.replica.Partition;
@@ -11,6 +13,7 @@ import barnabas.replica.model.AppendListener;
 import barnabas.replica.model.AppendRequest;
 import barnabas.replica.model.Verifier;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.Payload;
 import barnabas.wire.ProduceRequest;
 import barnabas.wire.ProduceRequest.PartitionProduceData;
 import barnabas.wire.ProduceRequest.TopicProduceData;
@@ -37,6 +40,7 @@ final class PendingProduce implements AppendListener {
 
   private final RequestContext context;
   private final Shard shard;
+  private final ProduceSampler sampler;
   private final ProduceRequest request;
   private final @Nullable Verifier verifier;
   private final @Nullable AppendAnswer[] answers;
@@ -48,11 +52,13 @@ final class PendingProduce implements AppendListener {
   PendingProduce(
       RequestContext context,
       Shard shard,
+      ProduceSampler sampler,
       ProduceRequest request,
       @Nullable Verifier verifier,
       int count) {
     this.context = context;
     this.shard = shard;
+    this.sampler = sampler;
     this.request = request;
     this.verifier = verifier;
     this.answers = new AppendAnswer[count];
@@ -143,6 +149,7 @@ final class PendingProduce implements AppendListener {
         context.abandonBuffer();
       }
     }
+    sample();
     if (request.acks() == AppendRequest.ACKS_NONE) {
       answerNothing();
       return;
@@ -161,6 +168,26 @@ final class PendingProduce implements AppendListener {
     }
     ProduceResponse response = new ProduceResponse(topics, 0, List.of());
     context.answer(misdirected ? new LeaderHints(shard, context).addTo(response) : response);
+  }
+
+  /// Offers the appended batches to the sampler, while the request's buffer is still valid.
+  private void sample() {
+    int slot = 0;
+    for (TopicProduceData topic : request.topicData()) {
+      for (PartitionProduceData partition : topic.partitionData()) {
+        AppendAnswer answer = answered(answers[slot++]);
+        if (answer.error() == ErrorCode.NONE
+            && partition.records() instanceof Payload.Memory batch
+            && sampler.picks(batch.size())) {
+          ClusterImage image = shard.image();
+          Topic known =
+              topic.topicId().isZero() ? image.topic(topic.name()) : image.topic(topic.topicId());
+          if (known != null) {
+            sampler.sample(context, known, partition.index(), batch.bytes());
+          }
+        }
+      }
+    }
   }
 
   /// A client that expects no response learns of an error by losing its connection, as in Kafka.

@@ -1,5 +1,6 @@
 package barnabas.broker.api.records;
 
+import barnabas.broker.activity.ProduceSampler;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.RequestVerifier;
@@ -50,10 +51,12 @@ final class ProduceHandler implements Handler {
 
   private final ApiContext apis;
   private final Shard shard;
+  private final ProduceSampler sampler;
 
   ProduceHandler(ApiContext apis) {
     this.apis = apis;
     this.shard = apis.shard();
+    this.sampler = apis.activity().sampler(shard);
   }
 
   @Override
@@ -63,7 +66,7 @@ final class ProduceHandler implements Handler {
     ErrorCode refusal = refusal(context, request);
     PendingProduce appends =
         new PendingProduce(
-            context, shard, request, verifier(request, context.version()), count(request));
+            context, shard, sampler, request, verifier(request, context.version()), count(request));
     int slot = 0;
     for (TopicProduceData topic : request.topicData()) {
       Topic known = refusal == ErrorCode.NONE ? topic(topic, context.version()) : null;

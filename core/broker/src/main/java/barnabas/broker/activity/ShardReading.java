@@ -1,0 +1,84 @@
+package barnabas.broker.activity;
+
+import barnabas.broker.counters.LatencyHistogram;
+import barnabas.broker.measure.Slices;
+import barnabas.broker.shard.Shard;
+import barnabas.log.PartitionLog;
+import barnabas.replica.Partition;
+import barnabas.replica.model.PartitionCounts;
+import barnabas.wire.ApiKey;
+import barnabas.wire.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The counters of one loop at one time. Filled on that loop, and not changed once it is handed
+/// over.
+final class ShardReading {
+  final List<PartitionCounters> partitions = new ArrayList<>();
+  final List<FetchedBytes> fetched = new ArrayList<>();
+  final List<ProduceSampler.Reading> samples;
+  final LatencyHistogram.Reading produceLatency;
+  final int connections;
+
+  /// Bytes that leaders and followers have appended.
+  long writtenBytes;
+
+  private ShardReading(Shard shard, ProduceSampler sampler, int connections) {
+    this.samples = sampler.read();
+    this.produceLatency = shard.requests().latency(ApiKey.PRODUCE);
+    this.connections = connections;
+  }
+
+  /// Reads a shard, over several turns of its loop if it is large.
+  ///
+  /// @param complete whether to include the partitions that have had no traffic
+  static void take(
+      Shard shard,
+      ProduceSampler sampler,
+      int connections,
+      boolean complete,
+      Consumer<ShardReading> done) {
+    ShardReading reading = new ShardReading(shard, sampler, connections);
+    Slices.visit(
+        shard,
+        new ArrayList<>(shard.partitions().all()).iterator(),
+        partition -> reading.add(partition, complete),
+        () ->
+            Slices.visit(
+                shard,
+                shard.reads().topics().iterator(),
+                id -> reading.fetched.add(new FetchedBytes(id, shard.reads().bytes(id))),
+                () -> done.accept(reading)));
+  }
+
+  private void add(Partition partition, boolean complete) {
+    PartitionCounts.Reading counts = partition.counts().read();
+    writtenBytes += counts.bytes() + counts.copiedBytes();
+    PartitionLog log = partition.isLeading() ? partition.log() : null;
+    if (counts.bytes() > 0 || (complete && log != null)) {
+      partitions.add(
+          new PartitionCounters(
+              partition.id().topicId(),
+              partition.id().partition(),
+              log != null,
+              log == null ? 0 : log.sizeBytes(),
+              log == null ? 0 : Math.max(0, partition.highWatermark() - log.startOffset()),
+              counts));
+    }
+  }
+
+  /// A partition that this broker leads or has led.
+  ///
+  /// @param records the retained offsets
+  record PartitionCounters(
+      Uuid topicId,
+      int index,
+      boolean leading,
+      long sizeBytes,
+      long records,
+      PartitionCounts.Reading appended) {}
+
+  /// What the loop's connections have fetched from a topic.
+  record FetchedBytes(Uuid topicId, long bytes) {}
+}

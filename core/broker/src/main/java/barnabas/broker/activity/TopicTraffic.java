@@ -1,0 +1,110 @@
+package barnabas.broker.activity;
+
+import barnabas.broker.activity.ShardReading.PartitionCounters;
+import barnabas.metadata.image.Topic;
+import barnabas.wire.DescribeActivityResponse.PartitionRow;
+import barnabas.wire.DescribeActivityResponse.TopicRow;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A topic's traffic on this broker, as of one sample. Immutable.
+///
+/// @param partitions those that this broker leads or has led, in order
+record TopicTraffic(Topic topic, List<PartitionTraffic> partitions, Rate bytesOut) {
+  /// The number of values in [#latest].
+  static final int WIDTH = 3;
+
+  static TopicTraffic none(Topic topic) {
+    return new TopicTraffic(topic, List.of(), Rate.ZERO);
+  }
+
+  /// The traffic as of the next sample.
+  TopicTraffic next(
+      Topic now, List<PartitionCounters> counters, long fetchedBytes, long elapsedMs) {
+    List<PartitionTraffic> next = new ArrayList<>(counters.size());
+    int earlier = 0;
+    for (PartitionCounters each :
+        counters.stream().sorted(Comparator.comparingInt(PartitionCounters::index)).toList()) {
+      while (earlier < partitions.size() && partitions.get(earlier).index < each.index()) {
+        earlier++;
+      }
+      boolean known = earlier < partitions.size() && partitions.get(earlier).index == each.index();
+      Rate bytes = known ? partitions.get(earlier).bytesIn : Rate.ZERO;
+      Rate records = known ? partitions.get(earlier).recordsIn : Rate.ZERO;
+      next.add(
+          new PartitionTraffic(
+              each.index(),
+              each.leading(),
+              each.sizeBytes(),
+              each.records(),
+              bytes.next(each.appended().bytes(), elapsedMs),
+              records.next(each.appended().records(), elapsedMs)));
+    }
+    return new TopicTraffic(now, List.copyOf(next), bytesOut.next(fetchedBytes, elapsedMs));
+  }
+
+  /// The rates of bytes in, bytes out and records in since the previous sample.
+  float[] latest() {
+    float[] rates = {0, bytesOut.latest(), 0};
+    for (PartitionTraffic partition : partitions) {
+      rates[0] += partition.bytesIn.latest();
+      rates[2] += partition.recordsIn.latest();
+    }
+    return rates;
+  }
+
+  /// The totals. Rates include partitions that were led until recently, so that their sum over the
+  /// brokers stays level when a leader changes.
+  TopicRow row(long lagRecords) {
+    int led = 0;
+    long sizeBytes = 0;
+    long records = 0;
+    double bytesIn = 0;
+    double recordsIn = 0;
+    double sustained = 0;
+    for (PartitionTraffic partition : partitions) {
+      led += partition.leading ? 1 : 0;
+      sizeBytes += partition.sizeBytes;
+      records += partition.records;
+      bytesIn += partition.bytesIn.current();
+      recordsIn += partition.recordsIn.current();
+      sustained += partition.bytesIn.sustained();
+    }
+    PartitionTraffic busiest = busiest();
+    return new TopicRow(
+        topic.name(),
+        topic.partitions().size(),
+        led,
+        sizeBytes,
+        records,
+        bytesIn,
+        bytesOut.current(),
+        recordsIn,
+        lagRecords,
+        sustained,
+        busiest == null ? -1 : busiest.index,
+        busiest == null ? 0 : busiest.bytesIn.sustained());
+  }
+
+  /// An internal topic has none, since no user can change how it is partitioned.
+  private @Nullable PartitionTraffic busiest() {
+    PartitionTraffic busiest = null;
+    for (PartitionTraffic each : partitions) {
+      if (each.leading
+          && each.bytesIn.sustained() > (busiest == null ? 0 : busiest.bytesIn.sustained())) {
+        busiest = each;
+      }
+    }
+    return busiest == null || topic.internal() ? null : busiest;
+  }
+
+  /// @param records the retained offsets
+  record PartitionTraffic(
+      int index, boolean leading, long sizeBytes, long records, Rate bytesIn, Rate recordsIn) {
+    PartitionRow row() {
+      return new PartitionRow(index, sizeBytes, bytesIn.current(), recordsIn.current());
+    }
+  }
+}

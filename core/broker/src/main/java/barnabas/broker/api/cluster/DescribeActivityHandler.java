@@ -1,0 +1,95 @@
+package barnabas.broker.api.cluster;
+
+import barnabas.broker.activity.ActivityMonitor;
+import barnabas.broker.activity.ActivitySnapshot;
+import barnabas.broker.activity.ActivityView;
+import barnabas.broker.activity.OffLoop;
+import barnabas.broker.api.common.ApiContext;
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.wire.ActivityScope;
+import barnabas.wire.DescribeActivityRequest;
+import barnabas.wire.DescribeActivityResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import org.jspecify.annotations.Nullable;
+
+/// DescribeActivity, key 1702, version 0: tells a broker's traffic, lag, hot keys and their history
+/// (not in Apache Kafka).
+///
+/// A worker thread builds the response from an immutable snapshot.
+record DescribeActivityHandler(ApiContext apis) implements Handler {
+  /// Leaves room for calculations with times.
+  private static final long NOW_MS_MAX = Long.MAX_VALUE / 2;
+
+  @Override
+  public void handle(RequestContext context) {
+    var request = DescribeActivityRequest.read(context.body(), context.version());
+    ActivityScope scope = ActivityScope.of(request.scope());
+    if (scope == null
+        || request.skip() < 0
+        || request.nowMs() < 0
+        || request.nowMs() > NOW_MS_MAX) {
+      context.fail(ErrorCode.INVALID_REQUEST, "scope, skip or nowMs is out of range");
+      return;
+    }
+    Resource subject = subject(scope, request.name());
+    if (subject != null && context.refusedWithout(Operation.DESCRIBE, subject)) {
+      return;
+    }
+    long nowMs = ActivityMonitor.nowMs(apis.shard().loop());
+    boolean wantsHistory = scope != ActivityScope.NODE && request.historyMs() > 0;
+    apis.activity()
+        .request(
+            apis.shard(),
+            wantsHistory ? subject : null,
+            snapshot -> context.step(() -> answer(context, request, scope, nowMs, snapshot)));
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return DescribeActivityResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
+  }
+
+  /// Null for a list, which is filtered instead.
+  private static @Nullable Resource subject(ActivityScope scope, String name) {
+    return switch (scope) {
+      case NODE -> Resource.CLUSTER;
+      case TOPIC -> Resource.topic(name);
+      case GROUP -> Resource.group(name);
+      case TOPICS, GROUPS -> null;
+    };
+  }
+
+  private void answer(
+      RequestContext context,
+      DescribeActivityRequest request,
+      ActivityScope scope,
+      long nowMs,
+      @Nullable ActivitySnapshot snapshot) {
+    if (snapshot == null) {
+      context.fail(ErrorCode.REQUEST_TIMED_OUT, "the broker could not sample its activity");
+      return;
+    }
+    var view = new ActivityView(snapshot, request, nowMs, context.authorizer().snapshot(context));
+    apis.activity()
+        .work()
+        .run(
+            apis.shard().loop(),
+            () -> OffLoop.attempt(() -> response(view, scope)),
+            response -> context.step(() -> context.answer(response.get())));
+  }
+
+  private static DescribeActivityResponse response(ActivityView view, ActivityScope scope) {
+    return switch (scope) {
+      case NODE -> view.node();
+      case TOPICS -> view.topics();
+      case GROUPS -> view.groups();
+      case TOPIC -> view.topic();
+      case GROUP -> view.group();
+    };
+  }
+}

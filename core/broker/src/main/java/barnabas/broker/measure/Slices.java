@@ -1,0 +1,26 @@
+package barnabas.broker.measure;
+
+import barnabas.broker.shard.Shard;
+import java.util.Iterator;
+import java.util.function.Consumer;
+
+/// Spreads read-only work on many items over several turns of a loop, so that requests are served
+/// in between.
+public final class Slices {
+  /// Takes about a millisecond before the code is compiled.
+  static final int ITEMS_PER_TURN = 256;
+
+  private Slices() {}
+
+  /// Visits the items and then runs `done`, at once if they are few. On the shard's loop.
+  public static <T> void visit(Shard shard, Iterator<T> items, Consumer<T> visitor, Runnable done) {
+    for (int i = 0; i < ITEMS_PER_TURN && items.hasNext(); i++) {
+      visitor.accept(items.next());
+    }
+    if (items.hasNext()) {
+      shard.loop().post(() -> shard.query(shard, () -> visit(shard, items, visitor, done)));
+    } else {
+      done.run();
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package barnabas.client;
+
+import barnabas.wire.ActivityScope;
+import barnabas.wire.DescribeActivityRequest;
+import barnabas.wire.DescribeActivityResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Loop;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// One DescribeActivity query of several brokers at once. Owned by the admin's loop.
+///
+/// It never fails: a broker that is down, slow, refuses or lacks the API is left out.
+public final class ActivityAdmin {
+  private static final long ANSWER_MS_MAX = 2_000;
+
+  private final Admin admin;
+  private final DescribeActivityRequest first;
+  private final Reply<SortedMap<Integer, List<DescribeActivityResponse>>> outcome;
+  private final SortedMap<Integer, List<DescribeActivityResponse>> answers = new TreeMap<>();
+  private final Set<Integer> awaited;
+  private Loop.Timer deadline = Loop.Timer.NONE;
+  private boolean finished;
+
+  private ActivityAdmin(
+      Admin admin,
+      Collection<Integer> brokerIds,
+      DescribeActivityRequest first,
+      Reply<SortedMap<Integer, List<DescribeActivityResponse>>> outcome) {
+    this.admin = admin;
+    this.awaited = new TreeSet<>(brokerIds);
+    this.first = first;
+    this.outcome = outcome;
+  }
+
+  /// @param request for the first page; only that page has a history
+  /// @param outcome all pages of each broker that has answered in time
+  public static void describe(
+      Admin admin,
+      Collection<Integer> brokerIds,
+      DescribeActivityRequest request,
+      Reply<SortedMap<Integer, List<DescribeActivityResponse>>> outcome) {
+    new ActivityAdmin(admin, brokerIds, request, outcome).begin();
+  }
+
+  private void begin() {
+    deadline = admin.loop().after(ANSWER_MS_MAX, this::finish);
+    if (awaited.isEmpty()) {
+      finish();
+    } else if (awaited.stream().allMatch(admin.cluster()::isConnected)) {
+      askAll();
+    } else {
+      admin.describe(List.of(), Reply.of(_ -> askAll(), (_, _) -> finish()));
+    }
+  }
+
+  private void askAll() {
+    List.copyOf(awaited).forEach(id -> ask(id, first, new ArrayList<>()));
+  }
+
+  private void ask(int id, DescribeActivityRequest request, List<DescribeActivityResponse> pages) {
+    if (finished) {
+      return;
+    }
+    // A timeout closes an open connection, which other requests share.
+    Call<DescribeActivityResponse> call =
+        admin.cluster().isConnected(id)
+            ? admin.call(request, DescribeActivityResponse.class)
+            : Call.of(request, DescribeActivityResponse.class, ANSWER_MS_MAX);
+    admin
+        .cluster()
+        .send(id, call, Reply.of(page -> received(id, request, pages, page), (_, _) -> ended(id)));
+  }
+
+  private void received(
+      int id,
+      DescribeActivityRequest request,
+      List<DescribeActivityResponse> pages,
+      DescribeActivityResponse page) {
+    if (finished || page.errorCode() != ErrorCode.NONE.code()) {
+      ended(id);
+      return;
+    }
+    pages.add(page);
+    if (page.more()) {
+      ask(id, next(request.withHistoryMs(0), page), pages);
+    } else {
+      answers.put(id, pages);
+      ended(id);
+    }
+  }
+
+  private static DescribeActivityRequest next(
+      DescribeActivityRequest request, DescribeActivityResponse page) {
+    if (request.scope() == ActivityScope.TOPICS.code() && !page.topics().isEmpty()) {
+      return request.withAfter(page.topics().getLast().name());
+    }
+    if (request.scope() == ActivityScope.GROUPS.code() && !page.groups().isEmpty()) {
+      return request.withAfter(page.groups().getLast().id());
+    }
+    return request.withSkip(
+        request.skip() + Math.max(page.partitions().size(), page.lags().size()));
+  }
+
+  private void ended(int id) {
+    awaited.remove(id);
+    if (awaited.isEmpty()) {
+      finish();
+    }
+  }
+
+  private void finish() {
+    if (!finished) {
+      finished = true;
+      deadline.cancel();
+      outcome.answered(answers);
+    }
+  }
+}
