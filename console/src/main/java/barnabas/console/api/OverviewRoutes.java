@@ -113,7 +113,7 @@ final class OverviewRoutes {
   private Overview overview(Call call, Period period) {
     User user = call.user();
     ClusterImage image = user.image();
-    ClusterSnapshot cluster = snapshot(user, image);
+    ClusterSnapshot cluster = snapshot(user);
     DiskSnapshot disks = DiskSnapshot.ofMoves(user.admin(), cluster);
     Activity activity = user.activity();
     Activity.ClusterActivity traffic = activity.cluster(period.sinceMs());
@@ -137,7 +137,7 @@ final class OverviewRoutes {
             cluster.partitions(Partition::isUnderMin).size(),
             cluster.partitions(Partition::isOffline).size(),
             cluster.partitions(one -> one.move() != null).size()),
-        (int) user.topics(image).filter(topic -> !TopicRoutes.isInternal(topic.name())).count(),
+        (int) user.topics().filter(topic -> !TopicRoutes.isInternal(topic.name())).count(),
         groups.size(),
         groups.stream()
             .filter(group -> group.lagRecords() > 0)
@@ -156,7 +156,7 @@ final class OverviewRoutes {
             cluster.nodeIds().stream().map(cluster::state).toList(),
             cluster.partitions(one -> one.move() != null).size());
     List<String> throttled =
-        user.topics(image)
+        user.topics()
             .map(Topic::name)
             .filter(
                 name ->
@@ -192,7 +192,7 @@ final class OverviewRoutes {
   }
 
   private static Moves moves(Call call) {
-    ClusterSnapshot cluster = snapshot(call.user(), call.user().image());
+    ClusterSnapshot cluster = snapshot(call.user());
     DiskSnapshot disks = DiskSnapshot.ofMoves(call.admin(), cluster);
     return new Moves(
         Move.underWay(cluster, disks).stream()
@@ -209,10 +209,11 @@ final class OverviewRoutes {
   }
 
   /// Takes the partitions from the image, since a request for all would occupy a network thread.
-  private static ClusterSnapshot snapshot(User user, ClusterImage image) {
+  private static ClusterSnapshot snapshot(User user) {
+    ClusterImage image = user.image();
     user.require(Operation.DESCRIBE, Resource.CLUSTER);
     List<Partition> partitions = new ArrayList<>();
-    for (Topic topic : user.topics(image).toList()) {
+    for (Topic topic : user.topics().toList()) {
       for (int index = 0; index < topic.partitions().size(); index++) {
         PartitionState state = topic.partitions().get(index);
         partitions.add(

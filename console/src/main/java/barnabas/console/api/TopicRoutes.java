@@ -147,10 +147,7 @@ final class TopicRoutes {
   private static Topics list(Call call) {
     Map<String, Activity.TopicSummary> activity = call.user().activity().topics();
     return new Topics(
-        call.user()
-            .topics(call.user().image())
-            .map(topic -> row(topic, activity.get(topic.name())))
-            .toList());
+        call.user().topics().map(topic -> row(topic, activity.get(topic.name()))).toList());
   }
 
   private static TopicRow row(Topic topic, Activity.@Nullable TopicSummary activity) {

@@ -73,8 +73,12 @@ public final class Clients implements AutoCloseable {
 
   private volatile boolean closing;
 
-  /// ACLs depend on both.
-  private record Key(String principal, String host) {}
+  /// As of the last [#image].
+  private volatile List<Integer> activeBrokers = List.of();
+
+  /// ACLs depend on the principal and the host. A client from before a broker's failure would send
+  /// its next request there, and wait for the timeout.
+  private record Key(String principal, String host, List<Integer> activeBrokers) {}
 
   public Clients(Node node) throws IOException {
     var _ =
@@ -117,13 +121,22 @@ public final class Clients implements AutoCloseable {
     if (found == null) {
       throw ApiError.unavailable("The node does not answer.");
     }
+    activeBrokers = found.brokers().keySet().stream().filter(found::isActive).toList();
     return found;
   }
 
   BlockingAdmin admin(Caller caller) {
     return admins.get(
-        new Key(caller.principal(), caller.from().host()),
-        _ -> new BlockingAdmin(loop(caller), ClientSettings.of(SETTINGS)));
+        new Key(caller.principal(), caller.from().host(), activeBrokers), _ -> newAdmin(caller));
+  }
+
+  private BlockingAdmin newAdmin(Caller caller) {
+    var admin = new BlockingAdmin(loop(caller), ClientSettings.of(SETTINGS));
+    return admin.probe(
+        (one, reply) -> {
+          one.cluster().stayAtBootstrap();
+          reply.answered(admin);
+        });
   }
 
   /// Sends records in order, with a producer of their own.
@@ -136,6 +149,7 @@ public final class Clients implements AutoCloseable {
           var producer =
               new Producer(
                   loop.loop(), loop.connector(), loop.randomness(), ProducerSettings.of(settings));
+          producer.cluster().stayAtBootstrap();
           var outcomes = new Sent[records.size()];
           for (int i = 0; i < outcomes.length; i++) {
             Delivery delivery = delivery(outcomes, i);

@@ -17,7 +17,13 @@ import java.util.stream.Stream;
 
 /// The authenticated sender of one request. Brokers check the permissions of what it asks through
 /// [#admin]. What it reads from the [#image] must be filtered by [#may].
-public record User(Logins.Identity identity, Clients clients) {
+///
+/// @param image this node's metadata when the request began
+public record User(Logins.Identity identity, Clients clients, ClusterImage image) {
+  public User(Logins.Identity identity, Clients clients) {
+    this(identity, clients, clients.image());
+  }
+
   public Caller caller() {
     return identity.caller();
   }
@@ -30,12 +36,7 @@ public record User(Logins.Identity identity, Clients clients) {
     return clients.send(caller(), records);
   }
 
-  public ClusterImage image() {
-    return clients.image();
-  }
-
   public Activity activity() {
-    ClusterImage image = image();
     return new Activity(
         admin(), image.brokers().keySet().stream().filter(image::isActive).toList());
   }
@@ -61,11 +62,11 @@ public record User(Logins.Identity identity, Clients clients) {
     if (Lookups.topic(admin(), name) instanceof Topology.Topic topic) {
       return Lookups.described(topic);
     }
-    throw MissingTopics.missing(topics(image()).map(Topic::name).toList(), name);
+    throw MissingTopics.missing(topics().map(Topic::name).toList(), name);
   }
 
-  /// The topics of an image that it may describe.
-  public Stream<Topic> topics(ClusterImage image) {
+  /// The topics that it may describe.
+  public Stream<Topic> topics() {
     return image.topics().values().stream()
         .filter(topic -> may(Operation.DESCRIBE, Resource.topic(topic.name())));
   }

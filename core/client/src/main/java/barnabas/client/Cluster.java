@@ -40,6 +40,7 @@ public final class Cluster {
   private final List<Runnable> refreshWaiters = new ArrayList<>();
   private Topology topology = Topology.NOTHING;
   private boolean createTopics;
+  private boolean staysAtBootstrap;
   private boolean allTopics;
   private boolean asking;
   private boolean askAgain;
@@ -83,6 +84,12 @@ public final class Cluster {
   /// Allows metadata requests to auto-create topics, if the brokers permit it.
   public void createTopics() {
     createTopics = true;
+  }
+
+  /// Sends the requests that any broker may answer to the first bootstrap address only. It is for a
+  /// client within that broker's process, which should not wait for another broker that hangs.
+  public void stayAtBootstrap() {
+    staysAtBootstrap = true;
   }
 
   /// The current metadata.
@@ -337,6 +344,9 @@ public final class Cluster {
 
   /// A ready link if there is one, else one that has not just failed, else any; in turn.
   BrokerLink likeliest() {
+    if (staysAtBootstrap) {
+      return bootstrap.getFirst();
+    }
     List<BrokerLink> candidates = new ArrayList<>(links.values());
     candidates.addAll(bootstrap);
     candidates.removeIf(this::leadsToFailingBroker);

@@ -73,12 +73,12 @@ public record ClusterSnapshot(
   /// For a caller that knows the partitions already.
   public static ClusterSnapshot of(
       BlockingAdmin admin, QuorumSnapshot quorum, List<Partition> partitions) {
+    // It also teaches the client the addresses that it probes.
+    Topology live = admin.ask((one, reply) -> one.describe(List.of(), reply));
     DescribeClusterResponse cluster =
         admin.ask((one, reply) -> new ClusterAdmin(one).brokers(reply));
     var brokers = new TreeMap<Integer, DescribeClusterBroker>();
     cluster.brokers().forEach(broker -> brokers.put(broker.brokerId(), broker));
-    // It also teaches the client the addresses that it probes.
-    Topology live = admin.ask((one, reply) -> one.describe(List.of(), reply));
     SortedSet<Integer> silent =
         admin.probe(
             (one, reply) ->
