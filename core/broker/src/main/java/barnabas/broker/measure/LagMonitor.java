@@ -55,11 +55,18 @@ public final class LagMonitor {
   }
 
   private void looked(LagPoll poll, LagReport found) {
-    if (looking != poll) {
-      return;
+    if (looking == poll) {
+      Slices.visit(
+          shard,
+          found.lags().values().iterator(),
+          lag -> warnings.judge(lag, found.nowMs()),
+          () -> judged(found));
     }
+  }
+
+  private void judged(LagReport found) {
     looking = null;
-    LagReport report = warnings.judge(found);
+    LagReport report = warnings.conclude(found);
     List<Consumer<LagReport>> hearing = List.copyOf(waiting);
     waiting.clear();
     hearing.forEach(each -> each.accept(report));

@@ -12,6 +12,7 @@ import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupSnapshot;
 import barnabas.coordinator.GroupSnapshot.Position;
 import barnabas.metadata.image.Topic;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// One poll of the lag of all consumer groups. For each coordinator in turn, it reads the committed
 /// offsets and then asks the partition leaders for their log offsets. Owned by the polling loop.
 ///
-/// Coordinators are polled one at a time, since thousands of groups in one loop iteration would
-/// delay all requests on that loop.
+/// Coordinators are polled one at a time, and their offsets in slices, since thousands of them in
+/// one loop iteration would delay all requests on that loop.
 final class LagPoll {
   /// The maximum number of group partitions that are polled; each takes some 200 bytes.
   static final int LAGS_MAX = 20_000;
@@ -54,6 +55,12 @@ final class LagPoll {
 
   /// Brokers that are not waited for a second time.
   private final Set<Integer> silent = new HashSet<>();
+
+  /// The present coordinator's groups that still have positions to ask about.
+  private final ArrayDeque<GroupSnapshot> unasked = new ArrayDeque<>();
+
+  /// The index of the next position in the first of them.
+  private int nextPosition;
 
   private int asked;
 
@@ -99,18 +106,19 @@ final class LagPoll {
       return;
     }
     groups.addAll(found.groups());
-    // By a message, so that others have their turn.
-    Runnable next = () -> askCoordinator(loop, found.partition());
-    askPartitions(found.groups(), () -> asking.loop().post(() -> asking.query(asking, next)));
+    unasked.addAll(found.groups());
+    askPartitions(() -> askCoordinator(loop, found.partition()));
   }
 
-  private void askPartitions(List<GroupSnapshot> of, Runnable then) {
+  private void askPartitions(Runnable then) {
     ResultCollector.<Map.Entry<Integer, List<Question>>, List<Finding>>all(
-        List.copyOf(questions(of).entrySet()),
+        List.copyOf(nextQuestions().entrySet()),
         (each, answer) -> askLeader(each.getKey(), each.getValue(), answer),
         all -> {
           all.forEach(findings -> findings.forEach(this::note));
-          then.run();
+          // By a message, so that others have their turn.
+          Runnable next = unasked.isEmpty() ? then : () -> askPartitions(then);
+          asking.loop().post(() -> asking.query(asking, next));
         });
   }
 
@@ -130,11 +138,16 @@ final class LagPoll {
         });
   }
 
-  /// The queries for each broker.
-  private SortedMap<Integer, List<Question>> questions(List<GroupSnapshot> of) {
+  /// The queries for each broker, about as many positions as one turn of a loop may take.
+  private SortedMap<Integer, List<Question>> nextQuestions() {
     SortedMap<Integer, List<Question>> questions = new TreeMap<>();
-    for (GroupSnapshot group : of) {
-      for (Position position : group.positions()) {
+    for (int i = 0; i < Slices.ITEMS_PER_TURN && !unasked.isEmpty(); i++) {
+      GroupSnapshot group = unasked.getFirst();
+      if (nextPosition == group.positions().size()) {
+        unasked.removeFirst();
+        nextPosition = 0;
+      } else {
+        Position position = group.positions().get(nextPosition++);
         Topic topic = topic(position);
         if (topic != null && asked++ < LAGS_MAX) {
           Lag.Place place =

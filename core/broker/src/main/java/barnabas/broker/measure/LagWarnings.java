@@ -18,6 +18,7 @@ final class LagWarnings {
   private final Map<Lag.Place, Long> warnedMs = new HashMap<>();
   private final Map<Lag.Place, Long> warnedBeyondMs = new HashMap<>();
   private LagReport last = LagReport.NONE;
+  private long lostRecords;
 
   /// @param lines takes the lines
   LagWarnings(Consumer<String> lines) {
@@ -29,22 +30,24 @@ final class LagWarnings {
     return last;
   }
 
-  /// Processes a poll's report, and returns it with the total of lost records.
-  LagReport judge(LagReport found) {
-    long lost = last.lostRecords();
-    for (Lag lag : found.lags().values()) {
-      Lag earlier = last.lags().get(lag.place());
-      lost += lost(lag, earlier);
-      judgeEnd(lag, found.nowMs());
-      if (lag.endangered()) {
-        warn(lag, earlier, found.nowMs());
-      } else if (warnedMs.remove(lag.place()) != null && lag.lost() == 0) {
-        lines.accept(lag.place() + " is no longer at risk from retention, at " + lag.committed());
-      }
+  /// Processes one lag of a poll's report.
+  void judge(Lag lag, long nowMs) {
+    Lag earlier = last.lags().get(lag.place());
+    lostRecords += lost(lag, earlier);
+    judgeEnd(lag, nowMs);
+    if (lag.endangered()) {
+      warn(lag, earlier, nowMs);
+    } else if (warnedMs.remove(lag.place()) != null && lag.lost() == 0) {
+      lines.accept(lag.place() + " is no longer at risk from retention, at " + lag.committed());
     }
+  }
+
+  /// Ends a poll whose lags have all been judged. Returns its report with the total of lost
+  /// records.
+  LagReport conclude(LagReport found) {
     warnedMs.keySet().retainAll(found.lags().keySet());
     warnedBeyondMs.keySet().retainAll(found.lags().keySet());
-    last = found.withLost(lost);
+    last = found.withLost(lostRecords);
     return last;
   }
 

@@ -86,10 +86,9 @@ class LagWarningsTest {
   void whatIsLostIsToldAndSummedUp() {
     poll(0, lag(7, 10, 9 * MINUTE_MS, true));
     LagReport report =
-        warnings.judge(
-            report(MINUTE_MS, new Lag(PLACE, 7, 10, 10, OldestUnread.at(10), -1, "", false, 0)));
+        judge(report(MINUTE_MS, new Lag(PLACE, 7, 10, 10, OldestUnread.at(10), -1, "", false, 0)));
     LagReport later =
-        warnings.judge(
+        judge(
             report(
                 2 * MINUTE_MS, new Lag(PLACE, 7, 12, 12, OldestUnread.at(12), -1, "", false, 0)));
 
@@ -104,7 +103,7 @@ class LagWarningsTest {
   }
 
   private void poll(long nowMs, Lag lag) {
-    warnings.judge(report(nowMs, lag));
+    judge(report(nowMs, lag));
   }
 
   private static LagReport report(long nowMs, Lag lag) {
@@ -122,5 +121,10 @@ class LagWarningsTest {
         "retention.ms=3600000",
         endangered,
         0);
+  }
+
+  private LagReport judge(LagReport found) {
+    found.lags().values().forEach(lag -> warnings.judge(lag, found.nowMs()));
+    return warnings.conclude(found);
   }
 }
