@@ -82,7 +82,7 @@ final class Series {
       return Steps.NONE;
     }
     Series continued = with(nowMs, floats(recentAverages(STEP_MS_MIN)));
-    long lengthMs = Math.min(Math.min(spanMs, DAY_MS), nowMs - continued.startsMs[0]);
+    long lengthMs = Math.clamp(nowMs - continued.startsMs[0], 1, Math.min(spanMs, DAY_MS));
     int stepMs = STEP_MS_MIN;
     while (lengthMs > (long) stepMs * STEPS_MAX) {
       stepMs *= 2;

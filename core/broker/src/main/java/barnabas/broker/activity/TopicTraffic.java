@@ -16,6 +16,8 @@ record TopicTraffic(Topic topic, List<PartitionTraffic> partitions, Rate bytesOu
   /// The number of values in [#latest].
   static final int WIDTH = 3;
 
+  private static final String SERVICE_PREFIX = "_barnabas_";
+
   static TopicTraffic none(Topic topic) {
     return new TopicTraffic(topic, List.of(), Rate.ZERO);
   }
@@ -88,7 +90,7 @@ record TopicTraffic(Topic topic, List<PartitionTraffic> partitions, Rate bytesOu
         busiest == null ? 0 : busiest.bytesIn.sustained());
   }
 
-  /// An internal topic has none, since no user can change how it is partitioned.
+  /// The topics of Barnabas and its services have none, since no user can change their keys.
   private @Nullable PartitionTraffic busiest() {
     PartitionTraffic busiest = null;
     for (PartitionTraffic each : partitions) {
@@ -97,7 +99,7 @@ record TopicTraffic(Topic topic, List<PartitionTraffic> partitions, Rate bytesOu
         busiest = each;
       }
     }
-    return busiest == null || topic.internal() ? null : busiest;
+    return topic.internal() || topic.name().startsWith(SERVICE_PREFIX) ? null : busiest;
   }
 
   /// @param records the retained offsets

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// DescribeActivity, key 1702, version 0: tells a broker's traffic, lag, hot keys and their history
 /// (not in Apache Kafka).
 ///
-/// A worker thread builds the response from an immutable snapshot.
+/// A broker answers only for its own partitions and groups. A request makes it sample every 2 to 5
+/// s for the next 30 s.
 record DescribeActivityHandler(ApiContext apis) implements Handler {
   /// Leaves room for calculations with times.
   private static final long NOW_MS_MAX = Long.MAX_VALUE / 2;
