@@ -129,7 +129,7 @@ public record TopicsCommand(Terminal terminal) {
   }
 
   @Command(
-      description = "Shows a topic's partitions and its configuration overrides.",
+      description = "Shows a topic's partitions, its configuration overrides and a hot partition.",
       footer = {
         "  ./barnabas topics describe flights",
         "  ./barnabas topics describe flights --json"
@@ -144,18 +144,23 @@ public record TopicsCommand(Terminal terminal) {
       Table partitions = partitions(admin, topic);
       Table configs =
           ConfigsCommand.table(admin, ConfigAdmin.Resource.topic(name), all, DYNAMIC_TOPIC_CONFIG);
+      HotPartitionReport hot = HotPartitionReport.of(admin, topic);
       if (json) {
-        var object = new LinkedHashMap<String, Object>();
+        var object = new LinkedHashMap<String, @Nullable Object>();
         object.put("topic", topic.name());
         object.put("id", topic.id());
         object.put("partitions", partitions.objects());
         object.put("configs", configs.objects());
+        object.put("hotPartition", hot == null ? null : hot.object());
         terminal.println(Json.of(object));
         return;
       }
       terminal.out().printf("%s  %s%n%n", topic.name(), topic.id());
       partitions.print(terminal.out());
       configs.printSection(terminal.out());
+      if (hot != null) {
+        hot.print(terminal.out());
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package barnabas.tools.cluster;
 import barnabas.host.config.LauncherName;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.facts.Activity;
 import barnabas.tools.facts.ClusterSnapshot;
 import barnabas.tools.facts.ClusterSnapshot.Partition;
 import barnabas.tools.facts.DiskSnapshot;
@@ -65,6 +66,7 @@ public final class StatusCommand implements Callable<Integer> {
       var advice = new ArrayList<>(ofPeers);
       advice.addAll(disks.advice());
       ClusterAdvice.on(cluster).stream().map(LauncherName::in).forEach(advice::add);
+      activityAdvice(admin, cluster).stream().map(LauncherName::in).forEach(advice::add);
       List<String> hints =
           LayoutAdvice.on(cluster, disks, MoveThrottle.throttledTopics(admin, cluster)).stream()
               .map(LauncherName::in)
@@ -77,6 +79,14 @@ public final class StatusCommand implements Callable<Integer> {
       }
       return cluster.isAvailable() && ofPeers.isEmpty() ? 0 : ToolFailure.REFUSED;
     }
+  }
+
+  private static List<String> activityAdvice(BlockingAdmin admin, ClusterSnapshot cluster) {
+    List<Integer> up =
+        cluster.brokers().keySet().stream()
+            .filter(id -> cluster.state(id) == ClusterSnapshot.State.UP)
+            .toList();
+    return new Activity(admin, up).cluster(Long.MAX_VALUE).advice();
   }
 
   private void print(ClusterSnapshot cluster, List<String> advice) {

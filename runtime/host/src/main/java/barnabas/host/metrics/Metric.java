@@ -27,6 +27,10 @@ enum Metric {
       "topic",
       "Records sent to consumers, counted by offsets; an upper bound for a compacted" + " topic."),
   TOPIC_REFUSED_APPENDS(COUNTER, "topic", "Batches rejected before anything was written."),
+  PARTITION_IN_BYTES(
+      COUNTER,
+      "topic partition",
+      "Bytes appended while this broker was the leader; only on the leader."),
   PARTITION_START_OFFSET(GAUGE, "topic partition", "The log start offset."),
   PARTITION_HIGH_WATERMARK(
       GAUGE,

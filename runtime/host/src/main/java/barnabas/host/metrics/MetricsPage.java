@@ -160,6 +160,7 @@ final class MetricsPage {
     }
     if (partition.highWatermark() >= 0) {
       families.add(Metric.PARTITION_HIGH_WATERMARK, partition.highWatermark(), topic, index);
+      families.add(Metric.PARTITION_IN_BYTES, partition.appended().bytes(), topic, index);
       long heldBack = partition.highWatermark() - partition.lastStableOffset();
       families.add(Metric.PARTITION_LAST_STABLE_OFFSET_LAG, heldBack, topic, index);
     }
