@@ -106,7 +106,7 @@ class DescribeActivityTest {
     Caller heavy = node.caller("heavy");
     Caller light = node.caller("light");
     Supplier<String> keys = () -> random.nextInt(10) < 6 ? "hot" : "k" + random.nextInt(1_000);
-    for (int i = 0; i < 1_500; i++) {
+    for (int i = 0; i < 3_000; i++) {
       append(i % 4 == 0 ? light : heavy, "flights", 1, batch(codec, keys));
       node.world.runFor(5);
     }

@@ -147,7 +147,12 @@ public final class ActivityMonitor {
         .poll(
             report -> {
               patience.cancel();
-              sample.read(report);
+              if (running == null && !monitors.isStopped()) {
+                // The sample went ahead with older lags, or with none.
+                begin(true).read(report);
+              } else {
+                sample.read(report);
+              }
             });
   }
 

@@ -18,8 +18,8 @@ import java.util.List;
 /// A batch is picked each time a number of bytes, the gap, has passed, and stands for these bytes.
 /// The gap follows the traffic, which bounds the picks both per batch and per second.
 public final class ProduceSampler {
-  private static final int BATCHES_PER_PICK = 32;
-  private static final long NANOS_PER_PICK = 50_000_000;
+  private static final int BATCHES_PER_PICK = 64;
+  private static final long NANOS_PER_PICK = 100_000_000;
 
   /// Only one in so many picked batches is decompressed, on a worker thread.
   private static final int PICKS_PER_DECOMPRESSION = 8;

@@ -38,7 +38,7 @@ record SampledKey(String prefix, int length, int checksum) {
       Collector collector = new Collector();
       long bytes = 0;
       while (keys.size() < RECORDS_MAX && bytes < RECORD_BYTES_MAX && reader.next()) {
-        keys.add(new Weighted<>(collector.keyOf(reader), reader.sizeBytes()));
+        keys.add(new Weighted<>(collector.keyOf(reader), Math.max(1, reader.sizeBytes())));
         bytes += reader.sizeBytes();
       }
       return keys;
