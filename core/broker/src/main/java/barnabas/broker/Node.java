@@ -140,18 +140,7 @@ public final class Node {
     addAuthenticationContext(world.quorumLoop(), this::currentUsers);
 
     ReplicaSelector.warnIfUnknown(settings.configs());
-    for (Shard shard : shards) {
-      if (settings.cluster().interBrokerListener() != null) {
-        replications.add(new Replication(shard, controllerClient(shard.loop())));
-      }
-      coordinators.add(
-          new Coordinators(
-              shard,
-              settings.configs(),
-              new SeededRandom(random.nextLong()),
-              controllerClient(shard.loop()),
-              coordinators));
-    }
+    shards.forEach(this::addReplicationAndCoordinators);
     List<Quotas> quotas = shards.stream().map(shard -> new Quotas(shard, rateWindows())).toList();
     Quotas.introduce(quotas);
     this.watches = new NodeMonitors(shards.getFirst(), coordinators);
@@ -162,6 +151,19 @@ public final class Node {
       listenerContexts.add(listenerContexts(shard, quotas.get(shard.number())));
       Impersonation.serve(this, shard);
     }
+  }
+
+  private void addReplicationAndCoordinators(Shard shard) {
+    if (settings.cluster().interBrokerListener() != null) {
+      replications.add(new Replication(shard, controllerClient(shard.loop())));
+    }
+    coordinators.add(
+        new Coordinators(
+            shard,
+            settings.configs(),
+            new SeededRandom(random.nextLong()),
+            controllerClient(shard.loop()),
+            coordinators));
   }
 
   private List<Disk> disks() {

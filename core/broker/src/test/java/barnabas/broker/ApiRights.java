@@ -80,9 +80,7 @@ final class ApiRights {
           List.of("DESCRIBE CLUSTER");
       case DESCRIBE_CLIENT_QUOTAS, LIST_CONFIG_RESOURCES -> List.of("DESCRIBE_CONFIGS CLUSTER");
       case ALTER_CLIENT_QUOTAS -> List.of("ALTER_CONFIGS CLUSTER");
-      default ->
-          throw new AssertionError(
-              "Say here which rights " + key + " needs, and have its handler ask for them.");
+      default -> throw new AssertionError("Add the rights that " + key + " needs and asks for.");
     };
   }
 

@@ -11,6 +11,7 @@ import barnabas.world.Work;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Samples the batches that one loop's connections produce, to find the heaviest keys and producers
 /// of the busiest partitions. Owned by that loop.
@@ -19,7 +20,7 @@ import java.util.List;
 /// The gap follows the traffic, which bounds the picks both per batch and per second.
 public final class ProduceSampler {
   private static final int BATCHES_PER_PICK = 64;
-  private static final long NANOS_PER_PICK = 100_000_000;
+  private static final long NANOS_PER_PICK = 200_000_000;
 
   /// Only one in so many picked batches is decompressed, on a worker thread.
   private static final int PICKS_PER_DECOMPRESSION = 8;
@@ -59,23 +60,29 @@ public final class ProduceSampler {
     this.decayedNanos = pickedNanos;
   }
 
-  /// Counts an appended batch.
+  /// Counts a batch that is about to be appended.
   ///
-  /// @return whether the caller is to pass it to [#sample]
-  public boolean picks(int batchBytes) {
+  /// @return what to pass to [#sample] if the append succeeds; null for most batches
+  public @Nullable Pick offer(Topic topic, int partition, ByteBuffer batch) {
+    if (topic.partitions().size() == 1) {
+      return null;
+    }
     batches++;
-    bytes += batchBytes;
-    return bytes > dueBytes;
+    bytes += batch.remaining();
+    if (bytes <= dueBytes) {
+      return null;
+    }
+    Pick pick =
+        new Pick(topic.id(), partition, batch.slice(), Math.max(gapBytes, batch.remaining()));
+    chooseGap();
+    return pick;
   }
 
-  /// Samples a valid batch, which is not used after this call.
-  public void sample(RequestContext context, Topic topic, int partition, ByteBuffer batch) {
-    double weight = Math.max(gapBytes, batch.remaining());
-    chooseGap();
-    if (topic.partitions().size() == 1) {
-      return;
-    }
-    Sketch sketch = sketch(topic.id(), partition);
+  /// Samples an appended batch, whose bytes are not used after this call.
+  public void sample(RequestContext context, Pick pick) {
+    ByteBuffer batch = pick.batch;
+    double weight = pick.weightBytes;
+    Sketch sketch = sketch(pick.topicId, pick.partition);
     sketch.producers.add(
         new Producer(
             shortened(context.clientId()),
@@ -83,11 +90,11 @@ public final class ProduceSampler {
             context.session().host()),
         weight);
     if (RecordBatch.compressionId(batch) == Compression.NONE.id()) {
-      sketch.add(SampledKey.firstOf(batch.slice()), weight);
+      sketch.add(SampledKey.firstOf(batch), weight);
     } else if (compressedPicks++ % PICKS_PER_DECOMPRESSION == 0 && !decompressing) {
       decompressing = true;
       int size = Math.min(batch.remaining(), COPIED_BYTES_MAX);
-      ByteBuffer copy = ByteBuffer.allocate(size).put(0, batch, batch.position(), size);
+      ByteBuffer copy = ByteBuffer.allocate(size).put(0, batch, 0, size);
       OffLoop.compute(
           shard,
           work,
@@ -162,6 +169,9 @@ public final class ProduceSampler {
     boolean splitsPair = Character.isHighSurrogate(name.charAt(NAME_CHARACTERS_MAX - 2));
     return name.substring(0, NAME_CHARACTERS_MAX - (splitsPair ? 2 : 1)) + "…";
   }
+
+  /// A batch that was picked, and the bytes that it stands for.
+  public record Pick(Uuid topicId, int partition, ByteBuffer batch, long weightBytes) {}
 
   record Producer(String clientId, String principal, String host) {}
 

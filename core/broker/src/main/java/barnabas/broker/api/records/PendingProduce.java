@@ -4,7 +4,6 @@ import barnabas.broker.activity.ProduceSampler;
 import barnabas.broker.api.common.LeaderHints;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
 import barnabas.record.BatchVerdict;
 import barnabas.replica.Partition;
@@ -13,7 +12,6 @@ import barnabas.replica.model.AppendListener;
 import barnabas.replica.model.AppendRequest;
 import barnabas.replica.model.Verifier;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.Payload;
 import barnabas.wire.ProduceRequest;
 import barnabas.wire.ProduceRequest.PartitionProduceData;
 import barnabas.wire.ProduceRequest.TopicProduceData;
@@ -45,6 +43,8 @@ final class PendingProduce implements AppendListener {
   private final @Nullable Verifier verifier;
   private final @Nullable AppendAnswer[] answers;
   private @Nullable List<Remote> remotes;
+  private ProduceSampler.@Nullable Pick picked;
+  private int pickedSlot;
   private int open;
   private boolean going;
 
@@ -67,6 +67,11 @@ final class PendingProduce implements AppendListener {
 
   /// Appends a batch if its partition is on this loop; otherwise keeps it for [#go].
   void append(int slot, Topic topic, int index, ByteBuffer records) {
+    ProduceSampler.Pick pick = sampler.offer(topic, index, records);
+    if (pick != null) {
+      picked = pick;
+      pickedSlot = slot;
+    }
     Shard owner = shard.owner(topic.id(), index);
     context.session().usesPartitionOn(owner.number());
     if (owner == shard) {
@@ -170,23 +175,11 @@ final class PendingProduce implements AppendListener {
     context.answer(misdirected ? new LeaderHints(shard, context).addTo(response) : response);
   }
 
-  /// Offers the appended batches to the sampler, while the request's buffer is still valid.
+  /// Samples the picked batch if it was appended, while the request's buffer is still valid.
   private void sample() {
-    int slot = 0;
-    for (TopicProduceData topic : request.topicData()) {
-      for (PartitionProduceData partition : topic.partitionData()) {
-        AppendAnswer answer = answered(answers[slot++]);
-        if (answer.error() == ErrorCode.NONE
-            && partition.records() instanceof Payload.Memory batch
-            && sampler.picks(batch.size())) {
-          ClusterImage image = shard.image();
-          Topic known =
-              topic.topicId().isZero() ? image.topic(topic.name()) : image.topic(topic.topicId());
-          if (known != null) {
-            sampler.sample(context, known, partition.index(), batch.bytes());
-          }
-        }
-      }
+    ProduceSampler.Pick pick = picked;
+    if (pick != null && answered(answers[pickedSlot]).error() == ErrorCode.NONE) {
+      sampler.sample(context, pick);
     }
   }
 
