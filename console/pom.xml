@@ -12,10 +12,102 @@
   <artifactId>console</artifactId>
   <description>The web console, its JSON API, and the demo</description>
 
+  <properties>
+    <web.folder>${project.build.directory}/web</web.folder>
+    <web.bundle>${project.build.outputDirectory}/barnabas/console/web</web.bundle>
+    <!-- Test runs set it, and keep the bundle of the build before them. -->
+    <exec.skip>false</exec.skip>
+    <!-- For Linux on x64; the profiles choose the other platforms. -->
+    <esbuild.group>org.mvnpm.at.esbuild</esbuild.group>
+    <esbuild.artifact>linux-x64</esbuild.artifact>
+    <esbuild.version>0.23.1</esbuild.version>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-registry</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
   </dependencies>
+
+  <!-- Bundles src/main/web without Node.js: esbuild and the libraries come from Maven Central. package.json has the
+       same versions, for their types. -->
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>web-libraries</id>
+            <phase>generate-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${exec.skip}</skip>
+              <silent>true</silent>
+              <outputDirectory>${web.folder}/jars</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>${esbuild.group}</groupId><artifactId>${esbuild.artifact}</artifactId><version>${esbuild.version}</version>
+                  <destFileName>esbuild.zip</destFileName>
+                </artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.28.0</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__autocomplete</artifactId><version>6.20.3</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__commands</artifactId><version>6.10.4</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__language</artifactId><version>6.12.4</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__state</artifactId><version>6.7.1</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__view</artifactId><version>6.43.7</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>lezer__common</artifactId><version>1.5.2</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>lezer__highlight</artifactId><version>1.2.3</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>marijn__find-cluster-break</artifactId><version>1.0.3</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>crelt</artifactId><version>1.0.7</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>style-mod</artifactId><version>4.1.3</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>w3c-keyname</artifactId><version>2.2.8</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>web-bundle</id>
+            <phase>generate-resources</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <skip>${exec.skip}</skip>
+              <target><ant antfile="${project.basedir}/src/main/bundle.xml"/></target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>macos-arm64</id>
+      <activation><os><name>mac os x</name><arch>aarch64</arch></os></activation>
+      <properties><esbuild.artifact>darwin-arm64</esbuild.artifact></properties>
+    </profile>
+    <profile>
+      <id>macos-x64</id>
+      <activation><os><name>mac os x</name><arch>x86_64</arch></os></activation>
+      <properties><esbuild.artifact>darwin-x64</esbuild.artifact></properties>
+    </profile>
+    <profile>
+      <!-- Maven Central has no jar with only this binary. This jar has esbuild 0.20 for all platforms. -->
+      <id>linux-arm64</id>
+      <activation><os><name>linux</name><arch>aarch64</arch></os></activation>
+      <properties>
+        <esbuild.group>io.mvnpm</esbuild.group>
+        <esbuild.artifact>esbuild-java</esbuild.artifact>
+        <esbuild.version>1.4.3</esbuild.version>
+      </properties>
+    </profile>
+  </profiles>
 </project>

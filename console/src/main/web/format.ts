@@ -1,0 +1,79 @@
+// Numbers and times as text. Times are in the browser's zone.
+
+export const NONE = "–";
+
+const whole = new Intl.NumberFormat("en-US", { maximumFractionDigits: 0 });
+const threeDigits = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
+const short = new Intl.NumberFormat("en-US", { notation: "compact", maximumSignificantDigits: 3 });
+
+export const count = (value: number) => whole.format(value);
+export const compact = (value: number) => short.format(Math.round(value * 100) / 100);
+export const rate = (value: number) => `${compact(value)}/s`;
+export const byteRate = (value: number) => `${bytes(value)}/s`;
+export const percent = (share: number) => (share > 0 && share < 0.005 ? "<1%" : `${Math.round(share * 100)}%`);
+export const plural = (value: number, noun: string) => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
+export const seconds = (value: number) => (value === 0 ? "0 s" : duration(value * 1000));
+
+/** Formats a value that may be missing. */
+export const optional = <T>(value: T | null | undefined, format: (value: T) => string) =>
+  value == null ? NONE : format(value);
+
+export const bytes = (value: number) => scaled(Math.round(value), 1000, ["B", "kB", "MB", "GB", "TB", "PB", "EB"]);
+export const binaryBytes = (value: number) => scaled(value, 1024, ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"]);
+
+function scaled(value: number, base: number, units: string[]): string {
+  let rest = value;
+  let unit = 0;
+  for (; rest >= 999.5 && unit < units.length - 1; unit++) rest /= base;
+  return `${threeDigits.format(rest)} ${units[unit]}`;
+}
+
+/** In at most two units: `4.2 ms`, `3 min 20 s`, `7 d`. */
+export function duration(ms: number): string {
+  if (ms < 999.5) return `${threeDigits.format(ms)} ms`;
+  if (ms < 9_950) return `${Math.round(ms / 100) / 10} s`;
+  const total = Math.round(ms / 1000);
+  const two = (large: number, largeUnit: string, small: number, smallUnit: string) => {
+    const rest = Math.floor((total % large) / small);
+    const first = Math.floor(total / large);
+    return `${count(first)} ${largeUnit}${rest > 0 && first < 10 ? ` ${rest} ${smallUnit}` : ""}`;
+  };
+  if (total < 60) return `${total} s`;
+  if (total < 3600) return two(60, "min", 1, "s");
+  return total < 86_400 ? two(3600, "h", 60, "min") : two(86_400, "d", 3600, "h");
+}
+
+export const ago = (atMs: number) => `${duration(Math.max(1000, Date.now() - atMs))} ago`;
+export const timeLeft = (atMs: number) => seconds(Math.max(0, atMs - Date.now()) / 1000);
+export const until = (atMs: number) => (atMs <= Date.now() ? "now" : `in ${duration(atMs - Date.now())}`);
+
+const pad = (value: number, length = 2) => String(value).padStart(length, "0");
+
+export function clock(atMs: number): string {
+  const time = new Date(atMs);
+  return `${pad(time.getHours())}:${pad(time.getMinutes())}:${pad(time.getSeconds())}`;
+}
+
+/** A record's timestamp can be any number, so one that is not a date is shown as it is. */
+export function timestamp(atMs: number): string {
+  const time = new Date(atMs);
+  if (atMs < 0 || Number.isNaN(time.getTime())) return String(atMs);
+  const day = `${time.getFullYear()}-${pad(time.getMonth() + 1)}-${pad(time.getDate())}`;
+  return `${day} ${clock(atMs)}.${pad(time.getMilliseconds(), 3)}`;
+}
+
+/** `PreparingRebalance` and `TRANSACTIONAL_ID` become `Preparing rebalance` and `Transactional id`. */
+export function words(name: string): string {
+  return capitalized(
+    name
+      .replace(/([a-z])([A-Z])/g, "$1 $2")
+      .replaceAll("_", " ")
+      .toLowerCase(),
+  );
+}
+
+export const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+
+export const sum = <T>(items: T[], value: (item: T) => number) => items.reduce((total, item) => total + value(item), 0);
+export const max = <T>(items: T[], value: (item: T) => number) =>
+  items.reduce((most, item) => Math.max(most, value(item)), 0);

@@ -1,0 +1,209 @@
+import type { Overview as Cluster, DiskActivity, NodeRow } from "#api";
+import { useApi } from "../api/load";
+import { byteRate, bytes, count, duration, NONE, optional, percent, plural, rate, until } from "../format";
+import { Chart, PeriodSwitch, useMinutes } from "../ui/Chart";
+import { Advice, Badge, Meter, Stat, State, Stats } from "../ui/content";
+import { Icon } from "../ui/Icon";
+import { Card, Page } from "../ui/Page";
+import { Await, Empty } from "../ui/states";
+import { type Column, Table } from "../ui/Table";
+import { LaggingGroups } from "./groups/Groups";
+
+const DISK_SOON_FULL_MS = 24 * 3_600_000;
+const DISK_NEARLY_FULL = 0.9;
+
+const HEALTH = {
+  HEALTHY: { tone: "good", title: "All is well" },
+  DEGRADED: { tone: "warning", title: "The cluster needs attention" },
+  UNAVAILABLE: { tone: "danger", title: "The cluster is not fully available" },
+};
+
+export function Overview() {
+  const loaded = useApi("GET /overview", { minutes: useMinutes() }, { keep: true });
+  return (
+    <Page title="Overview" actions={<PeriodSwitch />}>
+      <Await loaded={loaded}>
+        {(cluster) => (
+          <>
+            <Health cluster={cluster} />
+            <Figures cluster={cluster} />
+            <div class="columns">
+              <Chart
+                title="Traffic"
+                samples={cluster.history}
+                format={byteRate}
+                series={[
+                  { label: "In", value: (sample) => sample.bytesIn },
+                  { label: "Out", value: (sample) => sample.bytesOut },
+                ]}
+              />
+              <Chart
+                title="Produce latency"
+                samples={cluster.history}
+                format={duration}
+                series={[
+                  { label: "p50", value: (sample) => sample.produceP50Ms },
+                  { label: "p99", value: (sample) => sample.produceP99Ms },
+                ]}
+              />
+            </div>
+            <Card title="Nodes">
+              <Table label="Nodes" rows={cluster.nodes} rowKey={(node) => node.id} columns={nodeColumns(cluster)} />
+            </Card>
+            <div class="columns">
+              <Card title="Groups that lag most" actions={<a href="#/groups">All groups</a>}>
+                <LaggingGroups groups={cluster.laggingGroups} />
+              </Card>
+              <Disks nodes={cluster.nodes} />
+            </div>
+          </>
+        )}
+      </Await>
+    </Page>
+  );
+}
+
+function Health({ cluster }: { cluster: Cluster }) {
+  const { tone, title } = HEALTH[cluster.health];
+  const { nodes, partitions } = cluster;
+  const faults = [
+    partitions.offline > 0 && `${plural(partitions.offline, "partition")} offline`,
+    partitions.underMinIsr > 0 && `${count(partitions.underMinIsr)} with too few replicas in sync`,
+    partitions.underReplicated > 0 && `${count(partitions.underReplicated)} under-replicated`,
+    cluster.controllerId == null && "no controller",
+  ].filter(Boolean);
+  return (
+    <section class={`card health ${tone}`}>
+      <span class="health-icon">
+        <Icon name={tone === "good" ? "check" : "warning"} />
+      </span>
+      <div>
+        <div class="health-title" role="status">
+          <h2>{title}</h2>
+          <span class="muted">
+            {nodes.filter((node) => node.state === "UP").length} of {plural(nodes.length, "node")} up ·{" "}
+            {faults.join(" · ") || "all replicas in sync"}
+          </span>
+          {partitions.moving > 0 && <a href="#/moves">{plural(partitions.moving, "partition")} moving</a>}
+        </div>
+        <Advice items={cluster.advice} />
+        {cluster.hints.length > 0 && (
+          <details>
+            <summary>{plural(cluster.hints.length, "suggestion")}</summary>
+            <Advice items={cluster.hints} />
+          </details>
+        )}
+      </div>
+    </section>
+  );
+}
+
+function Figures({ cluster }: { cluster: Cluster }) {
+  const now = cluster.history.at(-1);
+  return (
+    <Stats>
+      <Stat label="Records in" value={optional(now?.recordsIn, rate)} />
+      <Stat label="Bytes in" value={optional(now?.bytesIn, byteRate)} />
+      <Stat label="Bytes out" value={optional(now?.bytesOut, byteRate)} />
+      <Stat label="Topics" value={count(cluster.topics)} />
+      <Stat label="Partitions" value={count(cluster.partitions.total)} />
+      <Stat label="Groups" value={count(cluster.groups)} />
+    </Stats>
+  );
+}
+
+function nodeColumns(cluster: Cluster): Column<NodeRow>[] {
+  return [
+    {
+      title: "Node",
+      kind: "main",
+      cell: (node) => (
+        <span class="row">
+          <b>Node {node.id}</b>
+          <span class="mono muted truncate minor">{node.address}</span>
+          {node.rack && <Badge>{node.rack}</Badge>}
+        </span>
+      ),
+    },
+    { title: "State", cell: (node) => <State state={node.state} /> },
+    {
+      title: "Quorum",
+      minor: true,
+      cell: (node) =>
+        node.id === cluster.controllerId ? (
+          "Controller"
+        ) : (
+          <span class="muted">{node.voter ? "Voter" : "Observer"}</span>
+        ),
+    },
+    { title: "Leads", kind: "number", minor: true, cell: (node) => count(node.leaders) },
+    {
+      title: "In sync",
+      kind: "number",
+      cell: (node) => (
+        <span class={node.inSync < node.replicas ? "warning" : ""}>
+          {count(node.inSync)} of {count(node.replicas)}
+        </span>
+      ),
+    },
+    { title: "Connections", kind: "number", minor: true, cell: (node) => optional(node.activity?.connections, count) },
+    { title: "In", kind: "number", minor: true, cell: (node) => optional(node.activity?.bytesIn, byteRate) },
+    { title: "Out", kind: "number", minor: true, cell: (node) => optional(node.activity?.bytesOut, byteRate) },
+  ];
+}
+
+type Disk = DiskActivity & { nodeId: number };
+
+const DISK_COLUMNS: Column<Disk>[] = [
+  {
+    title: "Folder",
+    kind: "main",
+    cell: (disk) => (
+      <span class="row">
+        <b>Node {disk.nodeId}</b>
+        <span class="mono muted truncate minor" title={disk.path}>
+          {disk.path}
+        </span>
+      </span>
+    ),
+  },
+  {
+    title: "Used",
+    kind: "number",
+    cell: (disk) => {
+      if (disk.offline) return <State state="offline" />;
+      const used = 1 - disk.usableBytes / disk.totalBytes;
+      return (
+        <Meter share={used} tone={used > DISK_NEARLY_FULL ? "warning" : "accent"}>
+          {percent(used || 0)}
+        </Meter>
+      );
+    },
+  },
+  { title: "Free", kind: "number", minor: true, cell: (disk) => bytes(disk.usableBytes) },
+  {
+    title: "Full",
+    kind: "number",
+    cell: ({ fullAtMs, offline }) =>
+      fullAtMs == null ? (
+        <span class="muted">{offline ? NONE : "Not growing"}</span>
+      ) : (
+        <span class={fullAtMs - Date.now() < DISK_SOON_FULL_MS ? "warning" : ""}>{until(fullAtMs)}</span>
+      ),
+  },
+];
+
+function Disks({ nodes }: { nodes: NodeRow[] }) {
+  const disks = nodes.flatMap((node) => (node.activity?.disks ?? []).map((disk) => ({ ...disk, nodeId: node.id })));
+  return (
+    <Card title="Disks">
+      <Table
+        label="Disks"
+        rows={disks}
+        rowKey={(disk) => `${disk.nodeId} ${disk.path}`}
+        columns={DISK_COLUMNS}
+        empty={<Empty title="No broker has reported its disks">They appear a few seconds after a broker starts.</Empty>}
+      />
+    </Card>
+  );
+}

@@ -1,0 +1,202 @@
+import type { GroupDetails, Member, PartitionLag, Rebalance } from "#api";
+import { hasStatus } from "../../api/client";
+import { useApi } from "../../api/load";
+import { ago, capitalized, compact, count, NONE, plural, seconds, timeLeft, timestamp } from "../../format";
+import { link, useParams } from "../../router";
+import { Chart, PeriodSwitch, SECOND_STEPS, useMinutes } from "../../ui/Chart";
+import { Stat, State, Stats, TopicLink } from "../../ui/content";
+import { Action } from "../../ui/controls";
+import { Card, Page } from "../../ui/Page";
+import { Await, Empty, Notice } from "../../ui/states";
+import { type Column, Table } from "../../ui/Table";
+import { DeleteGroup, ResetOffsets } from "./dialogs";
+import { type Lag, lagColumns, totalOf } from "./lag";
+
+const REBALANCES_MAX = 100;
+
+export function Group({ id }: { id: string }) {
+  const loaded = useApi("GET /groups/{group}", { group: id, minutes: useMinutes() }, { keep: true });
+  const group = loaded.data;
+  const actions = group && (
+    <>
+      <PeriodSwitch />
+      <Action opens={{ dialog: "reset" }} needs="READ" permissions={group.permissions}>
+        Reset offsets
+      </Action>
+      <Action opens={{ dialog: "delete" }} needs="DELETE" permissions={group.permissions}>
+        Delete
+      </Action>
+    </>
+  );
+  const summary =
+    group &&
+    [plural(group.members.length, "member"), group.assignor && `${group.assignor} assignor`]
+      .filter(Boolean)
+      .join(" · ");
+  return (
+    <Page
+      title={id}
+      parent={{ title: "Groups", href: "#/groups" }}
+      badges={group && <State state={group.state} />}
+      summary={summary}
+      actions={actions}
+    >
+      {hasStatus(loaded.error, 404) ? (
+        <Empty icon="group" title="There is no such group">
+          It may have been deleted, or its offsets have expired. See the <a href="#/groups">list of groups</a>.
+        </Empty>
+      ) : (
+        <Await loaded={loaded}>{(group) => <Content group={group} />}</Await>
+      )}
+    </Page>
+  );
+}
+
+function Content({ group }: { group: GroupDetails }) {
+  const { dialog } = useParams();
+  const { lags, history } = group.activity;
+  const total = totalOf(lags);
+  const retentionMs = /^retention\.ms=(\d+)$/.exec(total.reason ?? "")?.[1];
+  const retention = retentionMs ? Number(retentionMs) / 1000 : undefined;
+  return (
+    <>
+      <Danger total={total} />
+      <Stats>
+        <Stat label="Lag" value={count(total.lagRecords)} note="unread records" />
+        <Stat label="Behind" value={seconds(total.lagSeconds)} note="age of the oldest unread record" />
+        <Stat
+          label="Retention left"
+          value={total.deletedAtMs == null ? NONE : timeLeft(total.deletedAtMs)}
+          note={total.reason ? `until ${total.reason} deletes that record` : "no unread record is due to be deleted"}
+        />
+      </Stats>
+      <div class="columns">
+        <Chart
+          title="Lag in records"
+          samples={history}
+          format={compact}
+          series={[{ label: "Unread", value: (sample) => sample.lagRecords }]}
+        />
+        <Chart
+          title="Lag in time"
+          samples={history}
+          format={seconds}
+          steps={SECOND_STEPS}
+          limit={retention ? { label: `Retention: ${seconds(retention)}`, value: retention } : undefined}
+          series={[{ label: "Behind", value: (sample) => sample.lagSeconds }]}
+        />
+      </div>
+      <Card title="Partitions">
+        <Table
+          label="Partitions"
+          rows={lags}
+          rowKey={(lag) => `${lag.topic} ${lag.partition}`}
+          columns={partitionColumns(group)}
+          empty={<Empty title="No committed offsets">Lag appears once a member commits an offset.</Empty>}
+        />
+      </Card>
+      <Card title="Members">
+        <Table
+          label="Members"
+          rows={group.members}
+          rowKey={(member) => member.id}
+          columns={MEMBER_COLUMNS}
+          empty={
+            <Empty title="No members">Start a consumer with this group id to read on from the committed offsets.</Empty>
+          }
+        />
+      </Card>
+      <Card title="Rebalances" note="newest first">
+        <Table
+          label="Rebalances"
+          rows={group.rebalances.slice(-REBALANCES_MAX).reverse()}
+          rowKey={(rebalance) => `${rebalance.epoch} ${rebalance.atMs}`}
+          columns={REBALANCE_COLUMNS}
+          empty={
+            <Empty title="No rebalances to show">
+              The group's coordinator has seen none, or you lack DESCRIBE on the cluster.
+            </Empty>
+          }
+        />
+      </Card>
+      {dialog === "reset" && <ResetOffsets group={group} />}
+      {dialog === "delete" && <DeleteGroup group={group} />}
+    </>
+  );
+}
+
+function Danger({ total }: { total: Lag }) {
+  const advice = "Add consumers or make them faster, or raise the topic's retention.";
+  if (total.lostRecords > 0) {
+    return (
+      <Notice tone="danger">
+        <b>Retention has deleted records that this group had not read.</b> {advice}
+      </Notice>
+    );
+  }
+  return total.endangered ? (
+    <Notice tone="warning">
+      <b>Retention will soon delete records that this group has not read.</b> {advice}
+    </Notice>
+  ) : null;
+}
+
+function partitionColumns({ members }: GroupDetails): Column<PartitionLag>[] {
+  const owners = new Map(
+    members.flatMap((member) => member.partitions.map(({ topic, partition }) => [`${topic} ${partition}`, member])),
+  );
+  return [
+    { title: "Topic", kind: "main", cell: (lag) => <TopicLink name={lag.topic} /> },
+    { title: "Partition", kind: "number", cell: (lag) => lag.partition },
+    {
+      title: "Client",
+      minor: true,
+      cell: (lag) => (
+        <span class="record-key muted">{owners.get(`${lag.topic} ${lag.partition}`)?.clientId ?? NONE}</span>
+      ),
+    },
+    {
+      title: "Committed",
+      kind: "number",
+      minor: true,
+      cell: ({ topic, partition, committed }) => (
+        <a
+          title="Show the records from here on"
+          href={link(["topics", topic], { order: "OLDEST", partition, offset: committed })}
+        >
+          {count(committed)}
+        </a>
+      ),
+    },
+    { title: "End", kind: "number", minor: true, cell: (lag) => count(lag.end) },
+    ...lagColumns(),
+  ];
+}
+
+const MEMBER_COLUMNS: Column<Member>[] = [
+  {
+    title: "Client",
+    cell: (member) => (
+      <>
+        <b>{member.clientId}</b>
+        <p class="hint mono minor">{member.instanceId ?? member.id}</p>
+      </>
+    ),
+  },
+  { title: "Host", minor: true, cell: (member) => member.host },
+  {
+    title: "Assigned partitions",
+    kind: "text",
+    cell: ({ partitions }) =>
+      [...Map.groupBy(partitions, (one) => one.topic)]
+        .map(([topic, own]) => `${topic} ${own.map((one) => one.partition).join(", ")}`)
+        .join(" · ") || NONE,
+  },
+];
+
+const REBALANCE_COLUMNS: Column<Rebalance>[] = [
+  { title: "When", cell: ({ atMs }) => <span title={timestamp(atMs)}>{ago(atMs)}</span> },
+  { title: "Reason", kind: "text", cell: (rebalance) => capitalized(rebalance.reason) },
+  { title: "Members", kind: "number", minor: true, cell: (rebalance) => count(rebalance.members) },
+  { title: "Epoch", kind: "number", minor: true, cell: (rebalance) => rebalance.epoch },
+];

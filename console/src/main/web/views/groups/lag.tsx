@@ -1,0 +1,65 @@
+// Lag, and how it compares with retention, for the tables of groups and of partitions.
+import type { PartitionLag } from "#api";
+import { count, max, NONE, seconds, sum, timeLeft } from "../../format";
+import { Badge } from "../../ui/content";
+import type { Column } from "../../ui/Table";
+
+export type Lag = Pick<PartitionLag, "lagRecords" | "lagSeconds" | "deletedAtMs" | "endangered" | "lostRecords"> & {
+  reason?: string;
+};
+
+export function totalOf(lags: PartitionLag[]): Lag {
+  const [first] = lags
+    .filter((lag) => lag.deletedAtMs != null)
+    .sort((a, b) => Number(a.deletedAtMs) - Number(b.deletedAtMs));
+  return {
+    lagRecords: sum(lags, (lag) => lag.lagRecords),
+    lagSeconds: max(lags, (lag) => lag.lagSeconds),
+    lostRecords: sum(lags, (lag) => lag.lostRecords),
+    endangered: lags.some((lag) => lag.endangered),
+    deletedAtMs: first?.deletedAtMs,
+    reason: first?.reason,
+  };
+}
+
+export function lagColumns(): Column<Lag>[] {
+  return [
+    {
+      title: "Lag",
+      kind: "number",
+      sort: (lag) => lag.lagRecords,
+      cell: (lag) => <span class={lag.lagRecords ? "" : "faint"}>{count(lag.lagRecords)}</span>,
+    },
+    {
+      title: "Behind",
+      kind: "number",
+      sort: (lag) => lag.lagSeconds,
+      cell: (lag) => <span class={lag.lagRecords ? "" : "faint"}>{seconds(lag.lagSeconds)}</span>,
+    },
+    {
+      title: "Retention left",
+      kind: "number",
+      minor: true,
+      sort: (lag) => (lag.lostRecords > 0 ? lag.lostRecords : -(lag.deletedAtMs ?? Number.MAX_SAFE_INTEGER)),
+      cell: (lag) => <Loss lag={lag} />,
+    },
+  ];
+}
+
+/** When retention deletes a record that the group has not read. */
+function Loss({ lag }: { lag: Lag }) {
+  if (lag.lostRecords > 0) return <Badge tone="danger">{count(lag.lostRecords)} lost</Badge>;
+  if (lag.deletedAtMs == null) return <span class="faint">{NONE}</span>;
+  const time = timeLeft(lag.deletedAtMs);
+  return (
+    <span class="muted" title={`Until ${lag.reason || "retention"} deletes the oldest unread record`}>
+      {lag.endangered ? (
+        <Badge tone="warning" icon="warning">
+          {time}
+        </Badge>
+      ) : (
+        time
+      )}
+    </span>
+  );
+}
