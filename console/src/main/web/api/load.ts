@@ -3,7 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { Store } from "../store";
 import { ApiError, call, type Input, type Output, type Route, toError } from "./client";
 
-export const REFRESH_MS = 5_000;
+const REFRESH_MS = 5_000;
 const REMEMBERED_MAX = 20;
 
 /** After a failed refresh there are both the earlier data and the error. */
@@ -20,7 +20,12 @@ interface Options {
   keep?: boolean;
 }
 
-const changes = new Store(0);
+/** The brokers measure lag and sizes in intervals, so the effect of a change shows with a delay. */
+const AFTER_CHANGE = { forMs: 6_000, refreshMs: 1_000 };
+
+/** Counts the changes that were made from this page. */
+export const changes = new Store(0);
+let changedAtMs = 0;
 
 /** The latest responses, so that a view that was open before appears at once. */
 const remembered = new Map<string, unknown>();
@@ -28,6 +33,7 @@ const remembered = new Map<string, unknown>();
 /** Loads everything on the page again, after a change. */
 export function reloadAll() {
   remembered.clear();
+  changedAtMs = Date.now();
   changes.set(changes.value + 1);
 }
 
@@ -60,7 +66,10 @@ export function useLoad<T>(key: string, load: (signal: AbortSignal) => Promise<T
           setState((before) => ({ key, error, data: before.key === key && !refused ? before.data : undefined }));
           if (refused && error.status !== 404) return;
         }
-      } while (refreshMs > 0 && (await pause(refreshMs, signal)));
+      } while (
+        refreshMs > 0 &&
+        (await pause(Date.now() - changedAtMs < AFTER_CHANGE.forMs ? AFTER_CHANGE.refreshMs : refreshMs, signal))
+      );
     })();
     return () => abort.abort();
   }, [key, enabled, refreshMs, version]);

@@ -130,7 +130,7 @@ function options<T>(
     legend: { show: false },
     padding: [8, 20, 0, 0],
     cursor: { y: false, drag: { x: false, y: false }, points: { size: 6 } },
-    scales: { y: { range: (_, _least, most) => [0, Math.max(most, nearLimit(most)) * 1.15 || 1] } },
+    scales: { y: { range: (_, _least, most) => [0, Math.max(most, nearLimit(most)) * 1.15 || 10] } },
     axes: [
       {
         ...axis,

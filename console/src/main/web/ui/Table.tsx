@@ -31,10 +31,12 @@ interface Props<T> {
   sortedBy?: string;
   /** Whether a click anywhere in a row follows its first link. */
   linked?: boolean;
+  /** Whether to render all rows, for a list that the user extends page by page. */
+  whole?: boolean;
   empty?: ComponentChildren;
 }
 
-export function Table<T>({ label, rows, columns, rowKey, sortedBy, linked, empty }: Props<T>) {
+export function Table<T>({ label, rows, columns, rowKey, sortedBy, linked, whole, empty }: Props<T>) {
   const { sort = sortedBy, reverse } = useParams();
   const [scrolledRows, setScrolledRows] = useState(0);
   const sorting = columns.find((column) => column.sort && column.title === sort);
@@ -43,7 +45,7 @@ export function Table<T>({ label, rows, columns, rowKey, sortedBy, linked, empty
   if (rows.length === 0 && empty) return <>{empty}</>;
 
   // Rows whose text wraps have no fixed height.
-  const windowed = rows.length > RENDERED_MAX && !columns.some((column) => column.kind === "text");
+  const windowed = !whole && rows.length > RENDERED_MAX && !columns.some((column) => column.kind === "text");
   const first = windowed ? Math.max(0, Math.min(scrolledRows - ROWS_ABOVE, rows.length - RENDERED_MAX)) : 0;
   const shown = windowed ? sorted.slice(first, first + RENDERED_MAX) : sorted;
   return (

@@ -39,8 +39,8 @@ export function Moves() {
       : "Reassignments of partitions to other nodes";
   const empty = (
     <Empty icon="move" title="No partition is moving">
-      To give a new node its share of the partitions, run <code>./barnabas cluster fill</code>. Moves then show their
-      progress here.
+      To give a new node its share of the partitions, run <code>./barnabas cluster fill NODE</code>. Moves then show
+      their progress here.
     </Empty>
   );
   return (

@@ -19,7 +19,6 @@ export function Group({ id }: { id: string }) {
   const group = loaded.data;
   const actions = group && (
     <>
-      <PeriodSwitch />
       <Action opens={{ dialog: "reset" }} needs="READ" permissions={group.permissions}>
         Reset offsets
       </Action>
@@ -70,15 +69,19 @@ function Content({ group }: { group: GroupDetails }) {
           note={total.reason ? `until ${total.reason} deletes that record` : "no unread record is due to be deleted"}
         />
       </Stats>
+      <div class="toolbar">
+        <h2 class="grow">Lag over time</h2>
+        <PeriodSwitch />
+      </div>
       <div class="columns">
         <Chart
-          title="Lag in records"
+          title="In records"
           samples={history}
           format={compact}
           series={[{ label: "Unread", value: (sample) => sample.lagRecords }]}
         />
         <Chart
-          title="Lag in time"
+          title="In time"
           samples={history}
           format={seconds}
           steps={SECOND_STEPS}

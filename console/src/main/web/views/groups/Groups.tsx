@@ -2,13 +2,16 @@ import { useMemo } from "preact/hooks";
 import type { GroupSummary } from "#api";
 import { useApi } from "../../api/load";
 import { count, plural, sum } from "../../format";
-import { useParams } from "../../router";
+import { setParams, useParams } from "../../router";
 import { GroupLink, State } from "../../ui/content";
-import { FilterInput, useFilter } from "../../ui/controls";
+import { Checkbox, FilterInput, useFilter } from "../../ui/controls";
 import { Card, Page } from "../../ui/Page";
 import { Await, Empty, NoMatch } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
 import { lagColumns } from "./lag";
+
+/** Of the groups of SQL queries. */
+const INTERNAL_PREFIX = "_barnabas_";
 
 const NAME: Column<GroupSummary> = {
   title: "Group",
@@ -39,12 +42,16 @@ const COLUMNS: Column<GroupSummary>[] = [
 
 export function Groups() {
   const loaded = useApi("GET /groups", {});
-  const { filter } = useParams();
+  const { filter, internal } = useParams();
   const matches = useFilter();
   const all = loaded.data?.groups;
   const shown = useMemo(
-    () => (all ?? []).filter((group) => matches(group.id) || group.topics.some(matches)),
-    [all, filter],
+    () =>
+      (all ?? []).filter(
+        (group) =>
+          (internal || !group.id.startsWith(INTERNAL_PREFIX)) && (matches(group.id) || group.topics.some(matches)),
+      ),
+    [all, filter, internal],
   );
   const summary = `${plural(shown.length, "group")} · ${plural(
     sum(shown, (group) => group.lagRecords),
@@ -59,6 +66,11 @@ export function Groups() {
     <Page title="Groups" summary={all && summary}>
       <div class="toolbar">
         <FilterInput label="Filter by group or topic" />
+        <Checkbox
+          label="Show internal groups"
+          checked={Boolean(internal)}
+          onChange={(on) => setParams({ internal: on ? 1 : null })}
+        />
       </div>
       <Await loaded={loaded}>
         {() => (

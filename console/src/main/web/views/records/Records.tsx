@@ -1,5 +1,6 @@
 import { useMemo, useState } from "preact/hooks";
 import type { Data, RecordQuery, TopicDetails, TopicRecord } from "#api";
+import { changes } from "../../api/load";
 import { bytes, count, percent, plural, timestamp } from "../../format";
 import { link, linkWith, useParams } from "../../router";
 import { Badge, Coloured, Meter } from "../../ui/content";
@@ -10,7 +11,6 @@ import { Empty, Failure, Loading, Notice } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
 import { RecordDrawer } from "./RecordDrawer";
 import { SearchForm } from "./SearchForm";
-import { sentCount } from "./SendRecord";
 import { LIVE_RECORDS_MAX, placeOf, type Scan, useScan } from "./scan";
 
 const EXCERPT_LENGTH = 240;
@@ -30,8 +30,8 @@ export function Records({ topic }: { topic: TopicDetails }) {
     uncommitted: params.uncommitted ? true : undefined,
   };
   const [searches, setSearches] = useState(0);
-  const sent = sentCount.use();
-  const { scan, stop, more } = useScan(topic.name, query, searches + (live ? 0 : sent));
+  const changed = changes.use();
+  const { scan, stop, more } = useScan(topic.name, query, searches + (live ? 0 : changed));
   const columns = useMemo(() => columnsFor(query.text), [query.text]);
   const unfinished = !scan.running && !live && scan.remainingOffsets > 0;
   return (
@@ -53,6 +53,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
             rowKey={placeOf}
             columns={columns}
             linked
+            whole
             empty={<NoRecords topic={topic} scan={scan} query={query} />}
           />
           {scan.records.length > 0 && !live && scan.remainingOffsets > 0 && (
@@ -193,7 +194,7 @@ function columnsFor(wanted: string | null | undefined): Column<TopicRecord>[] {
 
 /** The beginning of a text, or the part that a search has found. */
 function Excerpt({ data, wanted }: { data: Data; wanted?: string | null }) {
-  const { text } = data;
+  const text = data.text.replace(/\s*[\r\n]\s*/g, " ");
   const at = wanted ? text.toLowerCase().indexOf(wanted.toLowerCase()) : -1;
   const json = /^[{[]/.test(text);
   if (at < 0 || !wanted) {
@@ -204,14 +205,14 @@ function Excerpt({ data, wanted }: { data: Data; wanted?: string | null }) {
       </span>
     );
   }
-  const start = at > EXCERPT_LENGTH / 3 ? at - 24 : 0;
   const end = at + wanted.length;
   return (
-    <span class="mono">
-      {start > 0 && "…"}
-      {text.slice(start, at)}
+    <span class="mono excerpt">
+      <span>
+        <bdi>{text.slice(Math.max(0, at - EXCERPT_LENGTH), at)}</bdi>
+      </span>
       <mark>{text.slice(at, end)}</mark>
-      {text.slice(end, end + EXCERPT_LENGTH)}
+      <span>{text.slice(end, end + EXCERPT_LENGTH)}</span>
     </span>
   );
 }

@@ -4,15 +4,12 @@ import { call } from "../../api/client";
 import { useApi } from "../../api/load";
 import { count } from "../../format";
 import { indented } from "../../json";
-import { Store } from "../../store";
+
 import { Button, IconButton } from "../../ui/controls";
 import { closeDialog, DialogHead, FormDialog, Modal } from "../../ui/dialog";
 import { numberOrUndefined, SelectField, TextField } from "../../ui/form";
 import { Await, Notice } from "../../ui/states";
 import { useRecord } from "./scan";
-
-/** Counts the records sent from this page, so that a list of records can be read again. */
-export const sentCount = new Store(0);
 
 type Draft = Omit<Data, "encoding"> & { encoding: NonNullable<Data["encoding"]> | "NONE" };
 
@@ -62,7 +59,7 @@ function Form({ topic, original, subjects }: { topic: TopicDetails; original?: T
       headers: headers.filter((header) => header.name || header.value?.text),
     };
     const [receipt] = (await call("POST /topics/{topic}/records", { topic: topic.name, records: [record] })).records;
-    sentCount.set(sentCount.value + 1);
+
     return `Sent to partition ${receipt?.partition} at offset ${count(receipt?.offset ?? 0)}.`;
   };
   return (
@@ -83,7 +80,7 @@ function Form({ topic, original, subjects }: { topic: TopicDetails; original?: T
           disabled={key.encoding === "NONE"}
           value={key.text}
           onChange={(text) => setKey({ ...key, text })}
-          rows={key.text.includes("\n") ? 3 : undefined}
+          rows={initial("key").text.includes("\n") ? 3 : undefined}
         />
         <Encoding label="Key format" none="No key" draft={key} onChange={setKey} />
       </div>

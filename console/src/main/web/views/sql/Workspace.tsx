@@ -31,6 +31,11 @@ export function Workspace() {
   const holder = useRef<HTMLDivElement>(null);
   const editor = useRef<Editor>();
 
+  const lastRun = useRef<string>();
+  useEffect(() => {
+    if (text && text !== lastRun.current) editor.current?.replace(text);
+  }, [text]);
+
   const stop = () => {
     abort.current?.abort();
     setRun((before) => before && { ...before, running: false });
@@ -44,6 +49,7 @@ export function Workspace() {
     const update = (change: Partial<Run>) => signal.aborted || setRun((before) => before && { ...before, ...change });
     setRun({ results: [], running: true });
     // A link shows the statement, and never runs it.
+    lastRun.current = script;
     setParams({ text: script });
     try {
       await runScript(script, { "auto.offset.reset": start }, signal, (results) => update({ results }));

@@ -24,7 +24,10 @@ export function Partitions({ topic }: { topic: TopicDetails }) {
         />
       </Card>
       <div class="toolbar">
-        <span class="hint grow">Click in a chart to see the records of that time.</span>
+        <h2>Over time</h2>
+        <span class="hint grow">
+          <span class="minor">Click in a chart to see the records of that time</span>
+        </span>
         <PeriodSwitch />
       </div>
       <div class="columns">

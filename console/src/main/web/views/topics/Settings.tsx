@@ -56,7 +56,7 @@ function columns({ permissions }: TopicDetails): Column<Setting>[] {
       cell: (setting) => (
         <>
           <span class="row wrap">
-            <b class="mono">{setting.name}</b>
+            <b class="mono">{setting.name.split(/(?<=\.)/).flatMap((part, index) => [part, <wbr key={index} />])}</b>
             {setting.changed && <Badge tone="accent">Changed</Badge>}
             {!setting.effective && <Badge>No effect</Badge>}
           </span>

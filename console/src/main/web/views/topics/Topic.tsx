@@ -2,7 +2,7 @@ import type { TopicDetails } from "#api";
 import { hasStatus } from "../../api/client";
 import { useApi } from "../../api/load";
 import { useUser } from "../../api/session";
-import { bytes, max, plural, rate, sum } from "../../format";
+import { bytes, compact, max, plural, sum } from "../../format";
 import { link, useParams } from "../../router";
 import { useMinutes } from "../../ui/Chart";
 import { Badge } from "../../ui/content";
@@ -88,7 +88,7 @@ function summaryOf({ partitions, activity }: TopicDetails): string {
     ...(activity.partitions.length > 0
       ? [
           bytes(sum(activity.partitions, (partition) => partition.sizeBytes)),
-          `${rate(sum(activity.partitions, (partition) => partition.recordsIn))} in`,
+          `${compact(sum(activity.partitions, (partition) => partition.recordsIn))}\u00a0records/s`,
         ]
       : []),
   ].join(" · ");
