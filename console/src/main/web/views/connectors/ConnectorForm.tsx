@@ -84,10 +84,11 @@ function useSettings(initial: Settings, fixed: Settings & { name: string }) {
 
   const save = async () => {
     setSubmitted(true);
-    await call("PUT /connectors/{connector}", {
-      connector: fixed.name,
-      settings: { ...given, ...parseSettings(more), ...fixed },
-    });
+    const all = { ...given, ...parseSettings(more), ...fixed };
+    const { fields } = await call("POST /connector-plugins/validate", { settings: all });
+    const errors = fields.flatMap((field) => field.errors.map((error) => `${field.name}: ${error}`));
+    if (errors.length > 0) throw new Error(errors.join("\n"));
+    await call("PUT /connectors/{connector}", { connector: fixed.name, settings: all });
   };
   const input = (field: FormField) => (
     <SettingField
