@@ -65,7 +65,18 @@ step() {
 # Runs two commands concurrently, and fails if either fails. Unlike a background job, a pipeline receives Ctrl-C.
 both() { { "$1" >&3 | "$2"; } 3>&1; }
 
-check_format() { step format nice mvn -B -ntp -q "$spotless:check"; }
+# Runs a script of console/package.json. Its packages are installed when the lock file has changed.
+front_end() {
+  local installed=console/node_modules/.installed-lock.json
+  if ! cmp -s console/package-lock.json "$installed"; then
+    workshop/needs web && npm --prefix console --loglevel error --no-audit --no-fund --ignore-scripts ci || return
+    cp console/package-lock.json "$installed"
+  fi
+  npm --prefix console run --silent "$1"
+}
+
+check_format() { step format nice mvn -B -ntp -q "$spotless:check" && step front-end front_end check; }
+browser_tests() { step browser front_end test; }
 compile_all() { step compile maven -q process-test-classes; }
 build_all() { step build ./barnabas build -DskipTests verify; }
 
@@ -182,6 +193,13 @@ check_lint() {
   step lint lint 0 "${modules[@]}"
 }
 
+check_browser() {
+  workshop/needs tests
+  begin
+  step build ./barnabas build
+  CONSOLE_SCREENSHOTS=${1:+$(mkdir -p "$1" && cd "$1" && pwd)} browser_tests
+}
+
 check_quick() {
   check_lint
   # shellcheck disable=SC2046
@@ -215,6 +233,7 @@ waiting_tests() {
   for example in examples/*/; do
     step "$(basename "$example")" maven -f "$example" verify | without_progress || status=1
   done
+  browser_tests || status=1
   # shellcheck disable=SC2046
   tests_of $(modules_like -v "$computes_only|^workshop/sim$") | run_tests waiting 0 -DforkCount=1 && return "$status"
 }

@@ -1,0 +1,309 @@
+// Walks the views on three nodes, with the demo's traffic and 20,000 real flights.
+import assert from "node:assert/strict";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, afterEach, before, describe, test } from "node:test";
+import { Broker } from "./Broker.js";
+import { Tab } from "./Tab.js";
+
+const FLIGHTS = new URL("../../node_modules/vega-datasets/data/flights-20k.json", import.meta.url);
+const MARKUP = '<img src=x onerror="alert(1)"><b id=injected>bold</b>';
+
+const flights: { origin: string; destination: string }[] = JSON.parse(await readFile(FLIGHTS, "utf8"));
+
+describe("the console of three nodes", () => {
+  let demo: Broker;
+  let tab: Tab;
+  let downloads: string;
+
+  before(async () => {
+    tab = await Tab.open();
+    downloads = await mkdtemp(join(tmpdir(), "barnabas-downloads"));
+    demo = await Broker.start("demo", "--nodes", "3");
+    await demo.call("POST", "topics", { name: "flights", partitions: 4 });
+    for (let from = 0; from < flights.length; from += 2_500) {
+      const records = flights
+        .slice(from, from + 2_500)
+        .map((flight) => ({ key: { text: flight.origin }, value: { text: JSON.stringify(flight) } }));
+      await demo.call("POST", "topics/flights/records", { records });
+    }
+    await demo.call("POST", "groups/reports/reset", {
+      topics: [{ topic: "flights", to: "LATEST" }],
+      confirm: "reports",
+    });
+    await tab.page.goto(demo.consoleUrl);
+  });
+  afterEach(() => tab.assertNoErrors());
+  after(() => Promise.all([tab?.close(), demo?.stop(), rm(downloads, { recursive: true })]));
+
+  test("a topic is created, and a record with markup stays text", async () => {
+    await tab.go("topics");
+    await tab.click("Create topic");
+    await tab.fill("Name", "notes");
+    await tab.fill("Partitions", "1");
+    await tab.inspect("create-topic");
+    await tab.click("Create topic");
+    await tab.sees("This topic has no records");
+
+    await tab.click("Send record");
+    await tab.fill("Key", MARKUP);
+    await tab.fill("Value", MARKUP);
+    await tab.click("Add header");
+    await tab.fill("Header 1", MARKUP);
+    await tab.click("Send");
+    await tab.sees("Sent to partition 0 at offset 0", "1 record", MARKUP);
+    await tab.page.click("tbody a");
+
+    await tab.sees("Headers", MARKUP);
+    assert.equal(await tab.page.$("#injected, img[src=x]"), null);
+  });
+
+  test("a live view shows new records, with large numbers intact", async () => {
+    await tab.go("topics/notes?order=LIVE");
+    await tab.sees("Waiting for records");
+    await tab.page.waitForResponse((response) => response.url().endsWith("/search"));
+
+    await demo.call("POST", "topics/notes/records", { records: [{ value: { text: '{"id":9007199254740993}' } }] });
+
+    await tab.sees('{"id":9007199254740993}');
+    await tab.click("Pause");
+    await tab.page.click("tbody a");
+    await tab.sees('"id": 9007199254740993');
+  });
+
+  test("a search by field finds all matches, and they are exported", async () => {
+    const toBurlington = flights.filter((flight) => flight.destination === "BTV");
+    await tab.go("topics/flights");
+    await tab.click("Filters");
+    await tab.fill("Field", "destination");
+    await tab.fill("Text to search for", "BTV");
+    await tab.click("Search");
+    await tab.sees(`${toBurlington.length} records found`, "20,000 of 20,000 offsets searched");
+    await tab.inspect("search");
+
+    const browser = await tab.page.browser().target().createCDPSession();
+    await browser.send("Browser.setDownloadBehavior", {
+      behavior: "allow",
+      downloadPath: downloads,
+      eventsEnabled: true,
+    });
+    for (const [format, file, headerLines] of [
+      ["JSON Lines", "flights.jsonl", 0],
+      ["CSV", "flights.csv", 1],
+    ] as const) {
+      const saved = new Promise((resolve) =>
+        browser.on("Browser.downloadProgress", ({ state }) => state === "completed" && resolve(state)),
+      );
+      await tab.click("Export");
+      await tab.click(format);
+      await tab.sees(`Exported ${file}`);
+      await saved;
+      assert.equal(
+        (await readFile(join(downloads, file), "utf8")).trim().split("\n").length,
+        toBurlington.length + headerLines,
+      );
+    }
+  });
+
+  test("an edited copy of an Avro record is sent by its schema", async () => {
+    await tab.go("topics/orders");
+    await tab.sees('"product":', "50 records");
+    await tab.inspect("records");
+    await tab.page.click("tbody a");
+    await tab.sees("shop.Order", "trace-id");
+    await tab.inspect("record");
+
+    await tab.click("Send an edited copy");
+    await tab.fill("Value", (await tab.valueOf("Value")).replace(/"city": ".*"/, '"city": "Tromsø"'));
+    await tab.inspect("send");
+    await tab.click("Send");
+    await tab.sees("Sent to partition");
+
+    await tab.go("topics/orders?text=troms");
+    await tab.sees("1 record found", /"city":"\s*Troms\s*ø"/);
+  });
+
+  test("a setting is changed, and partitions are added", async () => {
+    await tab.go("topics/flights/settings");
+    await tab.click("Edit retention.ms");
+    await tab.fill("Value", "172800000");
+    await tab.click("Save");
+    await tab.sees(/retention\.ms\s+Changed[\s\S]*2 d\s+7 d/);
+    await tab.inspect("settings");
+
+    await tab.click("Manage");
+    await tab.click("Add partitions");
+    await tab.click("Add partitions");
+
+    await tab.sees("5 partitions · 3 replicas");
+  });
+
+  test("a group is reset after a preview, and deleted", async () => {
+    await tab.go("groups/reports");
+    await tab.sees("flights");
+
+    await tab.click("Reset offsets");
+    await tab.sees("20,000 records will be unread");
+    await tab.fill("Type “reports” to confirm", "reports");
+    await tab.inspect("reset");
+    await tab.click("Reset offsets");
+    await tab.sees(/Lag\s+20,000/);
+
+    tab.expectStatus(404);
+    await tab.click("Delete");
+    await tab.fill("Type “reports” to confirm", "reports");
+    await tab.click("Delete group");
+    await tab.sees("Deleted reports.");
+  });
+
+  test("trimming and deleting a topic need its name", async () => {
+    await tab.go("topics/notes?dialog=trim");
+    await tab.choose("Delete", "LATEST");
+    await tab.sees("2 records will be deleted");
+    await tab.fill("Type “notes” to confirm", "note");
+    assert.ok(await tab.page.$("dialog [type=submit]:disabled"));
+    await tab.fill("Type “notes” to confirm", "notes");
+    await tab.inspect("trim");
+    await tab.click("Delete records");
+    await tab.sees("Deleted 2 records of notes", "· 0 records", "This topic has no records");
+
+    tab.expectStatus(404);
+    await tab.click("Manage");
+    await tab.click("Delete topic");
+    await tab.fill("Type “notes” to confirm", "notes");
+    await tab.click("Delete topic");
+    await tab.sees("Deleted notes.");
+
+    await tab.go("topics/notes");
+    await tab.sees("There is no such topic");
+  });
+
+  test("schemas are compared, and an incompatible version is refused", async () => {
+    await tab.go("schemas");
+    await tab.sees("inventory-value", "Protobuf");
+    await tab.inspect("schemas");
+    await tab.click("orders-value");
+    await tab.click("Changes");
+    await tab.page.waitForSelector("ins");
+    await tab.inspect("schema-diff");
+
+    tab.expectStatus(409);
+    await tab.click("New version");
+    await tab.fill("Schema", '"string"');
+    await tab.click("Register");
+    await tab.sees(/[Ii]ncompatible/);
+
+    await tab.go("schemas?dialog=register");
+    await tab.fill("Subject", "remarks-value");
+    await tab.fill("Schema", '"string"');
+    await tab.click("Register");
+    await tab.sees("Registered as schema", "Version 1");
+  });
+
+  test("a quota is set", async () => {
+    await tab.go("security/quotas");
+    await tab.click("Add quota");
+    await tab.fill("Name", "importer");
+    await tab.fill("Produce, bytes per second", "5000000");
+    await tab.click("Save");
+
+    await tab.sees(/User importer\s+5 MB\/s/);
+    await tab.inspect("quotas");
+  });
+
+  test("the keyboard jumps to a topic, whose title gets the focus", async () => {
+    await tab.pressWithControl("k");
+    await tab.page.waitForSelector("dialog input:focus");
+    await tab.page.keyboard.type("paym");
+    await tab.sees("payments");
+    await tab.inspect("jump");
+    await tab.page.keyboard.press("Enter");
+
+    await tab.page.waitForFunction(
+      () => document.activeElement?.matches("h1") && document.title.startsWith("payments"),
+    );
+  });
+
+  const views: [string, string, ...(string | RegExp)[]][] = [
+    ["topics", "topics", /flights\s+5\s+3\s+20,000/, "page-views"],
+    ["consumers", "topics/orders/consumers", "billing"],
+    ["groups", "groups", /billing\s+Stable\s+orders\s+2/],
+    ["group", "groups/analytics", "analytics-service", "a member joined", /page-views\s+5/],
+    ["connectors", "connectors", "No connector plugin is installed"],
+    ["moves", "moves", "No partition is moving"],
+    ["overview", "overview", "3 of 3 nodes up", "Controller", "analytics", /In [\d.]+ kB\/s/],
+    ["partitions", "topics/page-views/partitions", "has a hot partition", "anonymous", "storefront"],
+    ["transactions", "transactions", /[1-9]\d* transactional id/],
+  ];
+  for (const [name, place, ...texts] of views) {
+    test(`the view of ${name} shows the cluster's state`, async () => {
+      await tab.go(place);
+
+      await tab.sees(...texts);
+      await tab.inspect(name);
+    });
+  }
+
+  test("SQL completes names, follows rows, and lists the running query", async () => {
+    await tab.go("sql/queries");
+    await tab.sees("CTAS_REVENUE_BY_CITY", "written to revenue-by-city");
+    await tab.inspect("queries");
+    await tab.click("Editor");
+    await tab.sees("quantity");
+
+    await tab.fill("SQL", "SELECT id, city, total FROM ");
+    await tab.page.keyboard.type("ord");
+    await tab.page.waitForSelector(".cm-tooltip-autocomplete ::-p-text(stream)");
+    await tab.fill("SQL", "SELECT id, customer, city, total FROM orders WHERE city = 'Tromsø' EMIT CHANGES;");
+    await tab.pressWithControl("Enter");
+    await tab.sees("1 row", /customer-\d+\s+Tromsø/, "Running");
+    await tab.inspect("sql");
+    await tab.click("Stop");
+
+    await tab.fill("SQL", "SHOW TABLES; -- a comment; with a semicolon\nDESCRIBE orders");
+    await tab.click("Run");
+    await tab.sees(/REVENUE_BY_CITY\s+revenue-by-city/, /QUANTITY\s+INTEGER/);
+  });
+
+  test("a move shows its progress, and a failed connector its cause", async () => {
+    const move = { topic: "orders", partition: 2, from: [1, 2], to: [2, 3], bytes: 8e9, remainingBytes: 2e9 };
+    await tab.answer("moves", { moves: [move] });
+    const error = "ConnectException: failed\n\tat Sink.start\nCaused by: java.io.IOException: No space left on device";
+    const tasks = [{ id: 0, state: "FAILED", worker: "node-1", error }];
+    const settings = { "connector.class": "FileStreamSink", topics: "orders" };
+    const connectors = [{ name: "archive", type: "sink", state: "RUNNING", worker: "node-1", tasks, settings }];
+    await tab.answer("connectors", { state: "running", reason: "", connectors });
+
+    await tab.go("moves");
+    await tab.sees("2 GB to copy", "75%");
+    await tab.inspect("move");
+    await tab.go("connectors");
+    await tab.click("archive");
+    await tab.sees("Task 0 has failed", "IOException: No space left on device");
+    await tab.inspect("connector");
+  });
+
+  test("a list of 10,000 topics has only the visible rows in the document", async (context) => {
+    const topics = Array.from({ length: 10_000 }, (_, index) => ({
+      name: `topic-${index}`,
+      internal: false,
+      partitions: 3,
+      replicas: 3,
+      underReplicated: 0,
+      offline: 0,
+    }));
+    await tab.answer("topics", { topics });
+
+    const startMs = performance.now();
+    await tab.go("topics");
+    await tab.sees("10,000 topics", "topic-0");
+    context.diagnostic(`it appeared after ${Math.round(performance.now() - startMs)} ms`);
+
+    assert.ok((await tab.page.$$eval("tr", (rows) => rows.length)) < 110);
+    await tab.page.$eval(".table", (table) => table.scrollTo(0, table.scrollHeight));
+    await tab.sees("topic-9999");
+    await tab.fill("Filter topics", "-512");
+    await tab.sees("11 topics", "topic-5129");
+  });
+});
