@@ -18,14 +18,14 @@ export const seconds = (value: number) => (value === 0 ? "0 s" : duration(value 
 export const optional = <T>(value: T | null | undefined, format: (value: T) => string) =>
   value == null ? NONE : format(value);
 
-export const bytes = (value: number) => scaled(Math.round(value), 1000, ["B", "kB", "MB", "GB", "TB", "PB", "EB"]);
-export const binaryBytes = (value: number) => scaled(value, 1024, ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"]);
+const BYTE_UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
-function scaled(value: number, base: number, units: string[]): string {
-  let rest = value;
+/** In the units of the command line. */
+export function bytes(value: number): string {
+  let rest = Math.round(value);
   let unit = 0;
-  for (; rest >= 999.5 && unit < units.length - 1; unit++) rest /= base;
-  return `${threeDigits.format(rest)} ${units[unit]}`;
+  for (; rest >= 999.5 && unit < BYTE_UNITS.length - 1; unit++) rest /= 1024;
+  return `${threeDigits.format(rest)} ${BYTE_UNITS[unit]}`;
 }
 
 /** In at most two units: `4.2 ms`, `3 min 20 s`, `7 d`. */

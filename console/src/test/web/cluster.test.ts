@@ -205,10 +205,10 @@ describe("the console of three nodes", () => {
     await tab.go("security/quotas");
     await tab.click("Add quota");
     await tab.fill("Name", "importer");
-    await tab.fill("Produce, bytes per second", "5000000");
+    await tab.fill("Produce, bytes per second", "5242880");
     await tab.click("Save");
 
-    await tab.sees(/User importer\s+5 MB\/s/);
+    await tab.sees(/User importer\s+5 MiB\/s/);
     await tab.inspect("quotas");
   });
 
@@ -232,7 +232,7 @@ describe("the console of three nodes", () => {
     ["group", "groups/analytics", "analytics-service", "a member joined", /page-views\s+5/],
     ["connectors", "connectors", "No connector plugin is installed"],
     ["moves", "moves", "No partition is moving"],
-    ["overview", "overview", "3 of 3 nodes up", "Controller", "analytics", /In [\d.]+ kB\/s/],
+    ["overview", "overview", "3 of 3 nodes up", "Controller", "analytics", /In [\d.]+ [KM]iB\/s/],
     ["partitions", "topics/page-views/partitions", "has a hot partition", "anonymous", "storefront"],
     ["transactions", "transactions", /[1-9]\d* transactional id/],
   ];
@@ -267,7 +267,7 @@ describe("the console of three nodes", () => {
   });
 
   test("a move shows its progress, and a failed connector its cause", async () => {
-    const move = { topic: "orders", partition: 2, from: [1, 2], to: [2, 3], bytes: 8e9, remainingBytes: 2e9 };
+    const move = { topic: "orders", partition: 2, from: [1, 2], to: [2, 3], bytes: 2 ** 33, remainingBytes: 2 ** 31 };
     await tab.answer("moves", { moves: [move] });
     const error = "ConnectException: failed\n\tat Sink.start\nCaused by: java.io.IOException: No space left on device";
     const tasks = [{ id: 0, state: "FAILED", worker: "node-1", error }];
@@ -276,7 +276,7 @@ describe("the console of three nodes", () => {
     await tab.answer("connectors", { state: "running", reason: "", connectors });
 
     await tab.go("moves");
-    await tab.sees("2 GB to copy", "75%");
+    await tab.sees("2 GiB to copy", "75%");
     await tab.inspect("move");
     await tab.go("connectors");
     await tab.click("archive");

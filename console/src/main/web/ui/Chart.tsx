@@ -13,6 +13,8 @@ export const SECOND_STEPS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 
   [1, 2, 3, 6, 12, 24, 48, 120, 240, 720, 2400, 24_000].map((hours) => hours * 3600),
 );
 
+export const BYTE_STEPS = Array.from({ length: 48 }, (_, power) => 2 ** power);
+
 function usePeriod(): keyof typeof PERIODS {
   const { period = "" } = useParams();
   return Object.hasOwn(PERIODS, period) ? (period as keyof typeof PERIODS) : "1h";
@@ -128,7 +130,7 @@ function options<T>(
   return {
     ms: 1,
     legend: { show: false },
-    padding: [8, 20, 0, 0],
+    padding: [8, 26, 0, 0],
     cursor: { y: false, drag: { x: false, y: false }, points: { size: 6 } },
     scales: { y: { range: (_, _least, most) => [0, Math.max(most, nearLimit(most)) * 1.15 || 10] } },
     axes: [
@@ -142,7 +144,7 @@ function options<T>(
       {
         ...axis,
         grid: { stroke: colour("--line-soft"), width: 1 },
-        size: 72,
+        size: 78,
         space: 32,
         ...(props().steps && { incrs: props().steps }),
         values: (_, values) => values.map((value) => (value === 0 ? "0" : props().format(value))),

@@ -1,7 +1,7 @@
 import type { Overview as Cluster, DiskActivity, NodeRow } from "#api";
 import { useApi } from "../api/load";
 import { byteRate, bytes, count, duration, NONE, optional, percent, plural, rate, until } from "../format";
-import { Chart, PeriodSwitch, useMinutes } from "../ui/Chart";
+import { BYTE_STEPS, Chart, PeriodSwitch, useMinutes } from "../ui/Chart";
 import { Advice, Badge, Meter, Stat, State, Stats } from "../ui/content";
 import { Icon } from "../ui/Icon";
 import { Card, Page } from "../ui/Page";
@@ -9,6 +9,8 @@ import { Await, Empty } from "../ui/states";
 import { type Column, Table } from "../ui/Table";
 import { LaggingGroups } from "./groups/Groups";
 
+/** The most severe advice comes first. The rest is folded, to keep the charts in view. */
+const ADVICE_SHOWN = 3;
 const DISK_SOON_FULL_MS = 24 * 3_600_000;
 const DISK_NEARLY_FULL = 0.9;
 
@@ -32,6 +34,7 @@ export function Overview() {
                 title="Traffic"
                 samples={cluster.history}
                 format={byteRate}
+                steps={BYTE_STEPS}
                 series={[
                   { label: "In", value: (sample) => sample.bytesIn },
                   { label: "Out", value: (sample) => sample.bytesOut },
@@ -86,7 +89,13 @@ function Health({ cluster }: { cluster: Cluster }) {
           </span>
           {partitions.moving > 0 && <a href="#/moves">{plural(partitions.moving, "partition")} moving</a>}
         </div>
-        <Advice items={cluster.advice} />
+        <Advice items={cluster.advice.slice(0, ADVICE_SHOWN)} />
+        {cluster.advice.length > ADVICE_SHOWN && (
+          <details>
+            <summary>{cluster.advice.length - ADVICE_SHOWN} more</summary>
+            <Advice items={cluster.advice.slice(ADVICE_SHOWN)} />
+          </details>
+        )}
         {cluster.hints.length > 0 && (
           <details>
             <summary>{plural(cluster.hints.length, "suggestion")}</summary>

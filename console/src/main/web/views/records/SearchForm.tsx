@@ -10,7 +10,7 @@ import { Icon } from "../../ui/Icon";
 import { toast } from "../../ui/toast";
 
 /** A browser holds an export in memory until it is saved. */
-const EXPORT_BYTES_MAX = 500_000_000;
+const EXPORT_BYTES_MAX = 512 * 2 ** 20;
 
 export function SearchForm({
   topic,

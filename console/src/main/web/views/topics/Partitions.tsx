@@ -1,7 +1,7 @@
 import type { PartitionRow, Skew, TopicDetails } from "#api";
 import { byteRate, bytes, count, max, optional, percent, rate, sum } from "../../format";
 import { link, navigate } from "../../router";
-import { Chart, PeriodSwitch } from "../../ui/Chart";
+import { BYTE_STEPS, Chart, PeriodSwitch } from "../../ui/Chart";
 import { Advice, Badge, Meter } from "../../ui/content";
 import { Icon } from "../../ui/Icon";
 import { Card } from "../../ui/Page";
@@ -35,6 +35,7 @@ export function Partitions({ topic }: { topic: TopicDetails }) {
           title="Traffic"
           samples={history}
           format={byteRate}
+          steps={BYTE_STEPS}
           onPick={showRecords}
           series={[
             { label: "In", value: (sample) => sample.bytesIn },

@@ -1,7 +1,7 @@
 import type { Setting, TopicDetails } from "#api";
 import { call } from "../../api/client";
 import { useApi } from "../../api/load";
-import { binaryBytes, capitalized, duration } from "../../format";
+import { bytes, capitalized, duration } from "../../format";
 import { setParams, useParams } from "../../router";
 import { Badge } from "../../ui/content";
 import { Action, Checkbox, FilterInput, Segmented, useFilter } from "../../ui/controls";
@@ -105,11 +105,7 @@ function Value({ name, value }: { name: string; value?: string | null }) {
 function readable(name: string, value: string): string | undefined {
   if (value === "9223372036854775807" || (value === "-1" && name.startsWith("retention."))) return "Unlimited";
   if (!/^\d+$/.test(value)) return undefined;
-  return name.endsWith(".ms")
-    ? duration(Number(value))
-    : name.endsWith(".bytes")
-      ? binaryBytes(Number(value))
-      : undefined;
+  return name.endsWith(".ms") ? duration(Number(value)) : name.endsWith(".bytes") ? bytes(Number(value)) : undefined;
 }
 
 function EditSetting({ topic, setting }: { topic: string; setting: Setting }) {
