@@ -52,7 +52,8 @@ describe("the console of three nodes", () => {
     await tab.click("Add header");
     await tab.fill("Header 1", MARKUP);
     await tab.click("Send");
-    await tab.sees("Sent to partition 0 at offset 0", "1 record", MARKUP);
+    await tab.sees("Sent to partition 0 at offset 0");
+    await tab.sees("1 record", MARKUP);
     await tab.page.click("tbody a");
 
     await tab.sees("Headers", MARKUP);
@@ -166,7 +167,8 @@ describe("the console of three nodes", () => {
     await tab.fill("Type “notes” to confirm", "notes");
     await tab.inspect("trim");
     await tab.click("Delete records");
-    await tab.sees("Deleted 2 records of notes", "· 0 records", "This topic has no records");
+    await tab.sees("Deleted 2 records of notes");
+    await tab.sees("· 0 records", "This topic has no records");
 
     tab.expectStatus(404);
     await tab.click("Manage");
@@ -198,7 +200,7 @@ describe("the console of three nodes", () => {
     await tab.fill("Subject", "remarks-value");
     await tab.fill("Schema", '"string"');
     await tab.click("Register");
-    await tab.sees("Registered as schema", "Version 1");
+    await tab.sees("remarks-value", "Version 1");
   });
 
   test("a quota is set", async () => {
