@@ -97,7 +97,7 @@ function Health({ cluster }: { cluster: Cluster }) {
           </details>
         )}
         {cluster.hints.length > 0 && (
-          <details>
+          <details open>
             <summary>{plural(cluster.hints.length, "suggestion")}</summary>
             <Advice items={cluster.hints} />
           </details>

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The routes for the cluster's health, and for reassignments. Thread-safe.
 final class OverviewRoutes {
+  private static final String SERVICE_GROUPS = "_barnabas_";
   private static final int LAGGING_GROUPS = 5;
   private static final Duration SLOW_ADVICE_TIME = Duration.ofSeconds(30);
   private static final int SLOW_ADVICE_MAX = 256;
@@ -117,7 +118,8 @@ final class OverviewRoutes {
     DiskSnapshot disks = DiskSnapshot.ofMoves(user.admin(), cluster);
     Activity activity = user.activity();
     Activity.ClusterActivity traffic = activity.cluster(period.sinceMs());
-    List<Activity.GroupSummary> groups = activity.groups();
+    List<Activity.GroupSummary> groups =
+        activity.groups().stream().filter(group -> !group.id().startsWith(SERVICE_GROUPS)).toList();
     SlowAdvice slow = slowAdvice(user, image, cluster, disks);
     List<String> advice =
         Stream.of(slow.faults, disks.advice(), ClusterAdvice.on(cluster), traffic.advice())
@@ -129,7 +131,7 @@ final class OverviewRoutes {
         !available ? Health.UNAVAILABLE : advice.isEmpty() ? Health.HEALTHY : Health.DEGRADED,
         cluster.quorum().hasLeader() ? cluster.quorum().log().leaderId() : null,
         advice,
-        slow.hints.stream().map(LauncherName::in).toList(),
+        Stream.concat(traffic.hints().stream(), slow.hints.stream()).map(LauncherName::in).toList(),
         cluster.nodeIds().stream().map(id -> node(id, cluster, image, traffic)).toList(),
         new PartitionCounts(
             cluster.partitions().size(),

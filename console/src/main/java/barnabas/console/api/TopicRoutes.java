@@ -141,7 +141,7 @@ final class TopicRoutes {
 
   /// Also those of the registry, SQL and Connect.
   static boolean isInternal(String topic) {
-    return topic.startsWith("_");
+    return topic.startsWith("_") || topic.startsWith("barnabas-connect-");
   }
 
   private static Topics list(Call call) {

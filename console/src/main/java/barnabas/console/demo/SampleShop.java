@@ -34,7 +34,7 @@ final class SampleShop {
   private static final Logger LOG = LoggerFactory.getLogger(SampleShop.class);
   private static final long TICK_MS = 100;
   private static final Duration BACKLOG = Duration.ofMinutes(20);
-  private static final long BACKLOG_TICK_MS = 1_000;
+  private static final long BACKLOG_TICK_MS = 10_000;
   private static final Duration SQL_START_MAX = Duration.ofSeconds(90);
   private static final String QUERY =
       """

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,9 +67,13 @@ public final class StatusCommand implements Callable<Integer> {
       var advice = new ArrayList<>(ofPeers);
       advice.addAll(disks.advice());
       ClusterAdvice.on(cluster).stream().map(LauncherName::in).forEach(advice::add);
-      activityAdvice(admin, cluster).stream().map(LauncherName::in).forEach(advice::add);
+      Activity.ClusterActivity activity = activity(admin, cluster);
+      activity.advice().stream().map(LauncherName::in).forEach(advice::add);
       List<String> hints =
-          LayoutAdvice.on(cluster, disks, MoveThrottle.throttledTopics(admin, cluster)).stream()
+          Stream.concat(
+                  activity.hints().stream(),
+                  LayoutAdvice.on(cluster, disks, MoveThrottle.throttledTopics(admin, cluster))
+                      .stream())
               .map(LauncherName::in)
               .toList();
       if (json) {
@@ -81,12 +86,12 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static List<String> activityAdvice(BlockingAdmin admin, ClusterSnapshot cluster) {
+  private static Activity.ClusterActivity activity(BlockingAdmin admin, ClusterSnapshot cluster) {
     List<Integer> up =
         cluster.brokers().keySet().stream()
             .filter(id -> cluster.state(id) == ClusterSnapshot.State.UP)
             .toList();
-    return new Activity(admin, up).cluster(Long.MAX_VALUE).advice();
+    return new Activity(admin, up).cluster(Long.MAX_VALUE);
   }
 
   private void print(ClusterSnapshot cluster, List<String> advice) {

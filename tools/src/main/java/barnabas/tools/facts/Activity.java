@@ -47,7 +47,7 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
     advice.addAll(
         ActivityAdvice.onGroups(
             pages.stream().flatMap(page -> page.groups().stream()).toList(), nowMs));
-    advice.addAll(new Activity(admin, answers.keySet()).hotPartitions(pages));
+    List<String> hints = new Activity(admin, answers.keySet()).hotPartitions(pages);
     List<ClusterSample> history =
         ActivityHistory.sum(pages, nowMs).stream()
             .map(
@@ -60,7 +60,7 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
                         at.latencyMs(0.5),
                         at.latencyMs(0.99)))
             .toList();
-    return new ClusterActivity(nodes, history, advice);
+    return new ClusterActivity(nodes, history, advice, hints);
   }
 
   /// All topics by name. One that was just created may be missing.
@@ -213,9 +213,13 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
   /// The activity of all nodes.
   ///
   /// @param history of the whole cluster, oldest first
-  /// @param advice about disks that will soon be full, hot partitions, and groups that lose records
+  /// @param advice about disks that will soon be full, and groups that lose records
+  /// @param hints about hot partitions, which are no fault of the cluster
   public record ClusterActivity(
-      List<NodeActivity> nodes, List<ClusterSample> history, List<String> advice) {}
+      List<NodeActivity> nodes,
+      List<ClusterSample> history,
+      List<String> advice,
+      List<String> hints) {}
 
   /// One broker's present activity.
   public record NodeActivity(
