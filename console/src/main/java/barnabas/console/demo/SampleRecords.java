@@ -61,7 +61,7 @@ final class SampleRecords {
     for (long left = Math.round(3 * load); left > 0; left--) {
       addOrder(records, timeMs);
     }
-    for (long left = Math.round(25 * load); left > 0; left--) {
+    for (long left = Math.round(60 * load); left > 0; left--) {
       boolean crawler = random.nextInt(10) < 7;
       ObjectNode view =
           object()

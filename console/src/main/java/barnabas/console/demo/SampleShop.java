@@ -83,7 +83,7 @@ final class SampleShop {
     consume("fraud-detection", "payments", 1_000);
     consume("warehouse", "inventory", 1_000);
     // It reads less than is written.
-    consume("analytics", "page-views", 20);
+    consume("analytics", "page-views", 80);
   }
 
   /// Waits for the SQL server.
@@ -128,7 +128,7 @@ final class SampleShop {
             LOG.debug("a client of the demo was refused", e);
           }
         };
-    var _ = timer.scheduleWithFixedDelay(guarded, 0, intervalMs, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleAtFixedRate(guarded, 0, intervalMs, TimeUnit.MILLISECONDS);
   }
 
   private SampleRecords.Encoder register(String subject, String type, String text)
