@@ -79,6 +79,7 @@
                     <exclude>META-INF/services/org.slf4j.*</exclude>
                     <!-- Code of the standalone process, including its logging and its metrics endpoint. -->
                     <exclude>barnabas/host/Main.class</exclude>
+                    <exclude>barnabas/host/StartC*.class</exclude>
                     <exclude>barnabas/host/LocalCluster*.class</exclude>
                     <exclude>barnabas/host/LaunchedProcess*.class</exclude>
                     <exclude>barnabas/host/os/Exec.class</exclude>

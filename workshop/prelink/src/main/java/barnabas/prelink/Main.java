@@ -31,8 +31,9 @@ import java.util.zip.ZipOutputStream;
 public final class Main {
   private static final String CLASS = ".class";
 
-  /// The earliest date that a jar can store, so that equal classes make equal jars.
-  private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(1980, 1, 1, 0, 0);
+  /// Fixed, so that equal classes make equal jars. For 1 January 1980, each entry would get an
+  /// extra field.
+  private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(1980, 2, 1, 0, 0);
 
   private Main() {}
 
