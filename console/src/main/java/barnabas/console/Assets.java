@@ -15,7 +15,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the front end's files from the jar. Its views are told apart by the URL's fragment.
+/// Serves the front end's files from the jar. A view is selected by the URL's fragment.
 /// Thread-safe.
 final class Assets {
   private static final Pattern NAME = Pattern.compile("[\\w-]+\\.\\w+");

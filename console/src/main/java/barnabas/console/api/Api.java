@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the table of all routes, and has those of the session.
 public final class Api {
-  /// What the front end needs to begin.
+  /// The login state and the console's mode.
   ///
   /// @param principal null until the sender has logged in; all details are then null too
   public record Session(

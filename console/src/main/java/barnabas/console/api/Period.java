@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// How far a history reaches back.
+/// The length of a history.
 ///
 /// @param minutes an hour unless given; brokers keep a day
 record Period(@Nullable Integer minutes) {

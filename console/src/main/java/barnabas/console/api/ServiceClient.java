@@ -44,7 +44,7 @@ public final class ServiceClient implements AutoCloseable {
     this.tls = tls;
   }
 
-  /// What one broker says of its services.
+  /// One broker's description of its services.
   static DescribeNodeResponse describe(
       User user,
       Topology.Broker broker,

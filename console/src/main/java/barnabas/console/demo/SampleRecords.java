@@ -54,7 +54,7 @@ final class SampleRecords {
     this.stock = stock;
   }
 
-  /// What happens in one tick. The load rises and falls, and one crawler makes most page views.
+  /// The records of one tick. The load rises and falls, and one crawler makes most page views.
   List<ProducerRecord> at(long timeMs) {
     double load = 1 + 0.4 * Math.sin(timeMs / 40_000.0) + 0.2 * Math.sin(timeMs / 9_000.0);
     List<ProducerRecord> records = new ArrayList<>();

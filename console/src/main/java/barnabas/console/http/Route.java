@@ -21,7 +21,7 @@ public record Route<I, O>(
     Class<O> output,
     Action<I, O> action) {
 
-  /// Who may use a route.
+  /// The access level of a route.
   public enum Kind {
     /// Anybody, also in a read-only console.
     OPEN,

@@ -20,7 +20,7 @@ public record Data(
     @Nullable Boolean truncated,
     @Nullable String problem) {
 
-  /// How the text stands for the bytes.
+  /// The mapping between the text and the bytes.
   public enum Encoding {
     TEXT,
     BASE64,

@@ -80,7 +80,7 @@ final class PartitionScan {
     return hits.removeFirst();
   }
 
-  /// Where the next page continues.
+  /// The position of the next page.
   long cursor() {
     return hits.isEmpty() ? position : hits.getFirst().offset + (backward ? 1 : 0);
   }

@@ -35,7 +35,7 @@ final class RecordFilter {
   /// Whether JSON can only spell the text as it is, so that other values need no parsing.
   private final boolean literal;
 
-  /// What the bytes of each match contain, unless it has a schema; null if nothing is known.
+  /// A text that the bytes of each match contain, unless it has a schema; null if nothing is known.
   private final @Nullable TextSearch required;
 
   RecordFilter(RecordQuery query, RecordCodec codec) {

@@ -100,7 +100,7 @@ public final class RecordScan {
     return page(query.cursor(), limit, Boolean.TRUE.equals(query.full()), ends());
   }
 
-  /// Where the partitions end now.
+  /// The partitions' current end offsets.
   SortedMap<TopicPartition, Long> ends() {
     Map<TopicPartition, Long> latest = new TreeMap<>();
     topic

@@ -2,7 +2,7 @@ package barnabas.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a [DescribeActivityRequest] asks for.
+/// The subject of a [DescribeActivityRequest].
 public enum ActivityScope {
   NODE(0),
   TOPICS(1),

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// How the brokers' answers are merged, and the advice that follows from them.
+/// The merge of the brokers' answers, and the advice that follows from them.
 class ActivityMergeTest {
   @Test
   void historiesWithDifferentStepsAddUpWithoutADipAtTheEnd() {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Samples a node's activity: after each regular lag poll, and every few seconds while clients ask
 /// for it. Owned by the first loop of its node.
 public final class ActivityMonitor {
-  /// How long frequent sampling continues after a request.
+  /// The duration of frequent sampling after a request.
   private static final long WATCH_MS = 30_000;
 
   private static final long INTERVAL_MS = 2_000;
@@ -36,7 +36,7 @@ public final class ActivityMonitor {
   /// A request waits for a new sample if the last one is older.
   private static final long AGE_MS_MAX = 8_000;
 
-  /// How long a sample waits for its lag poll, before it takes the previous poll's report.
+  /// The time limit for a sample's lag poll, after which it takes the previous poll's report.
   private static final long LAG_WAIT_MS = 1_000;
 
   /// The same if a request is waiting, and there is such a report.

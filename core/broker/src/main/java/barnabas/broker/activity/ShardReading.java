@@ -79,6 +79,6 @@ final class ShardReading {
       long records,
       PartitionCounts.Reading appended) {}
 
-  /// What the loop's connections have fetched from a topic.
+  /// The data that the loop's connections have fetched from a topic.
   record FetchedBytes(Uuid topicId, long bytes) {}
 }

@@ -1,6 +1,6 @@
 package barnabas.broker.session;
 
-/// How a client was last sent to another broker. Owned by its session.
+/// The state of a client's redirects to other brokers. Owned by its session.
 public final class Redirects {
   private boolean turnedAway;
   private boolean fetchRefused;

@@ -16,7 +16,7 @@ public interface ConsoleProvider {
 
   Console open(Context context) throws IOException;
 
-  /// What the console shares with the registry.
+  /// The objects that the console shares with the registry.
   ///
   /// @param authenticator null without authentication
   /// @param tls null without TLS

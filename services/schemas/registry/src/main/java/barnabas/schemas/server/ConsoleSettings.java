@@ -2,7 +2,7 @@ package barnabas.schemas.server;
 
 import barnabas.broker.Node;
 
-/// What the broker's process gives the web console.
+/// The web console's node and settings.
 ///
 /// @param release the name of the running release
 public record ConsoleSettings(Node node, boolean readOnly, String release) {}

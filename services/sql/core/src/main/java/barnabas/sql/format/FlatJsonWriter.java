@@ -17,7 +17,7 @@ final class FlatJsonWriter {
   private static final int RECORD_BYTES_MAX = 16 << 10;
   private static final int DECLINED = -1;
 
-  /// What precedes each value: a brace or comma, the quoted name, and a colon.
+  /// The prefix of each value: a brace or comma, the quoted name, and a colon.
   private final byte[][] prefixes;
 
   FlatJsonWriter(List<Field> columns) {
