@@ -135,7 +135,7 @@ final class ApiRights {
       case DESCRIBE_LOG_DIRS -> "Before version 3, a refusal is an empty response.";
       case DESCRIBE_CLUSTER -> "On the controller listener, `DESCRIBE` on the cluster.";
       case DESCRIBE_ACTIVITY ->
-          "For topics and groups, `DESCRIBE` on each instead; others are omitted. Keys and producers need `READ` on the topic.";
+          "For topics and groups, `DESCRIBE` on each instead; others are omitted. Keys and producers need `READ` on the topic, and retention settings `DESCRIBE_CONFIGS`.";
       case DESCRIBE_NODE ->
           "Any authenticated user may ask for only the state and the addresses of the SQL server and the schema registry.";
       default -> "";

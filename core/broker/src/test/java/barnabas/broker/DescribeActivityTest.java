@@ -148,8 +148,11 @@ class DescribeActivityTest {
         .containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     assertThat(GuardedNode.errors(describe(ActivityScope.GROUP, "hidden")))
         .containsExactly(ErrorCode.GROUP_AUTHORIZATION_FAILED);
-    guarded.grant("READ TOPIC open");
+    assertThat(topic.lags()).extracting(LagRow::reason).containsExactly("");
+    guarded.grant("READ TOPIC open", "DESCRIBE_CONFIGS TOPIC open", "DESCRIBE GROUP known");
     assertThat(describe(ActivityScope.TOPIC, "open").sample()).isNotNull();
+    assertThat(describe(ActivityScope.TOPIC, "open").lags().getFirst().reason())
+        .startsWith("retention.ms=");
   }
 
   @Test

@@ -243,16 +243,14 @@ public final class ActivityMonitor {
       NodeReading node =
           new NodeReading(
               atMs, complete, shard.image(), shards, spaces, lag, Set.copyOf(requested));
-      ActivitySnapshot before = snapshot;
-      if (idle && before != null && node.size() <= INLINE_SIZE_MAX) {
+      ActivitySnapshot before = snapshot == null ? new ActivitySnapshot(startedMs) : snapshot;
+      if (idle && node.size() <= INLINE_SIZE_MAX) {
         finish(this, new ActivitySnapshot(before, node), node.size());
       } else {
         OffLoop.compute(
             shard,
             work,
-            () ->
-                new ActivitySnapshot(
-                    before == null ? new ActivitySnapshot(startedMs) : before, node),
+            () -> new ActivitySnapshot(before, node),
             computed -> finish(this, computed, node.size()));
       }
     }

@@ -211,7 +211,15 @@ public record ActivityView(
   }
 
   private List<LagRow> lagPage(Stream<Lag> lags) {
-    return page(lags).map(lag -> GroupLag.row(lag, snapshot.lagAtWallMs)).toList();
+    return page(lags).map(this::lagRow).toList();
+  }
+
+  /// The reason quotes a topic config.
+  private LagRow lagRow(Lag lag) {
+    LagRow row = GroupLag.row(lag, snapshot.lagAtWallMs);
+    return may.test(Operation.DESCRIBE_CONFIGS, Resource.topic(row.topic()))
+        ? row
+        : row.withReason("");
   }
 
   private <T> Stream<T> page(Stream<T> rows) {
