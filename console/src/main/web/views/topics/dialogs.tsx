@@ -97,7 +97,8 @@ export function TrimTopic({ topic }: { topic: string }) {
     { enabled: Boolean(target), refreshMs: 0 },
   );
   const trim = async (confirm: string) => {
-    const { moves } = await call("POST /topics/{topic}/trim", { topic, to: "EARLIEST", ...target, confirm });
+    const shown = { previewed: preview.data?.moves ?? [], confirm };
+    const { moves } = await call("POST /topics/{topic}/trim", { topic, to: "EARLIEST", ...target, ...shown });
     return `Deleted ${plural(sum(moves, deleted), "record")} of ${topic}.`;
   };
   const previewed = preview.data && JSON.stringify(typed) === JSON.stringify(target);

@@ -81,6 +81,13 @@ class AdministrationTest {
         .isEqualTo(2);
     api.send("POST topics/t/trim", "{'to':'latest','confirm':'T'}").refused(400);
     assertThat(api.get("topics/t").findValuesAsText("firstOffset")).containsExactly("0");
+    String trimAll =
+        "{'to':'latest','confirm':'t',"
+            + "'previewed':[{'topic':'t','partition':%d,'after':%d,'end':1}]}";
+    api.send("POST topics/t/trim", trimAll.formatted(7, 1)).refused(400);
+    api.send("POST topics/t/trim", trimAll.formatted(0, -1)).done();
+    api.send("POST topics/t/trim", trimAll.formatted(0, 1)).done();
+    assertThat(api.get("topics/t").findValuesAsText("firstOffset")).containsExactly("1");
     api.send("POST topics/t/trim", "{'to':'offset','value':'2','confirm':'t'}").done();
     assertThat(api.get("topics/t").findValuesAsText("firstOffset")).containsExactly("2");
     api.send("DELETE topics/t", "").refused(400);

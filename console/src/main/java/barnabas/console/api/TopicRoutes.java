@@ -98,11 +98,13 @@ final class TopicRoutes {
       String meaning,
       boolean effective) {}
 
+  /// @param previewed the moves of a preview; records beyond these are kept
   /// @param confirm the topic's name; without it, nothing is deleted
   record Trim(
       @Nullable List<Integer> partitions,
       OffsetChange.Target to,
       @Nullable String value,
+      @Nullable List<OffsetMove> previewed,
       @Nullable String confirm) {}
 
   private TopicRoutes() {}
@@ -279,6 +281,9 @@ final class TopicRoutes {
         Lookups.offsets(admin, call.user().topic(name), Admin.EARLIEST);
     List<OffsetMove> moves =
         new OffsetChange(name, trim.partitions, trim.to, trim.value).resolve(call.user(), starts);
+    if (trim.previewed != null) {
+      moves = limitedTo(trim.previewed, moves);
+    }
     if (trim.confirm != null) {
       call.confirmed("topic", trim.confirm);
       Map<TopicPartition, Long> before =
@@ -287,6 +292,26 @@ final class TopicRoutes {
           (one, reply) -> one.deleteRecords(before, reply));
     }
     return new OffsetPreview(moves);
+  }
+
+  /// A relative time and the log's end advance between a preview and its confirmation.
+  private static List<OffsetMove> limitedTo(List<OffsetMove> previewed, List<OffsetMove> moves) {
+    Map<TopicPartition, Long> limits =
+        previewed.stream()
+            .collect(Collectors.toMap(OffsetMove::name, OffsetMove::after, Math::min));
+    List<OffsetMove> limited = new ArrayList<>();
+    for (OffsetMove move : moves) {
+      if (limits.get(move.name()) instanceof Long limit) {
+        // DeleteRecords reads -1 as the log's end.
+        long after = Math.clamp(limit, 0, move.after());
+        limited.add(
+            new OffsetMove(move.topic(), move.partition(), move.before(), after, move.end()));
+      }
+    }
+    if (limited.isEmpty()) {
+      throw ApiError.invalid("'previewed' has none of these partitions.");
+    }
+    return limited;
   }
 
   private static int positiveOrDefault(String field, @Nullable Integer count) {
