@@ -46,7 +46,10 @@ export function NewConnector({ taken }: { taken: string[] }) {
           error={plugins.error?.message}
           options={[["", "Choose a plugin"], ...classes]}
           value={plugin}
-          onChange={setPlugin}
+          onChange={(chosen) => {
+            setPlugin(chosen);
+            form.clear();
+          }}
         />
       </div>
       {plugin && form.fields}
@@ -149,7 +152,7 @@ function useSettings(initial: Settings, fixed: Settings & { name: string }) {
       }}
     </Await>
   );
-  return { fields, save };
+  return { fields, save, clear: () => setValues(initial) };
 }
 
 function undefinedField(name: string): FormField {

@@ -66,7 +66,11 @@ function Content({ group }: { group: GroupDetails }) {
         <Stat
           label="Retention left"
           value={total.deletedAtMs == null ? NONE : timeLeft(total.deletedAtMs)}
-          note={total.reason ? `until ${total.reason} deletes that record` : "no unread record is due to be deleted"}
+          note={
+            total.deletedAtMs == null
+              ? "no unread record is due to be deleted"
+              : `until ${total.reason || "retention"} deletes that record`
+          }
         />
       </Stats>
       <div class="toolbar">

@@ -46,13 +46,15 @@ function Form({ topic, original, subjects }: { topic: TopicDetails; original?: T
   const [value, setValue] = useState(initial("value"));
   const [headers, setHeaders] = useState(original?.headers ?? []);
   const [partition, setPartition] = useState("");
+  // The original's producer may have used another partitioner, and a key must stay in its partition.
+  const defaultPartition = key.text === initial("key").text ? original?.partition : undefined;
   const incomplete =
     Boolean(original?.problem) ||
     [key, value, ...headers.map((header) => header.value)].some((data) => data?.truncated);
 
   const send = async () => {
     const record = {
-      partition: numberOrUndefined(partition),
+      partition: numberOrUndefined(partition) ?? defaultPartition,
       // An empty field means no key, unless the original has an empty key.
       key: key.text === "" && original?.key?.text !== "" ? null : dataOf(key),
       value: dataOf(value),
@@ -103,7 +105,7 @@ function Form({ topic, original, subjects }: { topic: TopicDetails; original?: T
             type="number"
             min={0}
             max={topic.partitions.length - 1}
-            placeholder="By key"
+            placeholder={String(defaultPartition ?? "By key")}
             value={partition}
             onChange={setPartition}
           />

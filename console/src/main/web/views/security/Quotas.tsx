@@ -71,7 +71,7 @@ export function Quotas() {
             <Table label="Quotas" rows={quotas} rowKey={nameOf} columns={COLUMNS} empty={none} />
           </Card>
           {dialog === "add" && <EditQuota />}
-          {dialog === "edit" && chosen && <EditQuota quota={chosen} />}
+          {dialog === "edit" && chosen && <EditQuota key={item} quota={chosen} />}
         </>
       )}
     </Await>

@@ -61,8 +61,8 @@ export function Users() {
             <Table label="Users" rows={users} rowKey={(user) => user.name} columns={columns} empty={none} />
           </Card>
           {dialog === "add" && <SetPassword taken={users.map((user) => user.name)} />}
-          {dialog === "password" && item && <SetPassword user={item} taken={[]} />}
-          {dialog === "remove" && item && <RemoveUser user={item} />}
+          {dialog === "password" && item && <SetPassword key={item} user={item} taken={[]} />}
+          {dialog === "remove" && item && <RemoveUser key={item} user={item} />}
         </>
       )}
     </Await>

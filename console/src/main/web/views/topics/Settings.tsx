@@ -43,7 +43,7 @@ export function Settings({ topic }: { topic: TopicDetails }) {
           </Card>
         )}
       </Await>
-      {edited && <EditSetting topic={topic.name} setting={edited} />}
+      {edited && <EditSetting key={item} topic={topic.name} setting={edited} />}
     </>
   );
 }

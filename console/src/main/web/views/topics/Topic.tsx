@@ -63,7 +63,7 @@ export function Topic({ name, tab = "records" }: { name: string; tab?: string })
             ) : (
               <Records topic={topic} />
             )}
-            {dialog === "send" && <SendRecord topic={topic} copyOf={item} />}
+            {dialog === "send" && <SendRecord key={item} topic={topic} copyOf={item} />}
             {dialog === "partitions" && <AddPartitions topic={topic} />}
             {dialog === "trim" && <TrimTopic topic={name} />}
             {dialog === "delete" && <DeleteTopic topic={topic} />}
