@@ -145,3 +145,11 @@ export function Menu({ label, icon, children }: { label: string; icon?: IconName
     </details>
   );
 }
+
+/** A checkbox for the parameter `internal`, which adds internal resources to a list. */
+export function InternalCheckbox({ label }: { label: string }) {
+  const { internal } = useParams();
+  return (
+    <Checkbox label={label} checked={Boolean(internal)} onChange={(on) => setParams({ internal: on ? 1 : null })} />
+  );
+}

@@ -2,9 +2,9 @@ import { useMemo } from "preact/hooks";
 import type { GroupSummary } from "#api";
 import { useApi } from "../../api/load";
 import { count, plural, sum } from "../../format";
-import { setParams, useParams } from "../../router";
+import { useParams } from "../../router";
 import { GroupLink, State } from "../../ui/content";
-import { Checkbox, FilterInput, useFilter } from "../../ui/controls";
+import { FilterInput, InternalCheckbox, useFilter } from "../../ui/controls";
 import { Card, Page } from "../../ui/Page";
 import { Await, Empty, NoMatch } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
@@ -66,11 +66,7 @@ export function Groups() {
     <Page title="Groups" summary={all && summary}>
       <div class="toolbar">
         <FilterInput label="Filter by group or topic" />
-        <Checkbox
-          label="Show internal groups"
-          checked={Boolean(internal)}
-          onChange={(on) => setParams({ internal: on ? 1 : null })}
-        />
+        <InternalCheckbox label="Show internal groups" />
       </div>
       <Await loaded={loaded}>
         {() => (

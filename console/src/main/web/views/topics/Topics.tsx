@@ -2,9 +2,9 @@ import { useMemo } from "preact/hooks";
 import type { TopicRow } from "#api";
 import { useApi } from "../../api/load";
 import { byteRate, bytes, count, optional, plural, rate, sum } from "../../format";
-import { setParams, useParams } from "../../router";
+import { useParams } from "../../router";
 import { Badge, TopicLink } from "../../ui/content";
-import { Action, Checkbox, FilterInput, useFilter } from "../../ui/controls";
+import { Action, FilterInput, InternalCheckbox, useFilter } from "../../ui/controls";
 import { Card, Page } from "../../ui/Page";
 import { Await, Empty, NoMatch } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
@@ -85,11 +85,7 @@ export function Topics() {
     <Page title="Topics" summary={all && <span role={filter ? "status" : undefined}>{summary}</span>} actions={create}>
       <div class="toolbar">
         <FilterInput label="Filter topics" />
-        <Checkbox
-          label="Show internal topics"
-          checked={Boolean(internal)}
-          onChange={(on) => setParams({ internal: on ? 1 : null })}
-        />
+        <InternalCheckbox label="Show internal topics" />
       </div>
       <Await loaded={loaded}>
         {() => (
