@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// Sets those configs of SQL's topics that depend on the cluster's. A config that can't be set is
 /// logged, since the topic still works.
 public record TopicConfigs(Topics topics) {
-  /// How long a join, and so the topic of its table, keeps a replaced row.
+  /// The retention of a replaced row in a join and in the topic of the joined table.
   public static final long HISTORY_MS = 86_400_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(TopicConfigs.class);
