@@ -52,7 +52,8 @@
                   <groupId>${esbuild.group}</groupId><artifactId>${esbuild.artifact}</artifactId><version>${esbuild.version}</version>
                   <destFileName>esbuild.zip</destFileName>
                 </artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.28.0</version></artifactItem>
+                <!-- 10.26.5 to 10.28.1 have CVE-2026-22028, and no later version has a WebJar. -->
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.26.4</version></artifactItem>
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></artifactItem>
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__autocomplete</artifactId><version>6.20.3</version></artifactItem>
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__commands</artifactId><version>6.10.4</version></artifactItem>

@@ -1,4 +1,4 @@
-import type { ButtonHTMLAttributes, ComponentChildren } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useId, useRef } from "preact/hooks";
 import type { Operation } from "../api/client";
 import { useUser } from "../api/session";
@@ -6,7 +6,7 @@ import { type Params, setParams, useParams } from "../router";
 import { Icon, type IconName } from "./Icon";
 import { toast } from "./toast";
 
-interface ButtonProps extends Omit<ButtonHTMLAttributes<HTMLButtonElement>, "icon"> {
+interface ButtonProps extends Omit<JSX.ButtonHTMLAttributes<HTMLButtonElement>, "icon"> {
   kind?: "primary" | "danger" | "quiet";
   icon?: IconName;
   /** Unlike a disabled button, a busy one keeps the focus. */
