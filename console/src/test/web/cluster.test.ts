@@ -125,10 +125,42 @@ describe("the console of three nodes", () => {
     await tab.sees("1 record found", /"city":"\s*Troms\s*ø"/);
   });
 
+  test("an edited copy keeps its partition and its line ends", async () => {
+    await demo.call("POST", "topics", { name: "letters", partitions: 50 });
+    const record = { partition: 49, key: { text: "k" }, value: { text: "one\r\ntwo" } };
+    await demo.call("POST", "topics/letters/records", { records: [record] });
+    await tab.go("topics/letters");
+    await tab.sees("1 record");
+
+    await tab.page.click("tbody a");
+    await tab.click("Send an edited copy");
+    await tab.fill("Value", "one\nthree");
+    await tab.click("Send");
+
+    await tab.sees("Sent to partition 49");
+    assert.match(JSON.stringify(await demo.call("GET", "topics/letters/records")), /one\\r\\nthree/);
+  });
+
+  test("a typed time is in the zone in which times are shown", async () => {
+    await demo.call("POST", "topics", { name: "hours", partitions: 1, settings: { "retention.ms": "-1" } });
+    const records = [0, 3, 12].map((hour) => ({ timestampMs: Date.UTC(2026, 0, 1, hour) }));
+    await demo.call("POST", "topics/hours/records", { records });
+    await tab.page.emulateTimezone("Asia/Tokyo");
+
+    await tab.go("topics/hours");
+    await tab.sees("2026-01-01 09:00");
+    await tab.go("topics/hours?dialog=trim");
+    await tab.fill("Time", "2026-01-01 12:00");
+
+    await tab.sees("Up to 1 record will be deleted");
+    await tab.page.emulateTimezone();
+  });
+
   test("a setting is changed, and partitions are added", async () => {
     await tab.go("topics/flights/settings");
     await tab.click("Edit retention.ms");
     await tab.fill("Value", "172800000");
+    await tab.fill("Type “flights” to confirm", "flights");
     await tab.click("Save");
     await tab.sees(/retention\.ms\s+Changed[\s\S]*2 d\s+7 d/);
     await tab.inspect("settings");
@@ -167,8 +199,8 @@ describe("the console of three nodes", () => {
     await tab.fill("Type “notes” to confirm", "notes");
     await tab.inspect("trim");
     await tab.click("Delete records");
-    await tab.sees("Deleted 2 records of notes");
-    await tab.sees("· 0 records", "This topic has no records");
+    await tab.sees("Trimmed 2 offsets of notes");
+    await tab.sees("· 0 offsets", "This topic has no records");
 
     tab.expectStatus(404);
     await tab.click("Manage");
@@ -266,6 +298,11 @@ describe("the console of three nodes", () => {
     await tab.fill("SQL", "SHOW TABLES; -- a comment; with a semicolon\nDESCRIBE orders");
     await tab.click("Run");
     await tab.sees(/REVENUE_BY_CITY\s+revenue-by-city/, /QUANTITY\s+INTEGER/);
+
+    await tab.fill("SQL", "drop table revenue_by_city delete topic;");
+    await tab.click("Run");
+    await tab.sees("This deletes revenue-by-city for good");
+    await tab.click("Cancel");
   });
 
   test("a move shows its progress, and a failed connector its cause", async () => {
@@ -295,7 +332,7 @@ describe("the console of three nodes", () => {
       underReplicated: 0,
       offline: 0,
     }));
-    await tab.answer("topics", { topics });
+    await tab.answer("topics", { topics, silentBrokers: [] });
 
     const startMs = performance.now();
     await tab.go("topics");

@@ -63,9 +63,14 @@ export async function request<R extends Route>(route: R, input: Input<R>, signal
   const rest = { ...given };
   let url = `api/v1${template}`.replace(/\{(\w+)\}/g, (_, name: string) => {
     delete rest[name];
+    // A browser resolves such segments, however they are encoded.
+    if (/^\.\.?$/.test(String(given[name]))) {
+      throw new ApiError(400, `A browser can't open the name “${given[name]}”. Use the command line.`);
+    }
     return encodeURIComponent(String(given[name]));
   });
   const headers = new Headers(token ? { Authorization: `Session ${token}` } : {});
+  headers.set("Time-Zone", Intl.DateTimeFormat().resolvedOptions().timeZone);
   let body: string | undefined;
   if (method === "GET" || method === "DELETE") {
     const query = Object.entries(rest).flatMap(([name, value]) => (value == null ? [] : [[name, String(value)]]));

@@ -78,7 +78,7 @@ export function Prose({ text }: { text: string }) {
   return (
     <>
       {text
-        .split(/'((?:\.\/)?barnabas [^']*)'/)
+        .split(/'((?:[^\s']*\/)?barnabas [^']*)'/)
         .map((part, index) => (index % 2 ? <Command key={index} text={part} /> : part))}
     </>
   );

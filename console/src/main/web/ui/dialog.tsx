@@ -70,9 +70,17 @@ interface FormProps {
 
 export function FormDialog({ title, action, confirm, disabled, wide, onSubmit, children }: FormProps) {
   const [typed, setTyped] = useState("");
+  const open = useRef(true);
+  useLayoutEffect(
+    () => () => {
+      open.current = false;
+    },
+    [],
+  );
   const submit = useAction(async () => {
     const report = await onSubmit(typed);
-    closeDialog();
+    // Another dialog may have been opened meanwhile.
+    if (open.current) closeDialog();
     reloadAll();
     toast(report);
   });

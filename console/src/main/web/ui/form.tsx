@@ -40,9 +40,9 @@ export function useAction<A extends unknown[] = []>(action: (...input: A) => Pro
 
 export const numberOrUndefined = (text: string | undefined) => (text?.trim() ? Number(text) : undefined);
 
-/** Reads lines of `name=value`. */
+/** Reads lines of `name=value`, and skips comments. */
 export function parseSettings(text: string): Record<string, string> {
-  const lines = text.split("\n").filter((line) => line.trim());
+  const lines = text.split("\n").filter((line) => /^\s*[^\s#!]/.test(line));
   return Object.fromEntries(
     lines.map((line) => {
       const at = line.indexOf("=");

@@ -98,3 +98,14 @@ export function Failure({ error, retry, children }: { error: Error; retry?: bool
     </Notice>
   );
 }
+
+/** Warns that figures lack the part of brokers that did not answer in time. */
+export function SilentBrokers({ ids = [] }: { ids?: number[] }) {
+  if (ids.length === 0) return null;
+  return (
+    <Notice tone="warning">
+      {ids.length === 1 ? "Node" : "Nodes"} {ids.join(", ")} did not answer in time, so these figures may be incomplete.
+      See the <a href="#/overview">overview</a>.
+    </Notice>
+  );
+}

@@ -27,7 +27,7 @@ export function Overview() {
       <Await loaded={loaded}>
         {(cluster) => (
           <>
-            <Health cluster={cluster} />
+            {!loaded.error && <Health cluster={cluster} />}
             <Figures cluster={cluster} />
             <div class="columns">
               <Chart

@@ -10,7 +10,7 @@ import { type Column, Table } from "../ui/Table";
 type Target = OffsetChange["to"];
 type Fields = "to" | "value" | "partitions";
 
-export const TIME_HINT = "Such as 10m or 2h for that long ago, or 2026-01-31T09:00Z.";
+export const TIME_HINT = "Such as 10m or 2h for that long ago, or 2026-01-31 09:00 in your time zone.";
 
 const VALUES: Partial<Record<string, { label: string; hint: string }>> = {
   TIME: { label: "Time", hint: TIME_HINT },

@@ -7,10 +7,10 @@ import { Chart, PeriodSwitch, SECOND_STEPS, useMinutes } from "../../ui/Chart";
 import { Stat, State, Stats, TopicLink } from "../../ui/content";
 import { Action } from "../../ui/controls";
 import { Card, Page } from "../../ui/Page";
-import { Await, Empty, Notice } from "../../ui/states";
+import { Await, Empty, Notice, SilentBrokers } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
 import { DeleteGroup, ResetOffsets } from "./dialogs";
-import { type Lag, lagColumns, totalOf } from "./lag";
+import { type Lag, lagColumns, lagText, totalOf } from "./lag";
 
 const REBALANCES_MAX = 100;
 
@@ -53,16 +53,23 @@ export function Group({ id }: { id: string }) {
 
 function Content({ group }: { group: GroupDetails }) {
   const { dialog } = useParams();
-  const { lags, history } = group.activity;
-  const total = totalOf(lags);
+  const { lags, history, incomplete, silentBrokers } = group.activity;
+  const total = { ...totalOf(lags), incomplete };
   const retentionMs = /^retention\.ms=(\d+)$/.exec(total.reason ?? "")?.[1];
   const retention = retentionMs ? Number(retentionMs) / 1000 : undefined;
   return (
     <>
       <Danger total={total} />
+      <SilentBrokers ids={silentBrokers} />
+      {incomplete && (
+        <Notice tone="warning">
+          The lag of some partitions is unknown. You lack DESCRIBE on their topic, their leader does not answer, or the
+          group's coordinator has more than 20,000 offsets.
+        </Notice>
+      )}
       <Stats>
-        <Stat label="Lag" value={count(total.lagRecords)} note="unread records" />
-        <Stat label="Behind" value={seconds(total.lagSeconds)} note="age of the oldest unread record" />
+        <Stat label="Lag" value={lagText(total, count(total.lagRecords))} note="unread records" />
+        <Stat label="Behind" value={lagText(total, seconds(total.lagSeconds))} note="age of the oldest unread record" />
         <Stat
           label="Retention left"
           value={total.deletedAtMs == null ? NONE : timeLeft(total.deletedAtMs)}

@@ -1,12 +1,12 @@
 import { useMemo } from "preact/hooks";
 import type { GroupSummary } from "#api";
 import { useApi } from "../../api/load";
-import { count, plural, sum } from "../../format";
+import { count, optional, plural, sum } from "../../format";
 import { useParams } from "../../router";
 import { GroupLink, State } from "../../ui/content";
 import { FilterInput, InternalCheckbox, useFilter } from "../../ui/controls";
 import { Card, Page } from "../../ui/Page";
-import { Await, Empty, NoMatch } from "../../ui/states";
+import { Await, Empty, NoMatch, SilentBrokers } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
 import { lagColumns } from "./lag";
 
@@ -34,8 +34,8 @@ const COLUMNS: Column<GroupSummary>[] = [
     title: "Members",
     kind: "number",
     minor: true,
-    sort: (group) => group.members,
-    cell: (group) => count(group.members),
+    sort: (group) => group.members ?? -1,
+    cell: (group) => optional(group.members, count),
   },
   ...lagColumns(),
 ];
@@ -53,7 +53,7 @@ export function Groups() {
       ),
     [all, filter, internal],
   );
-  const summary = `${plural(shown.length, "group")} · ${plural(
+  const summary = `${plural(shown.length, "group")} · ${shown.some((group) => group.incomplete) ? "at least " : ""}${plural(
     sum(shown, (group) => group.lagRecords),
     "record",
   )} unread`;
@@ -68,6 +68,7 @@ export function Groups() {
         <FilterInput label="Filter by group or topic" />
         <InternalCheckbox label="Show internal groups" />
       </div>
+      <SilentBrokers ids={loaded.data?.silentBrokers} />
       <Await loaded={loaded}>
         {() => (
           <Card>

@@ -26,7 +26,8 @@ export function ResetOffsets({ group }: { group: GroupDetails }) {
     { enabled: topics.length > 0, refreshMs: 0 },
   );
   const reset = async (confirm: string) => {
-    const { moves } = await call("POST /groups/{group}/reset", { group: group.id, topics, confirm });
+    const previewed = preview.data?.moves ?? [];
+    const { moves } = await call("POST /groups/{group}/reset", { group: group.id, topics, previewed, confirm });
     return `Reset the offsets of ${plural(moves.length, "partition")}.`;
   };
   const ready = preview.data && JSON.stringify(typed) === JSON.stringify(topics) && group.members.length === 0;
@@ -53,7 +54,7 @@ export function ResetOffsets({ group }: { group: GroupDetails }) {
         <Preview
           loaded={preview}
           effect={{ title: "Lag after", kind: "number", cell: (move) => count(unread(move)) }}
-          note={(moves) => `${plural(sum(moves, unread), "record")} will be unread`}
+          note={(moves) => `Up to ${plural(sum(moves, unread), "record")} will be unread`}
         />
       )}
     </FormDialog>

@@ -6,6 +6,7 @@ import type { Column } from "../../ui/Table";
 
 export type Lag = Pick<PartitionLag, "lagRecords" | "lagSeconds" | "deletedAtMs" | "endangered" | "lostRecords"> & {
   reason?: string;
+  incomplete?: boolean;
 };
 
 export function totalOf(lags: PartitionLag[]): Lag {
@@ -22,19 +23,25 @@ export function totalOf(lags: PartitionLag[]): Lag {
   };
 }
 
+/** A lag is a lower bound if that of some partitions could not be measured, or is hidden. */
+export function lagText(lag: Lag, text: string): string {
+  if (!lag.incomplete) return text;
+  return lag.lagRecords ? `≥ ${text}` : "Unknown";
+}
+
 export function lagColumns(): Column<Lag>[] {
   return [
     {
       title: "Lag",
       kind: "number",
       sort: (lag) => lag.lagRecords,
-      cell: (lag) => <span class={lag.lagRecords ? "" : "faint"}>{count(lag.lagRecords)}</span>,
+      cell: (lag) => <span class={lag.lagRecords ? "" : "faint"}>{lagText(lag, count(lag.lagRecords))}</span>,
     },
     {
       title: "Behind",
       kind: "number",
       sort: (lag) => lag.lagSeconds,
-      cell: (lag) => <span class={lag.lagRecords ? "" : "faint"}>{seconds(lag.lagSeconds)}</span>,
+      cell: (lag) => <span class={lag.lagRecords ? "" : "faint"}>{lagText(lag, seconds(lag.lagSeconds))}</span>,
     },
     {
       title: "Retention left",

@@ -77,7 +77,7 @@ export function SearchForm({
             {...bind("partition")}
           />
           <TextField label="Start at offset" type="number" min={0} disabled={live} {...bind("offset")} />
-          <TextField label="Start at time" placeholder="10m, or 2026-01-31T09:00Z" disabled={live} {...bind("time")} />
+          <TextField label="Start at time" placeholder="10m, or 2026-01-31 09:00" disabled={live} {...bind("time")} />
           <Checkbox
             label="Include open and aborted transactions"
             checked={Boolean(values.uncommitted)}

@@ -47,17 +47,22 @@ function Form({ topic, original, subjects }: { topic: TopicDetails; original?: T
   const [headers, setHeaders] = useState(original?.headers ?? []);
   const [partition, setPartition] = useState("");
   // The original's producer may have used another partitioner, and a key must stay in its partition.
-  const defaultPartition = key.text === initial("key").text ? original?.partition : undefined;
+  const sameKey = key.text === initial("key").text && key.encoding === initial("key").encoding;
+  const defaultPartition = sameKey ? original?.partition : undefined;
   const incomplete =
     Boolean(original?.problem) ||
     [key, value, ...headers.map((header) => header.value)].some((data) => data?.truncated);
 
+  const keyData = (): Data | null => {
+    if (sameKey && key.stored) return { text: key.stored, encoding: "BASE64" };
+    // An empty field means no key, unless the original has an empty key.
+    return key.text === "" && original?.key?.text !== "" ? null : dataOf(key, original?.key);
+  };
   const send = async () => {
     const record = {
       partition: numberOrUndefined(partition) ?? defaultPartition,
-      // An empty field means no key, unless the original has an empty key.
-      key: key.text === "" && original?.key?.text !== "" ? null : dataOf(key),
-      value: dataOf(value),
+      key: keyData(),
+      value: dataOf(value, original?.value),
       headers: headers.filter((header) => header.name || header.value?.text),
     };
     const [receipt] = (await call("POST /topics/{topic}/records", { topic: topic.name, records: [record] })).records;
@@ -126,9 +131,12 @@ function draftOf(data: Data | null | undefined): Draft {
   };
 }
 
-function dataOf({ text, encoding, schemaId, message }: Draft): Data | null {
+function dataOf({ text, encoding, schemaId, message }: Draft, original?: Data | null): Data | null {
   if (encoding === "NONE") return null;
-  return encoding === "SCHEMA" ? { text, encoding, schemaId, message } : { text, encoding };
+  if (encoding === "SCHEMA") return { text, encoding, schemaId, message };
+  // A text area turns each CRLF into LF.
+  const hasOnlyCrlf = original?.text.includes("\r\n") && !/(?<!\r)\n/.test(original.text);
+  return { text: hasOnlyCrlf ? text.replace(/\r?\n/g, "\r\n") : text, encoding };
 }
 
 function Encoding(props: { label: string; none: string; draft: Draft; onChange: (draft: Draft) => void }) {

@@ -1,12 +1,13 @@
 // Reads a topic page by page. The broker keeps no state, so a scan stops by not asking again.
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { RecordQuery, TopicRecord } from "#api";
-import { call, toError } from "../../api/client";
+import { call, hasStatus, toError } from "../../api/client";
 import { type Loaded, pause, useLoad } from "../../api/load";
 
 const PAGE_RECORDS = 50;
 export const LIVE_RECORDS_MAX = 200;
 const LIVE_POLL_MS = 500;
+const LIVE_RETRY_MS = 2_000;
 
 export interface Scan {
   records: TopicRecord[];
@@ -85,7 +86,11 @@ async function read(topic: string, query: RecordQuery, from: Scan, signal: Abort
       if (scan.running && idle && !(await pause(LIVE_POLL_MS, signal))) return;
     }
   } catch (thrown) {
-    if (!signal.aborted) report({ ...scan, running: false, error: toError(thrown) });
+    if (signal.aborted) return;
+    const error = toError(thrown);
+    const retries = live && (hasStatus(error, 0) || hasStatus(error, 503));
+    report({ ...scan, running: retries, error });
+    if (retries && (await pause(LIVE_RETRY_MS, signal))) void read(topic, query, scan, signal, report);
   }
 }
 

@@ -7,14 +7,17 @@ import { setParams, useParams } from "../../router";
 import { MODIFIER_KEY } from "../../shell/Sidebar";
 import { Store } from "../../store";
 import { Button, Segmented } from "../../ui/controls";
+import { FormDialog } from "../../ui/dialog";
 import { Card } from "../../ui/Page";
 import { Await, Empty, Failure, Notice } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
 import type { Catalogue, Editor } from "./editor";
-import { execute, quoted, type Result, ROWS_MAX, runScript, type Source } from "./statements";
+import { destroyedBy, execute, quoted, type Result, ROWS_MAX, runScript, type Source } from "./statements";
 
 /** The editor's text, which outlasts a visit to another view. */
 const draft = new Store("");
+/** The part of the draft that was run last, and so is in the link. */
+const linkedStatement = new Store<string | undefined>(undefined);
 
 interface Run {
   results: Result[];
@@ -23,7 +26,7 @@ interface Run {
 }
 
 export function Workspace() {
-  const { text, start = "earliest" } = useParams();
+  const { text, dialog, start = "earliest" } = useParams();
   const { readOnly } = useUser();
   const catalogue = useLoad("sql catalogue", loadCatalogue, { refreshMs: 0 });
   const [run, setRun] = useState<Run>();
@@ -31,25 +34,31 @@ export function Workspace() {
   const holder = useRef<HTMLDivElement>(null);
   const editor = useRef<Editor>();
 
-  const lastRun = useRef<string>();
   useEffect(() => {
-    if (text && text !== lastRun.current) editor.current?.replace(text);
+    if (text && text !== linkedStatement.value) editor.current?.replace(text);
   }, [text]);
 
   const stop = () => {
     abort.current?.abort();
     setRun((before) => before && { ...before, running: false });
   };
+  const [unconfirmed, setUnconfirmed] = useState<{ script: string; names: string }>();
   const runText = async () => {
     const script = editor.current?.chosenText().trim();
     if (!script) return;
+    const names = readOnly ? "" : destroyedBy(script, catalogue.data?.sources ?? []).join(", ");
+    if (!names) return runConfirmed(script);
+    setUnconfirmed({ script, names });
+    setParams({ dialog: "run" });
+  };
+  const runConfirmed = async (script: string) => {
     abort.current?.abort();
     abort.current = new AbortController();
     const { signal } = abort.current;
     const update = (change: Partial<Run>) => signal.aborted || setRun((before) => before && { ...before, ...change });
     setRun({ results: [], running: true });
     // A link shows the statement, and never runs it.
-    lastRun.current = script;
+    linkedStatement.set(script);
     setParams({ text: script });
     try {
       await runScript(script, { "auto.offset.reset": start }, signal, (results) => update({ results }));
@@ -66,8 +75,9 @@ export function Workspace() {
     import("./editor").then(
       ({ createEditor }) => {
         if (!holder.current) return;
+        if (text !== undefined && text !== linkedStatement.value) draft.set(text);
         editor.current = createEditor(holder.current, {
-          text: text ?? draft.value,
+          text: draft.value,
           catalogue: () => latest.current.catalogue.data,
           onChange: (changed) => draft.set(changed),
           onRun: () => latest.current.runText(),
@@ -110,6 +120,21 @@ export function Workspace() {
           {({ sources }) => <Sources sources={sources} onPick={(sql) => editor.current?.replace(sql)} />}
         </Await>
       </Card>
+      {dialog === "run" && unconfirmed && (
+        <FormDialog
+          title="Run a destructive statement"
+          action="Run"
+          confirm={unconfirmed.names}
+          onSubmit={async () => {
+            void runConfirmed(unconfirmed.script);
+            return "The script was sent.";
+          }}
+        >
+          <p>
+            This deletes <b>{unconfirmed.names}</b> for good.
+          </p>
+        </FormDialog>
+      )}
     </div>
   );
 }

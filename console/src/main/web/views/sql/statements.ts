@@ -80,6 +80,18 @@ export async function runScript(
   }
 }
 
+/** The names of the topics, queries and connectors that a script destroys. */
+export function destroyedBy(script: string, sources: Source[]): string[] {
+  return split(script).flatMap((sql) => {
+    const [, source] = /^drop\s+(?:stream|table)\s+(?:if\s+exists\b)?\s*(.*?)\s*delete\s+topic\s*;$/is.exec(sql) ?? [];
+    const [, other] = /^(?:terminate|drop\s+connector(?:\s+if\s+exists)?)\b\s*(.*?)\s*;$/is.exec(sql) ?? [];
+    const written = source ?? other;
+    if (written === undefined) return [];
+    const name = /^["`]/.test(written) ? written.slice(1, -1) : written.toUpperCase();
+    return [(source && sources.find((one) => one.name === name)?.topic) || name];
+  });
+}
+
 /** Splits at the semicolons outside of quotes, and drops comments. */
 function split(script: string): string[] {
   const statements = [""];

@@ -200,7 +200,9 @@ function HotPartition({ topic, skew }: { topic: TopicDetails; skew: Skew }) {
               { title: "Host", minor: true, cell: (row) => row.host },
               share,
             ]}
-            empty={<Empty title="No producers to show">The sample has none yet.</Empty>}
+            empty={
+              <Empty title="No producers to show">The sample has none yet, or you lack DESCRIBE on the cluster.</Empty>
+            }
           />
         </Card>
       </div>

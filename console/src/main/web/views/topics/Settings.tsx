@@ -8,7 +8,7 @@ import { Action, Checkbox, FilterInput, Segmented, useFilter } from "../../ui/co
 import { FormDialog } from "../../ui/dialog";
 import { SelectField, TextField, useFields } from "../../ui/form";
 import { Card } from "../../ui/Page";
-import { Await, NoMatch } from "../../ui/states";
+import { Await, NoMatch, Notice } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
 
 export function Settings({ topic }: { topic: TopicDetails }) {
@@ -116,8 +116,9 @@ function EditSetting({ topic, setting }: { topic: string; setting: Setting }) {
     await call("PATCH /topics/{topic}", { topic, settings: { [name]: source === "own" ? value : null } });
     return `Changed ${name}.`;
   };
+  const deletes = mayDelete(name, setting.value ?? "", source === "own" ? value : (defaultValue ?? ""));
   return (
-    <FormDialog title={name} action="Save" onSubmit={save}>
+    <FormDialog title={name} action="Save" confirm={deletes ? topic : undefined} onSubmit={save}>
       <p class="muted">{capitalized(setting.meaning)}</p>
       {setting.changed && (
         <Segmented label="Source of the value" options={{ own: "Own value", default: "Default" }} {...bind("source")} />
@@ -137,6 +138,15 @@ function EditSetting({ topic, setting }: { topic: string; setting: Setting }) {
           {...bind("value")}
         />
       )}
+      {deletes && <Notice tone="warning">With this value, the broker may delete records of {topic} at once.</Notice>}
     </FormDialog>
   );
+}
+
+/** Whether a change lowers the retention, or adds a cleanup policy. */
+function mayDelete(name: string, before: string, after: string): boolean {
+  if (name === "cleanup.policy")
+    return (after.toLowerCase().match(/\w+/g) ?? []).some((policy) => !before.includes(policy));
+  const limit = (value: string) => (Number(value) < 0 ? Number.POSITIVE_INFINITY : Number(value));
+  return name.startsWith("retention.") && limit(after) < limit(before);
 }

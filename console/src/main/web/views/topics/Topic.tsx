@@ -8,7 +8,7 @@ import { useMinutes } from "../../ui/Chart";
 import { Badge } from "../../ui/content";
 import { Action, Menu } from "../../ui/controls";
 import { Page, Tabs } from "../../ui/Page";
-import { Await, Empty } from "../../ui/states";
+import { Await, Empty, SilentBrokers } from "../../ui/states";
 import { Records } from "../records/Records";
 import { SendRecord } from "../records/SendRecord";
 import { Consumers } from "./Consumers";
@@ -54,6 +54,7 @@ export function Topic({ name, tab = "records" }: { name: string; tab?: string })
       <Await loaded={loaded}>
         {(topic) => (
           <>
+            <SilentBrokers ids={topic.activity.silentBrokers} />
             {tab === "partitions" ? (
               <Partitions topic={topic} />
             ) : tab === "consumers" ? (
@@ -83,7 +84,7 @@ function summaryOf({ partitions, activity }: TopicDetails): string {
     ),
     plural(
       sum(partitions, (partition) => (partition.endOffset ?? 0) - (partition.firstOffset ?? 0)),
-      "record",
+      "offset",
     ),
     ...(activity.partitions.length > 0
       ? [

@@ -6,7 +6,7 @@ import { useParams } from "../../router";
 import { Badge, TopicLink } from "../../ui/content";
 import { Action, FilterInput, InternalCheckbox, useFilter } from "../../ui/controls";
 import { Card, Page } from "../../ui/Page";
-import { Await, Empty, NoMatch } from "../../ui/states";
+import { Await, Empty, NoMatch, SilentBrokers } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
 import { CreateTopic } from "./dialogs";
 
@@ -46,7 +46,7 @@ const COLUMNS: Column<TopicRow>[] = [
   },
   figure("Partitions", (topic) => topic.partitions, count),
   figure("Replicas", (topic) => topic.replicas, count),
-  figure("Records", (topic) => topic.activity?.records, count),
+  figure("Offsets", (topic) => topic.activity?.records, count),
   figure("Size", (topic) => topic.activity?.sizeBytes, bytes, false),
   figure("Records in", (topic) => topic.activity?.recordsIn, rate),
   figure("Bytes in", (topic) => topic.activity?.bytesIn, byteRate),
@@ -87,6 +87,7 @@ export function Topics() {
         <FilterInput label="Filter topics" />
         <InternalCheckbox label="Show internal topics" />
       </div>
+      <SilentBrokers ids={loaded.data?.silentBrokers} />
       <Await loaded={loaded}>
         {() => (
           <Card>

@@ -99,7 +99,7 @@ export function TrimTopic({ topic }: { topic: string }) {
   const trim = async (confirm: string) => {
     const shown = { previewed: preview.data?.moves ?? [], confirm };
     const { moves } = await call("POST /topics/{topic}/trim", { topic, to: "EARLIEST", ...target, ...shown });
-    return `Deleted ${plural(sum(moves, deleted), "record")} of ${topic}.`;
+    return `Trimmed ${plural(sum(moves, deleted), "offset")} of ${topic}.`;
   };
   const previewed = preview.data && JSON.stringify(typed) === JSON.stringify(target);
   return (
@@ -117,7 +117,7 @@ export function TrimTopic({ topic }: { topic: string }) {
         <Preview
           loaded={preview}
           effect={{ title: "Deleted", kind: "number", cell: (move) => count(deleted(move)) }}
-          note={(moves) => `${plural(sum(moves, deleted), "record")} will be deleted for good`}
+          note={(moves) => `Up to ${plural(sum(moves, deleted), "record")} will be deleted for good`}
         />
       )}
     </FormDialog>

@@ -119,6 +119,12 @@ class AdministrationTest {
     api.send("POST " + group + "/reset", preview).done();
     assertThat(api.send("POST " + group + "/reset", preview).done().at("/moves/0/before").asInt())
         .isEqualTo(2);
+    String toPreviewedEnd =
+        "{'topics':[{'topic':'read','to':'latest'}],'confirm':'a/<b>',"
+            + "'previewed':[{'topic':'read','partition':0,'after':1,'end':1}]}";
+    api.send("POST " + group + "/reset", toPreviewedEnd).done();
+    assertThat(api.send("POST " + group + "/reset", preview).done().at("/moves/0/before").asInt())
+        .isEqualTo(1);
     api.send("DELETE " + group + "?confirm=a%2F%3Cb%3E", "").done();
     api.send("GET " + group, "").refused(404);
   }

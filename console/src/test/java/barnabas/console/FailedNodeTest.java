@@ -31,6 +31,10 @@ class FailedNodeTest {
               "POST topics/lone/records",
               "{'records':[{'partition':0},{'partition':1},{'partition':2}]}")
           .done();
+      api.send(
+              "POST groups/stuck/reset",
+              "{'topics':[{'topic':'lone','to':'earliest'}],'confirm':'stuck'}")
+          .done();
 
       servers.removeLast().stop();
       JsonNode overview =
@@ -38,10 +42,15 @@ class FailedNodeTest {
       JsonNode page = api.get("topics/lone/records");
 
       assertThat(overview.path("health").asText()).isEqualTo("UNAVAILABLE");
-      assertThat(api.get("topics").findValuesAsText("offline")).containsExactly("1");
+      assertThat(api.get("topics").findValuesAsText("offline")).containsExactly("0", "1");
       assertThat(page.path("records")).hasSize(2);
       assertThat(page.path("offlinePartitions")).hasSize(1);
       assertThat(api.send("GET topics/lone/records.jsonl", "").refused(503)).contains("offline");
+      assertThat(
+              api.once("groups", answer -> answer.text().contains("\"incomplete\":true"))
+                  .done()
+                  .findValuesAsText("lagRecords"))
+          .containsExactly("2");
 
       servers.add(Server.start(nodes.keys(3, folder), _ -> {}));
       String next = "topics/lone/records?cursor=" + page.path("cursor").asText();

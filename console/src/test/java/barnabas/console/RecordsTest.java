@@ -7,7 +7,9 @@ import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.host.config.StartRefused;
+import barnabas.schemas.format.WireFormat;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -94,6 +96,60 @@ class RecordsTest {
   }
 
   @Test
+  void searchFindsEscapedTextAndFieldsWithDots() {
+    create(
+        "escaped",
+        "{'value':{'text':'{\\'a\\':\\'AT\\\\u0026T http:\\\\/\\\\/x\\'}'}}",
+        "{'value':{'text':'{\\'user.id\\':\\'ΟΔΟΣΤΡΩΜΑ\\'}'}}");
+
+    assertThat(offsets("escaped", "text=at%26t")).containsExactly(0L);
+    assertThat(offsets("escaped", "text=http%3A%2F%2Fx")).containsExactly(0L);
+    assertThat(offsets("escaped", "field=user.id")).containsExactly(1L);
+    assertThat(offsets("escaped", "field=user")).isEmpty();
+    assertThat(offsets("escaped", "text=" + URLEncoder.encode("ΟΔΟΣ", UTF_8))).containsExactly(1L);
+  }
+
+  @Test
+  void oneLateTimestampHidesNoRecordsBeforeATime() {
+    create(
+        "clocks",
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> "{'timestampMs':" + (i == 3 ? 5_000 : i) + "}")
+            .toArray(String[]::new));
+
+    List<String> found =
+        api.get("topics/clocks/records?time=600&limit=1000").findValuesAsText("offset");
+
+    assertThat(found).hasSize(600).startsWith("600").doesNotContain("3");
+  }
+
+  @Test
+  void numberIsNotDecodedByAnotherTopicsSchema() {
+    api.send("POST schemas/other-key", "{'type':'AVRO','text':'\\'long\\''}").done();
+    long id = api.get("schemas/other-key/versions/1").path("id").asLong();
+    byte[] number = ByteBuffer.allocate(8).putLong(id << 24 | 0x828305).array();
+    String key =
+        "{'key':{'encoding':'BASE64','text':'" + Base64.getEncoder().encodeToString(number) + "'}}";
+
+    create("numbers", key);
+    create("other", key);
+
+    assertThat(api.get("topics/numbers/records").findValuesAsText("encoding"))
+        .containsExactly("BASE64");
+    assertThat(api.get("topics/other/records").findValuesAsText("encoding"))
+        .containsExactly("SCHEMA");
+  }
+
+  @Test
+  void bytesThatAreNoTextAreMarkedOrRefused() {
+    create("bytes", "{'headers':[{'name':'h','value':{'text':'/w==','encoding':'base64'}}]}");
+
+    assertThat(api.send("GET topics/bytes/records.csv", "").text()).contains("base64");
+    api.send("POST topics/bytes/records", "{'records':[{'value':{'text':'a\\ud800b'}}]}")
+        .refused(400);
+  }
+
+  @Test
   void followingGivesOnlyLaterRecordsAlsoOfNewPartitions() {
     create("live", "{'value':{'text':'old'}}");
     JsonNode first = api.get("topics/live/records?order=live");
@@ -149,6 +205,20 @@ class RecordsTest {
                     "{'records':[{'value':{'text':'{\\'b\\':1}','encoding':'SCHEMA'}}]}")
                 .refused(400))
         .contains("does not match schema");
+  }
+
+  @Test
+  void keyWithASchemaHasItsStoredBytes() {
+    api.send("POST schemas/keyed-key", "{'type':'JSON','text':'{}'}").done();
+    int id = api.get("schemas/keyed-key/versions/1").path("id").asInt();
+    byte[] key = WireFormat.write(id, new byte[0], "[1,  2]".getBytes(UTF_8));
+    String stored = Base64.getEncoder().encodeToString(key);
+
+    create("keyed", "{'key':{'encoding':'BASE64','text':'" + stored + "'}}");
+
+    JsonNode shown = api.get("topics/keyed/records").at("/records/0/key");
+    assertThat(shown.path("encoding").asText()).isEqualTo("SCHEMA");
+    assertThat(shown.path("stored").asText()).isEqualTo(stored);
   }
 
   @Test

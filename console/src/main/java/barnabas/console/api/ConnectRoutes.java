@@ -1,6 +1,7 @@
 package barnabas.console.api;
 
 import barnabas.client.NodeAdmin;
+import barnabas.client.Topology;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Confirmation;
 import barnabas.console.http.Routes;
@@ -225,9 +226,14 @@ record ConnectRoutes(ServiceClient services) {
 
   private static ConnectWorker worker(User user) {
     user.require(Operation.DESCRIBE_CONFIGS, Resource.CLUSTER);
-    ConnectWorker worker =
-        ServiceClient.describe(user, ServiceClient.brokers(user).getFirst(), NodeAdmin::describe)
-            .connectWorker();
+    // Another node's worker may name a loopback port, which must not get the user's password.
+    Topology.Broker own =
+        ServiceClient.brokers(user).stream()
+            .filter(broker -> broker.id() == user.clients().nodeId())
+            .findFirst()
+            .orElseThrow(
+                () -> ApiError.unavailable("This node is fenced. Use another node's console."));
+    ConnectWorker worker = ServiceClient.describe(user, own, NodeAdmin::describe).connectWorker();
     return worker == null ? ConnectWorker.DEFAULT.withState("disabled") : worker;
   }
 }

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The routes for consumer groups.
 final class GroupRoutes {
-  record Groups(List<Activity.GroupSummary> groups) {}
-
   /// @param rebalances oldest first; they need DESCRIBE on the cluster
   /// @param permissions what the user may do with it
   record GroupDetails(
@@ -46,8 +44,10 @@ final class GroupRoutes {
 
   record Rebalance(long atMs, int epoch, int members, String reason) {}
 
+  /// @param previewed the moves of a preview, to set exactly these offsets
   /// @param confirm the group's id; without it, nothing is changed
-  record Reset(List<OffsetChange> topics, @Nullable String confirm) {}
+  record Reset(
+      List<OffsetChange> topics, @Nullable List<OffsetMove> previewed, @Nullable String confirm) {}
 
   private GroupRoutes() {}
 
@@ -55,8 +55,8 @@ final class GroupRoutes {
     routes.reads(
         "GET groups",
         "Lists the groups with their lag.",
-        Groups.class,
-        call -> new Groups(call.user().activity().groups()));
+        Activity.GroupList.class,
+        call -> call.user().activity().groups());
     routes.reads(
         "GET groups/{group}",
         "Describes a group.",
@@ -107,9 +107,10 @@ final class GroupRoutes {
     }
     SortedMap<TopicPartition, Long> before = Lookups.committedOffsets(admin, group);
     List<OffsetMove> moves =
-        reset.topics.stream()
-            .flatMap(change -> change.resolve(call.user(), before).stream())
-            .toList();
+        reset.topics.stream().flatMap(change -> change.resolve(call, before).stream()).toList();
+    if (reset.previewed != null) {
+      moves = OffsetChange.withPreview(moves, reset.previewed, (previewed, _) -> previewed);
+    }
     if (reset.confirm != null) {
       call.confirmed("group", reset.confirm);
       GroupDescription.of(admin, group).requireNoMembers();

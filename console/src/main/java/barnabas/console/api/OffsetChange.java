@@ -3,14 +3,17 @@ package barnabas.console.api;
 import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.console.http.Call;
 import barnabas.console.user.ApiError;
-import barnabas.console.user.User;
 import barnabas.tools.admin.OffsetTarget;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.Lookups;
-import barnabas.tools.output.Times;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.LongBinaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A new offset for the partitions of a topic: the start of a trim, or the reset of a group.
@@ -38,9 +41,9 @@ record OffsetChange(
     }
   }
 
-  List<OffsetMove> resolve(User user, SortedMap<TopicPartition, Long> before) {
-    BlockingAdmin admin = user.admin();
-    Topology.Topic known = user.topic(topic);
+  List<OffsetMove> resolve(Call call, SortedMap<TopicPartition, Long> before) {
+    BlockingAdmin admin = call.admin();
+    Topology.Topic known = call.user().topic(topic);
     String time = to == Target.TIME ? text() : null;
     OffsetTarget target =
         OffsetTarget.of(
@@ -48,7 +51,7 @@ record OffsetChange(
             to == Target.OFFSET ? number() : null,
             time,
             to == Target.SHIFT ? number() : null);
-    long timeMs = time == null ? 0 : Times.toSearchFor("value: ", time, System.currentTimeMillis());
+    long timeMs = time == null ? 0 : call.timeMs("value", time);
     SortedMap<TopicPartition, Long> after = target.resolve(admin, known, timeMs, before);
     SortedMap<TopicPartition, Long> ends = Lookups.offsets(admin, known, Admin.LATEST);
     after.keySet().removeIf(each -> partitions != null && !partitions.contains(each.partition()));
@@ -65,6 +68,29 @@ record OffsetChange(
                     each.getValue(),
                     ends.getOrDefault(each.getKey(), each.getValue())))
         .toList();
+  }
+
+  /// The moves of the previewed partitions. A relative time and the log's end advance between a
+  /// preview and its confirmation.
+  ///
+  /// @param choice gets the previewed offset and the present one
+  static List<OffsetMove> withPreview(
+      List<OffsetMove> moves, List<OffsetMove> previewed, LongBinaryOperator choice) {
+    Map<TopicPartition, Long> shown =
+        previewed.stream()
+            .collect(Collectors.toMap(OffsetMove::name, OffsetMove::after, Math::min));
+    List<OffsetMove> chosen = new ArrayList<>();
+    for (OffsetMove move : moves) {
+      if (shown.get(move.name()) instanceof Long offset) {
+        // DeleteRecords reads -1 as the log's end.
+        long after = Math.max(0, choice.applyAsLong(offset, move.after));
+        chosen.add(new OffsetMove(move.topic, move.partition, move.before, after, move.end));
+      }
+    }
+    if (chosen.isEmpty()) {
+      throw ApiError.invalid("'previewed' has none of these partitions.");
+    }
+    return chosen;
   }
 
   private String text() {

@@ -5,36 +5,37 @@ import barnabas.client.TopicPartition;
 import barnabas.console.http.Call;
 import barnabas.console.http.Routes;
 import barnabas.console.user.User;
-import barnabas.host.config.LauncherName;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
-import barnabas.tools.cluster.ClusterAdvice;
+import barnabas.tools.cluster.ClusterHealth;
 import barnabas.tools.cluster.LayoutAdvice;
 import barnabas.tools.cluster.PeerAdvice;
 import barnabas.tools.facts.Activity;
 import barnabas.tools.facts.ClusterSnapshot;
 import barnabas.tools.facts.ClusterSnapshot.Partition;
 import barnabas.tools.facts.DiskSnapshot;
+import barnabas.tools.facts.HiddenTopics;
 import barnabas.tools.facts.Move;
 import barnabas.tools.facts.QuorumSnapshot;
+import barnabas.tools.reassignment.MoveThrottle;
 import barnabas.world.Network;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The routes for the cluster's health, and for reassignments. Thread-safe.
 final class OverviewRoutes {
-  private static final String SERVICE_GROUPS = "_barnabas_";
   private static final int LAGGING_GROUPS = 5;
   private static final Duration SLOW_ADVICE_TIME = Duration.ofSeconds(30);
   private static final int SLOW_ADVICE_MAX = 256;
@@ -114,24 +115,23 @@ final class OverviewRoutes {
   private Overview overview(Call call, Period period) {
     User user = call.user();
     ClusterImage image = user.image();
-    ClusterSnapshot cluster = snapshot(user);
+    ClusterSnapshot cluster = snapshot(user, user.topics().toList());
     DiskSnapshot disks = DiskSnapshot.ofMoves(user.admin(), cluster);
     Activity activity = user.activity();
     Activity.ClusterActivity traffic = activity.cluster(period.sinceMs());
     List<Activity.GroupSummary> groups =
-        activity.groups().stream().filter(group -> !group.id().startsWith(SERVICE_GROUPS)).toList();
-    SlowAdvice slow = slowAdvice(user, image, cluster, disks);
-    List<String> advice =
-        Stream.of(slow.faults, disks.advice(), ClusterAdvice.on(cluster), traffic.advice())
-            .flatMap(List::stream)
-            .map(LauncherName::in)
+        activity.groups().groups().stream()
+            .filter(group -> !InternalTopic.isOfService(group.id()))
             .toList();
-    boolean available = cluster.isAvailable() && slow.faults.isEmpty();
+    SlowAdvice slow = slowAdvice(user, cluster, disks);
+    var health = ClusterHealth.of(cluster, disks, traffic, slow.faults, slow.hints);
     return new Overview(
-        !available ? Health.UNAVAILABLE : advice.isEmpty() ? Health.HEALTHY : Health.DEGRADED,
+        !health.available()
+            ? Health.UNAVAILABLE
+            : health.advice().isEmpty() ? Health.HEALTHY : Health.DEGRADED,
         cluster.quorum().hasLeader() ? cluster.quorum().log().leaderId() : null,
-        advice,
-        Stream.concat(traffic.hints().stream(), slow.hints.stream()).map(LauncherName::in).toList(),
+        health.advice(),
+        health.hints(),
         cluster.nodeIds().stream().map(id -> node(id, cluster, image, traffic)).toList(),
         new PartitionCounts(
             cluster.partitions().size(),
@@ -142,36 +142,39 @@ final class OverviewRoutes {
         (int) user.topics().filter(topic -> !TopicRoutes.isInternal(topic.name())).count(),
         groups.size(),
         groups.stream()
-            .filter(group -> group.lagRecords() > 0)
+            .filter(group -> group.lagRecords() > 0 || group.incomplete())
             .sorted(Comparator.comparingDouble(Activity.GroupSummary::lagSeconds).reversed())
             .limit(LAGGING_GROUPS)
             .toList(),
         traffic.history());
   }
 
-  private SlowAdvice slowAdvice(
-      User user, ClusterImage image, ClusterSnapshot cluster, DiskSnapshot disks) {
+  private SlowAdvice slowAdvice(User user, ClusterSnapshot cluster, DiskSnapshot disks) {
     var key =
         new SlowAdviceKey(
             user.caller().principal(),
             user.caller().from().host(),
             cluster.nodeIds().stream().map(cluster::state).toList(),
             cluster.partitions(one -> one.move() != null).size());
+    return slowAdvice.get(
+        key,
+        _ -> new SlowAdvice(PeerAdvice.on(user.admin(), cluster), hints(user, cluster, disks)));
+  }
+
+  private static List<String> hints(User user, ClusterSnapshot cluster, DiskSnapshot disks) {
     List<String> throttled =
         user.topics()
             .map(Topic::name)
             .filter(
                 name ->
-                    image
-                        .configs(ConfigResource.topic(name))
-                        .containsKey("leader.replication.throttled.replicas"))
+                    MoveThrottle.namesReplicas(user.image().configs(ConfigResource.topic(name))))
             .filter(name -> user.may(Operation.DESCRIBE_CONFIGS, Resource.topic(name)))
             .toList();
-    return slowAdvice.get(
-        key,
-        _ ->
-            new SlowAdvice(
-                PeerAdvice.on(user.admin(), cluster), LayoutAdvice.on(cluster, disks, throttled)));
+    List<String> hints = new ArrayList<>(LayoutAdvice.on(cluster, disks, throttled));
+    if (cluster.quorum().hasLeader() && HiddenTopics.arePossible(user.admin())) {
+      hints.addFirst("ACLs may hide topics from you. Their partitions were not checked.");
+    }
+    return hints;
   }
 
   private static NodeRow node(
@@ -194,7 +197,8 @@ final class OverviewRoutes {
   }
 
   private static Moves moves(Call call) {
-    ClusterSnapshot cluster = snapshot(call.user());
+    // As in ListPartitionReassignments, DESCRIBE on the cluster shows those of all topics.
+    ClusterSnapshot cluster = snapshot(call.user(), call.user().image().topics().values());
     DiskSnapshot disks = DiskSnapshot.ofMoves(call.admin(), cluster);
     return new Moves(
         Move.underWay(cluster, disks).stream()
@@ -211,11 +215,11 @@ final class OverviewRoutes {
   }
 
   /// Takes the partitions from the image, since a request for all would occupy a network thread.
-  private static ClusterSnapshot snapshot(User user) {
+  private static ClusterSnapshot snapshot(User user, Collection<Topic> topics) {
     ClusterImage image = user.image();
     user.require(Operation.DESCRIBE, Resource.CLUSTER);
     List<Partition> partitions = new ArrayList<>();
-    for (Topic topic : user.topics().toList()) {
+    for (Topic topic : topics) {
       for (int index = 0; index < topic.partitions().size(); index++) {
         PartitionState state = topic.partitions().get(index);
         partitions.add(

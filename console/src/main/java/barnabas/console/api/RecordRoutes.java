@@ -93,7 +93,12 @@ record RecordRoutes(RestHandler registry, Semaphore scans) {
     String topic = call.path("topic");
     call.user().require(Operation.READ, Resource.topic(topic));
     return new RecordScan(
-        call.user(), scans, topic, query, new RecordCodec(registry, call.user().caller(), topic));
+        call.user(),
+        scans,
+        topic,
+        query,
+        query.time() == null ? null : call.timeMs("time", query.time()),
+        new RecordCodec(registry, call.user().caller(), topic));
   }
 
   private Download export(Call call, RecordQuery query, String type, String extension) {

@@ -16,6 +16,7 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import barnabas.tools.admin.ConfigsCommand;
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 final class TopicRoutes {
   private static final byte TOPIC_SOURCE = 1;
 
-  record Topics(List<TopicRow> topics) {}
+  /// @param silentBrokers those that did not answer in time, whose partitions are not counted
+  record Topics(List<TopicRow> topics, List<Integer> silentBrokers) {}
 
   /// @param activity null if no broker has measured it yet
   record TopicRow(
@@ -143,13 +145,14 @@ final class TopicRoutes {
 
   /// Also those of the registry, SQL and Connect.
   static boolean isInternal(String topic) {
-    return topic.startsWith("_") || topic.startsWith("barnabas-connect-");
+    return topic.startsWith("_") || InternalTopic.isOfService(topic);
   }
 
   private static Topics list(Call call) {
-    Map<String, Activity.TopicSummary> activity = call.user().activity().topics();
+    Activity.TopicList activity = call.user().activity().topics();
     return new Topics(
-        call.user().topics().map(topic -> row(topic, activity.get(topic.name()))).toList());
+        call.user().topics().map(topic -> row(topic, activity.byName().get(topic.name()))).toList(),
+        activity.silentBrokers());
   }
 
   private static TopicRow row(Topic topic, Activity.@Nullable TopicSummary activity) {
@@ -280,9 +283,9 @@ final class TopicRoutes {
     SortedMap<TopicPartition, Long> starts =
         Lookups.offsets(admin, call.user().topic(name), Admin.EARLIEST);
     List<OffsetMove> moves =
-        new OffsetChange(name, trim.partitions, trim.to, trim.value).resolve(call.user(), starts);
+        new OffsetChange(name, trim.partitions, trim.to, trim.value).resolve(call, starts);
     if (trim.previewed != null) {
-      moves = limitedTo(trim.previewed, moves);
+      moves = OffsetChange.withPreview(moves, trim.previewed, Math::min);
     }
     if (trim.confirm != null) {
       call.confirmed("topic", trim.confirm);
@@ -292,26 +295,6 @@ final class TopicRoutes {
           (one, reply) -> one.deleteRecords(before, reply));
     }
     return new OffsetPreview(moves);
-  }
-
-  /// A relative time and the log's end advance between a preview and its confirmation.
-  private static List<OffsetMove> limitedTo(List<OffsetMove> previewed, List<OffsetMove> moves) {
-    Map<TopicPartition, Long> limits =
-        previewed.stream()
-            .collect(Collectors.toMap(OffsetMove::name, OffsetMove::after, Math::min));
-    List<OffsetMove> limited = new ArrayList<>();
-    for (OffsetMove move : moves) {
-      if (limits.get(move.name()) instanceof Long limit) {
-        // DeleteRecords reads -1 as the log's end.
-        long after = Math.clamp(limit, 0, move.after());
-        limited.add(
-            new OffsetMove(move.topic(), move.partition(), move.before(), after, move.end()));
-      }
-    }
-    if (limited.isEmpty()) {
-      throw ApiError.invalid("'previewed' has none of these partitions.");
-    }
-    return limited;
   }
 
   private static int positiveOrDefault(String field, @Nullable Integer count) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -76,19 +77,21 @@ public final class Demo implements Callable<Integer> {
   }
 
   private void run() throws IOException, StartRefused, InterruptedException {
+    LocalNodes addresses = LocalNodes.of(nodes, port);
     Path folder = Files.createTempDirectory("barnabas-demo");
     List<Server> servers = new CopyOnWriteArrayList<>();
-    Runtime.getRuntime()
-        .addShutdownHook(Thread.ofPlatform().unstarted(() -> remove(servers, folder)));
-    LocalNodes addresses = LocalNodes.of(nodes, port);
-    Map<String, String> settings =
-        Map.of(
-            "schema.registry.listener", "127.0.0.1:0",
-            "sql.node", "1",
-            "offsets.topic.num.partitions", "3",
-            "transaction.state.log.num.partitions", "3",
-            "group.initial.rebalance.delay.ms", "0");
-    servers.addAll(Server.start(addresses, folder, settings, Demo::failed));
+    var starting = new Semaphore(0);
+    Runnable cleanUp =
+        () -> {
+          starting.acquireUninterruptibly();
+          remove(servers, folder);
+        };
+    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(cleanUp));
+    try {
+      servers.addAll(startNodes(addresses, folder));
+    } finally {
+      starting.release();
+    }
     String console = requireNonNull(servers.getFirst().consoleUrl());
     var shop = new SampleShop(Cluster.at(addresses.bootstrapServers()), URI.create(console));
     shop.open();
@@ -101,6 +104,18 @@ public final class Demo implements Callable<Integer> {
         """,
         console, addresses.bootstrapServers());
     shop.startQuery();
+  }
+
+  private static List<Server> startNodes(LocalNodes addresses, Path folder)
+      throws IOException, StartRefused {
+    Map<String, String> settings =
+        Map.of(
+            "schema.registry.listener", "127.0.0.1:0",
+            "sql.node", "1",
+            "offsets.topic.num.partitions", "3",
+            "transaction.state.log.num.partitions", "3",
+            "group.initial.rebalance.delay.ms", "0");
+    return Server.start(addresses, folder, settings, Demo::failed);
   }
 
   private static void failed(String reason) {

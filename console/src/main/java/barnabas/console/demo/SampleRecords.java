@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 
 /// Makes up the records of the demo's shop. Used by one thread at a time.
 final class SampleRecords {
@@ -67,6 +68,13 @@ final class SampleRecords {
           object()
               .put("path", "/products/" + any(PRODUCTS))
               .put("agent", crawler ? "price-crawler/2.1" : "browser")
+              .put(
+                  "referrer",
+                  "https://shop.example/search?category=all&sort=price&page=1&q=" + any(PRODUCTS))
+              .put("session", new UUID(random.nextLong(), random.nextLong()).toString())
+              .put(
+                  "accept",
+                  "text/html,application/xhtml+xml,application/xml;q=0.9,image/webp,*/*;q=0.8")
               .put("durationMs", 20 + random.nextInt(400));
       records.add(
           record("page-views", timeMs, crawler ? "anonymous" : customer(), text(view), List.of()));

@@ -90,7 +90,9 @@ public final class ApiHandler {
             .startsWith("Mozilla/")) {
       response
           .getHeaders()
-          .put(HttpHeader.WWW_AUTHENTICATE, "Basic realm=\"Barnabas\", charset=\"UTF-8\"");
+          .put(
+              HttpHeader.WWW_AUTHENTICATE,
+              "Basic realm=\"Barnabas\", charset=\"UTF-8\", Bearer realm=\"Barnabas\"");
     }
     var failure = new Failure(error.status(), String.valueOf(error.getMessage()));
     Content.Sink.write(response, true, Binding.JSON.valueToTree(failure).toString(), callback);

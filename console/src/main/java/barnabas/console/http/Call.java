@@ -1,10 +1,14 @@
 package barnabas.console.http;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import barnabas.console.user.ApiError;
 import barnabas.console.user.User;
 import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.output.Times;
+import java.time.DateTimeException;
+import java.time.ZoneId;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Request;
@@ -42,6 +46,21 @@ public final class Call {
 
   public BlockingAdmin admin() {
     return user().admin();
+  }
+
+  /// Parses a time to search for. One without a zone is in that of the header `Time-Zone`, or UTC.
+  public long timeMs(String field, String text) {
+    String zone = requireNonNullElse(request.getHeaders().get("Time-Zone"), "Z");
+    try {
+      // ListOffsets gives negative times a meaning.
+      return Math.max(
+          0, Times.milliseconds(field + ": ", text, System.currentTimeMillis(), ZoneId.of(zone)));
+    } catch (DateTimeException _) {
+      throw ApiError.invalid(
+          "The time zone '"
+              + zone
+              + "' is unknown. Give the time with its offset, such as +09:00.");
+    }
   }
 
   /// Destructive requests repeat the name of what they destroy.

@@ -46,6 +46,11 @@ public final class OpenApi {
 
   private ObjectNode operation(Route<?, ?> route) {
     ObjectNode operation = object().put("summary", route.summary());
+    operation.put(
+        "operationId",
+        (route.method().toLowerCase(Locale.ROOT) + "/" + route.path())
+            .replaceAll("[{}]", "")
+            .replaceAll("\\W", "_"));
     if (route.kind() == Route.Kind.OPEN) {
       operation.putArray("security");
     }

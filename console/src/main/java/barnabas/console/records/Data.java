@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///   given
 /// @param bytes the stored size; ignored when sending
 /// @param truncated true if the text is only the beginning; such data can't be sent
+/// @param stored for a key with a schema, its bytes in Base64. Send these to keep the key, since
+///   encoding its JSON can give other bytes; ignored when sending
 /// @param problem why data that names a schema could not be decoded
 public record Data(
     String text,
@@ -18,6 +20,7 @@ public record Data(
     @Nullable String message,
     @Nullable Integer bytes,
     @Nullable Boolean truncated,
+    @Nullable String stored,
     @Nullable String problem) {
 
   /// The mapping between the text and the bytes.
@@ -30,9 +33,12 @@ public record Data(
 
   Data truncatedTo(int length) {
     if (text.length() <= length) {
-      return this;
+      return stored == null || stored.length() <= length
+          ? this
+          : new Data(text, encoding, schemaId, message, bytes, truncated, null, problem);
     }
     int end = Character.isLowSurrogate(text.charAt(length)) ? length - 1 : length;
-    return new Data(text.substring(0, end), encoding, schemaId, message, bytes, true, problem);
+    return new Data(
+        text.substring(0, end), encoding, schemaId, message, bytes, true, null, problem);
   }
 }

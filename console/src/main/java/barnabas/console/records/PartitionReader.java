@@ -22,6 +22,8 @@ record PartitionReader(User user, TopicPartition partition, BatchReader batches)
   /// Such a batch needs no limit on its records.
   private static final int SMALL_BATCH_BYTES = 128 << 10;
 
+  private static final int PROBE_BYTES = 32 << 10;
+
   /// The result of one fetch.
   ///
   /// @param nextOffset where the next one continues
@@ -57,6 +59,29 @@ record PartitionReader(User user, TopicPartition partition, BatchReader batches)
           partition + " has changed its leader or was truncated. Try again.");
     }
     return new Progress(Math.min(next, until), bytes, timestampMs);
+  }
+
+  /// The offset after the last record up to a time. It bisects, so it tolerates single timestamps
+  /// that are too late, but not a log without any order.
+  ///
+  /// @param firstLater the first offset with a later timestamp
+  long afterLast(long timeMs, long firstLater, long end) {
+    long low = firstLater;
+    for (long high = end, probe = low; low < high; probe = (low + high) >>> 1) {
+      long[] found = {-1};
+      read(
+          probe,
+          high,
+          PROBE_BYTES,
+          _ -> true,
+          record -> found[0] = record.timestampMs() <= timeMs ? record.offset() : found[0]);
+      if (found[0] < 0) {
+        high = probe;
+      } else {
+        low = found[0] + 1;
+      }
+    }
+    return low;
   }
 
   private void visit(

@@ -1,6 +1,7 @@
 package barnabas.console.records;
 
 import barnabas.record.Record;
+import barnabas.world.Invariant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.SortedSet;
@@ -93,8 +94,12 @@ final class PartitionScan {
     return scannedBytes;
   }
 
-  /// Scans further offsets. It must have no hit, and some remaining offsets.
+  /// Scans further offsets.
   void advance(RecordFilter filter) {
+    Invariant.check(
+        hits.isEmpty() && remainingOffsets() > 0,
+        "a scan has hits, or is at its end",
+        reader.partition());
     if (backward) {
       advanceBackward(filter);
       return;

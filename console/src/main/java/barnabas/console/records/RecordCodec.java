@@ -1,5 +1,6 @@
 package barnabas.console.records;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.auth.Bytes;
@@ -21,6 +22,8 @@ import barnabas.schemas.rest.RestHandler;
 import barnabas.schemas.store.RegistryRefusal;
 import barnabas.tools.output.Utf8;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +43,7 @@ public final class RecordCodec {
   private final Caller caller;
   private final String topic;
   private final Map<SchemaId, Lookup> lookups = new HashMap<>();
+  private final Map<SchemaId, List<String>> subjects = new HashMap<>();
   private int failedLookups;
 
   private record Lookup(@Nullable ParsedSchema schema, @Nullable String problem) {}
@@ -109,6 +113,13 @@ public final class RecordCodec {
     if (lookup.schema == null) {
       return plain(bytes, lookup.problem);
     }
+    if (bytes.remaining() == Long.BYTES && !isOfSubject(wire.id(), key)) {
+      return plain(
+          bytes,
+          "It is a 64-bit number, or is encoded by the schema with "
+              + wire.id()
+              + ", which is not of this topic.");
+    }
     try {
       PayloadCodec codec = wire.codecIn(lookup.schema);
       String json = codec.toJson(wire.payload());
@@ -119,6 +130,7 @@ public final class RecordCodec {
           codec.recordName(),
           bytes.remaining(),
           false,
+          key ? base64(bytes) : null,
           null);
     } catch (InvalidPayloadException e) {
       return plain(bytes, "It does not match the schema with " + wire.id() + ": " + e.getMessage());
@@ -140,11 +152,13 @@ public final class RecordCodec {
     requireWhole(data);
     try {
       return switch (requireNonNullElse(data.encoding(), Encoding.TEXT)) {
-        case TEXT -> Utf8.bytes(data.text());
+        case TEXT -> UTF_8.newEncoder().encode(CharBuffer.wrap(data.text()));
         case BASE64 ->
             ByteBuffer.wrap(Base64.getDecoder().decode(data.text().replaceAll("\\s", "")));
         case SCHEMA -> throw ApiError.invalid("A header has no schema.");
       };
+    } catch (CharacterCodingException _) {
+      throw ApiError.invalid("The text has an unpaired surrogate, which UTF-8 can't encode.");
     } catch (IllegalArgumentException e) {
       throw ApiError.invalid("The text is not Base64: " + e.getMessage());
     }
@@ -198,6 +212,23 @@ public final class RecordCodec {
     return lookup;
   }
 
+  private boolean isOfSubject(SchemaId id, boolean key) {
+    return !(id instanceof SchemaId.Numeric)
+        || subjects.computeIfAbsent(id, this::subjectsOf).contains(subject(key));
+  }
+
+  private List<String> subjectsOf(SchemaId id) {
+    try {
+      List<String> path = List.of("schemas", "ids", text(id), "versions");
+      return registry
+          .call(caller, "GET", path, Map.of("deleted", "true"), null)
+          .findValuesAsText("subject");
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw ApiError.unavailable("The console is stopping.");
+    }
+  }
+
   private String subject(boolean key) {
     return topic + (key ? "-key" : "-value");
   }
@@ -214,10 +245,14 @@ public final class RecordCodec {
     }
     String text = Utf8.text(bytes.duplicate());
     if (text != null && text.chars().noneMatch(each -> each < '\t')) {
-      return new Data(text, Encoding.TEXT, null, null, bytes.remaining(), false, null);
+      return new Data(text, Encoding.TEXT, null, null, bytes.remaining(), false, null, null);
     }
-    String base64 = Base64.getEncoder().encodeToString(Bytes.copy(bytes));
-    return new Data(base64, Encoding.BASE64, null, null, bytes.remaining(), false, problem);
+    return new Data(
+        base64(bytes), Encoding.BASE64, null, null, bytes.remaining(), false, null, problem);
+  }
+
+  private static String base64(ByteBuffer bytes) {
+    return Base64.getEncoder().encodeToString(Bytes.copy(bytes));
   }
 
   private static @Nullable Data cut(@Nullable Data data, int lengthMax) {

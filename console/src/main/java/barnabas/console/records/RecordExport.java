@@ -63,7 +63,12 @@ public final class RecordExport implements Route.Body {
     Data value = record.value();
     ArrayNode headers = Binding.JSON.createArrayNode();
     for (TopicRecord.RecordHeader header : record.headers()) {
-      headers.addObject().put(header.name(), header.value() == null ? null : header.value().text());
+      Data data = header.value();
+      if (data != null && data.encoding() == Data.Encoding.BASE64) {
+        headers.addObject().putObject(header.name()).put("base64", data.text());
+      } else {
+        headers.addObject().put(header.name(), data == null ? null : data.text());
+      }
     }
     return String.join(
         ",",

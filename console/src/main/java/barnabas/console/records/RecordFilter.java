@@ -14,7 +14,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The conditions of a query on a record's content. Owned by one request.
@@ -25,12 +24,13 @@ final class RecordFilter {
 
   private final BatchPeek peek = new BatchPeek();
   private final RecordCodec codec;
+  private final long timestampMsMax;
   private final @Nullable String key;
   private final @Nullable ByteBuffer keyBytes;
   private final String text;
   private final @Nullable BigDecimal number;
   private final @Nullable TextSearch search;
-  private final @Nullable List<String> field;
+  private final @Nullable String field;
 
   /// Whether JSON can only spell the text as it is, so that other values need no parsing.
   private final boolean literal;
@@ -38,7 +38,8 @@ final class RecordFilter {
   /// A text that the bytes of each match contain, unless it has a schema; null if nothing is known.
   private final @Nullable TextSearch required;
 
-  RecordFilter(RecordQuery query, RecordCodec codec) {
+  RecordFilter(RecordQuery query, long timestampMsMax, RecordCodec codec) {
+    this.timestampMsMax = timestampMsMax;
     this.codec = codec;
     key = query.key();
     keyBytes = key == null ? null : UTF_8.encode(key);
@@ -46,7 +47,7 @@ final class RecordFilter {
     number = text.matches("[-+]?\\d{1,100}(\\.\\d{1,100})?") ? new BigDecimal(text) : null;
     search = text.isEmpty() ? null : new TextSearch(text);
     String path = requireNonNullElse(query.field(), "").strip();
-    field = path.isEmpty() ? null : List.of(path.split("\\.", -1));
+    field = path.isEmpty() ? null : path;
     literal = text.matches("[A-Za-z][\\w .:@-]*");
     if (search != null && search.isAscii() && (field == null || literal)) {
       required = search;
@@ -63,13 +64,13 @@ final class RecordFilter {
     return required == null
         || bytes == null
         || peek.lowestFirstByte() <= RecordCodec.MAGIC_MAX
-        || required.isIn(bytes)
+        || required.mayBeIn(bytes)
         || (peek.hasHeaders() && SCHEMA_HEADERS.isIn(bytes));
   }
 
   /// A record that is too large to read may match, so it is shown.
   boolean matches(Record record) {
-    if (key != null && !hasKey(record)) {
+    if (record.timestampMs() > timestampMsMax || (key != null && !hasKey(record))) {
       return false;
     } else if (BoundedRecords.skipReason(record.headers()) != null) {
       return true;
@@ -116,7 +117,7 @@ final class RecordFilter {
     return false;
   }
 
-  private boolean hasField(Record record, List<String> path) {
+  private boolean hasField(Record record, String path) {
     if (literal && search != null && !has(record, false, search)) {
       return false;
     }
@@ -132,7 +133,7 @@ final class RecordFilter {
   }
 
   /// An array matches if any element does. Without a text, the field only has to exist.
-  private boolean isAt(JsonParser in, List<String> path) throws IOException {
+  private boolean isAt(JsonParser in, String path) throws IOException {
     if (path.isEmpty() && text.isEmpty()) {
       return true;
     } else if (!in.currentToken().isStructStart()) {
@@ -142,18 +143,26 @@ final class RecordFilter {
     }
     boolean array = in.currentToken() == JsonToken.START_ARRAY;
     while (!in.nextToken().isStructEnd()) {
-      boolean named =
-          !array && !path.isEmpty() && in.currentName().equalsIgnoreCase(path.getFirst());
+      String rest = array ? path : below(in.currentName(), path);
       if (!array) {
         in.nextToken();
       }
-      if (!array && !named) {
+      if (rest == null) {
         in.skipChildren();
-      } else if (isAt(in, array ? path : path.subList(1, path.size()))) {
+      } else if (isAt(in, rest)) {
         return true;
       }
     }
     return false;
+  }
+
+  /// The path below a field, whose name may contain dots; null if the path leads elsewhere.
+  private static @Nullable String below(String name, String path) {
+    if (path.isEmpty() || !path.regionMatches(true, 0, name, 0, name.length())) {
+      return null;
+    }
+    String rest = path.substring(name.length());
+    return rest.isEmpty() ? rest : rest.startsWith(".") ? rest.substring(1) : null;
   }
 
   private boolean isNumber(JsonParser in) throws IOException {

@@ -10,7 +10,6 @@ import barnabas.console.http.Permit;
 import barnabas.console.user.ApiError;
 import barnabas.console.user.User;
 import barnabas.tools.connection.Lookups;
-import barnabas.tools.output.Times;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
@@ -44,6 +43,7 @@ public final class RecordScan {
   private final User user;
   private final Semaphore scans;
   private final RecordQuery query;
+  private final @Nullable Long timeMs;
   private final RecordCodec codec;
   private final RecordFilter filter;
   private final BatchReader batches;
@@ -66,12 +66,26 @@ public final class RecordScan {
   private record Place(int partition, long offset) {}
 
   /// @param scans limits the pages that are read at one time
-  public RecordScan(User user, Semaphore scans, String name, RecordQuery query, RecordCodec codec) {
+  /// @param timeMs the query's time
+  public RecordScan(
+      User user,
+      Semaphore scans,
+      String name,
+      RecordQuery query,
+      @Nullable Long timeMs,
+      RecordCodec codec) {
+    this.timeMs = timeMs;
     this.user = user;
     this.scans = scans;
     this.query = query;
     this.codec = codec;
-    this.filter = new RecordFilter(query, codec);
+    this.filter =
+        new RecordFilter(
+            query,
+            timeMs != null && query.offset() == null && query.isBackward()
+                ? timeMs
+                : Long.MAX_VALUE,
+            codec);
     this.batches = new BatchReader(readsCommitted());
     Topology.Topic whole = user.topic(name);
     List<Topology.Partition> chosen =
@@ -230,14 +244,9 @@ public final class RecordScan {
 
   private SortedMap<Integer, Long> firstPositions(SortedMap<TopicPartition, Long> ends) {
     int inclusive = query.isBackward() ? 1 : 0;
-    String time = query.time();
+    Long time = timeMs;
     Map<TopicPartition, Long> byTime =
-        time == null
-            ? Map.of()
-            : Lookups.offsets(
-                user.admin(),
-                topic,
-                Times.toSearchFor("time: ", time, System.currentTimeMillis()) + inclusive);
+        time == null ? Map.of() : Lookups.offsets(user.admin(), topic, time + inclusive);
     SortedMap<Integer, Long> positions = new TreeMap<>();
     ends.forEach(
         (partition, end) -> {
@@ -247,6 +256,10 @@ public final class RecordScan {
           } else if (time != null) {
             long offset = byTime.getOrDefault(partition, -1L);
             position = offset < 0 ? end : offset;
+            if (query.isBackward()) {
+              position =
+                  new PartitionReader(user, partition, batches).afterLast(time, position, end);
+            }
           }
           positions.put(partition.partition(), position);
         });

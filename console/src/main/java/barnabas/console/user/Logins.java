@@ -118,7 +118,9 @@ public final class Logins {
           401,
           header == null
               ? "Log in as a user of the broker."
-              : "The name or the password is wrong.");
+              : header.regionMatches(true, 0, "Bearer ", 0, 7)
+                  ? "The token has expired, or is not valid for this cluster."
+                  : "The name or the password is wrong.");
     }
   }
 }

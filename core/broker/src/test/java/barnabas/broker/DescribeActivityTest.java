@@ -141,6 +141,7 @@ class DescribeActivityTest {
         .singleElement()
         .matches(row -> row.topics().equals(List.of("open")) && row.lagRecords() == 3);
     assertThat(topic.sample()).isNull();
+    assertThat(group.groups()).singleElement().matches(GroupRow::incomplete);
     assertThat(topic.lags()).extracting(LagRow::group).containsExactly("known");
     assertThat(group.lags()).extracting(LagRow::topic).containsExactly("open");
     assertThat(group.history()).as("would include the secret topic").isEmpty();
@@ -150,9 +151,14 @@ class DescribeActivityTest {
         .containsExactly(ErrorCode.GROUP_AUTHORIZATION_FAILED);
     assertThat(topic.lags()).extracting(LagRow::reason).containsExactly("");
     guarded.grant("READ TOPIC open", "DESCRIBE_CONFIGS TOPIC open", "DESCRIBE GROUP known");
-    assertThat(describe(ActivityScope.TOPIC, "open").sample()).isNotNull();
+    assertThat(describe(ActivityScope.TOPIC, "open").sample().producers()).isEmpty();
     assertThat(describe(ActivityScope.TOPIC, "open").lags().getFirst().reason())
         .startsWith("retention.ms=");
+    guarded.grant("READ TOPIC open", "DESCRIBE CLUSTER");
+    assertThat(describe(ActivityScope.TOPIC, "open").sample().producers()).hasSize(1);
+    assertThat(describe(ActivityScope.GROUPS, "").groups())
+        .hasSize(2)
+        .allMatch(row -> row.incomplete() && row.members() == -1);
   }
 
   @Test

@@ -19,11 +19,21 @@ import java.util.TreeSet;
 public final class ActivityAdmin {
   private static final long ANSWER_MS_MAX = 2_000;
 
+  /// With these, a broker has said all that it has for this user.
+  private static final List<ErrorCode> ANSWERS =
+      List.of(
+          ErrorCode.NONE,
+          ErrorCode.UNSUPPORTED_VERSION,
+          ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          ErrorCode.GROUP_AUTHORIZATION_FAILED);
+
   private final Admin admin;
   private final DescribeActivityRequest first;
-  private final Reply<SortedMap<Integer, List<DescribeActivityResponse>>> outcome;
+  private final Reply<Answers> outcome;
   private final SortedMap<Integer, List<DescribeActivityResponse>> answers = new TreeMap<>();
   private final Set<Integer> awaited;
+  private final Set<Integer> silent;
   private Loop.Timer deadline = Loop.Timer.NONE;
   private boolean finished;
 
@@ -31,20 +41,20 @@ public final class ActivityAdmin {
       Admin admin,
       Collection<Integer> brokerIds,
       DescribeActivityRequest first,
-      Reply<SortedMap<Integer, List<DescribeActivityResponse>>> outcome) {
+      Reply<Answers> outcome) {
     this.admin = admin;
     this.awaited = new TreeSet<>(brokerIds);
+    this.silent = new TreeSet<>(brokerIds);
     this.first = first;
     this.outcome = outcome;
   }
 
   /// @param request for the first page; only that page has a history
-  /// @param outcome all pages of each broker that has answered in time
   public static void describe(
       Admin admin,
       Collection<Integer> brokerIds,
       DescribeActivityRequest request,
-      Reply<SortedMap<Integer, List<DescribeActivityResponse>>> outcome) {
+      Reply<Answers> outcome) {
     new ActivityAdmin(admin, brokerIds, request, outcome).begin();
   }
 
@@ -74,7 +84,10 @@ public final class ActivityAdmin {
             : Call.of(request, DescribeActivityResponse.class, ANSWER_MS_MAX);
     admin
         .cluster()
-        .send(id, call, Reply.of(page -> received(id, request, pages, page), (_, _) -> ended(id)));
+        .send(
+            id,
+            call,
+            Reply.of(page -> received(id, request, pages, page), (error, _) -> ended(id, error)));
   }
 
   private void received(
@@ -83,7 +96,7 @@ public final class ActivityAdmin {
       List<DescribeActivityResponse> pages,
       DescribeActivityResponse page) {
     if (finished || page.errorCode() != ErrorCode.NONE.code()) {
-      ended(id);
+      ended(id, ErrorCode.of(page.errorCode()));
       return;
     }
     pages.add(page);
@@ -91,7 +104,7 @@ public final class ActivityAdmin {
       ask(id, next(request.withHistoryMs(0), page), pages);
     } else {
       answers.put(id, pages);
-      ended(id);
+      ended(id, ErrorCode.NONE);
     }
   }
 
@@ -107,7 +120,10 @@ public final class ActivityAdmin {
         request.skip() + Math.max(page.partitions().size(), page.lags().size()));
   }
 
-  private void ended(int id) {
+  private void ended(int id, ErrorCode error) {
+    if (ANSWERS.contains(error)) {
+      silent.remove(id);
+    }
     awaited.remove(id);
     if (awaited.isEmpty()) {
       finish();
@@ -118,7 +134,22 @@ public final class ActivityAdmin {
     if (!finished) {
       finished = true;
       deadline.cancel();
-      outcome.answered(answers);
+      outcome.answered(new Answers(answers, List.copyOf(silent)));
+    }
+  }
+
+  /// The result of a query.
+  ///
+  /// @param pages all pages of each broker that has answered in time
+  /// @param silent the brokers that have neither answered nor refused
+  public record Answers(
+      SortedMap<Integer, List<DescribeActivityResponse>> pages, List<Integer> silent) {
+    public List<DescribeActivityResponse> firstPages() {
+      return pages.values().stream().map(List::getFirst).toList();
+    }
+
+    public List<DescribeActivityResponse> allPages() {
+      return pages.values().stream().flatMap(List::stream).toList();
     }
   }
 }

@@ -96,7 +96,7 @@ public final class LazyRegistry implements SchemaValidator {
       bound = bind(listener, earlierPort);
     } catch (IOException e) {
       reason = String.valueOf(e.getMessage());
-      LOG.warn("this node serves no schema registry: {}", reason);
+      LOG.warn("this node serves no schema registry and no console: {}", reason);
     }
   }
 

@@ -1,6 +1,5 @@
 package barnabas.tools.cluster;
 
-import barnabas.host.config.LauncherName;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.facts.Activity;
@@ -16,13 +15,11 @@ import barnabas.tools.output.ToolFailure;
 import barnabas.tools.reassignment.MoveThrottle;
 import barnabas.wire.DescribeQuorumResponse.ReplicaState;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,25 +61,16 @@ public final class StatusCommand implements Callable<Integer> {
       }
       List<String> ofPeers = PeerAdvice.on(admin, cluster);
       DiskSnapshot disks = DiskSnapshot.remeasured(admin, cluster);
-      var advice = new ArrayList<>(ofPeers);
-      advice.addAll(disks.advice());
-      ClusterAdvice.on(cluster).stream().map(LauncherName::in).forEach(advice::add);
-      Activity.ClusterActivity activity = activity(admin, cluster);
-      activity.advice().stream().map(LauncherName::in).forEach(advice::add);
-      List<String> hints =
-          Stream.concat(
-                  activity.hints().stream(),
-                  LayoutAdvice.on(cluster, disks, MoveThrottle.throttledTopics(admin, cluster))
-                      .stream())
-              .map(LauncherName::in)
-              .toList();
+      List<String> layout =
+          LayoutAdvice.on(cluster, disks, MoveThrottle.throttledTopics(admin, cluster));
+      var health = ClusterHealth.of(cluster, disks, activity(admin, cluster), ofPeers, layout);
       if (json) {
-        printJson(cluster, disks, advice, hints);
+        printJson(cluster, disks, health.advice(), health.hints());
       } else {
-        print(cluster, advice);
-        hints.forEach(terminal::println);
+        print(cluster, health.advice());
+        health.hints().forEach(terminal::println);
       }
-      return cluster.isAvailable() && ofPeers.isEmpty() ? 0 : ToolFailure.REFUSED;
+      return health.available() ? 0 : ToolFailure.REFUSED;
     }
   }
 

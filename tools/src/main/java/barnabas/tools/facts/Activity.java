@@ -1,6 +1,7 @@
 package barnabas.tools.facts;
 
 import barnabas.client.ActivityAdmin;
+import barnabas.client.ActivityAdmin.Answers;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.wire.ActivityScope;
 import barnabas.wire.DescribeActivityRequest;
@@ -32,22 +33,26 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
   public ClusterActivity cluster(long sinceMs) {
     DescribeActivityRequest request = request(ActivityScope.NODE, "", sinceMs);
     long nowMs = request.nowMs();
-    SortedMap<Integer, List<DescribeActivityResponse>> answers = ask(request);
+    Answers answers = ask(request);
     List<NodeActivity> nodes = new ArrayList<>();
     List<String> advice = new ArrayList<>();
-    answers.forEach(
-        (id, pages) -> {
-          NodeRow node = pages.getFirst().node();
-          if (node != null) {
-            nodes.add(node(id, node, nowMs));
-            advice.addAll(ActivityAdvice.onDisks(id, node));
-          }
-        });
-    List<DescribeActivityResponse> pages = firstPages(answers);
+    answers
+        .pages()
+        .forEach(
+            (id, pages) -> {
+              NodeRow node = pages.getFirst().node();
+              if (node != null) {
+                nodes.add(node(id, node, nowMs));
+                advice.addAll(ActivityAdvice.onDisks(id, node));
+              }
+            });
+    List<DescribeActivityResponse> pages = answers.firstPages();
     advice.addAll(
         ActivityAdvice.onGroups(
             pages.stream().flatMap(page -> page.groups().stream()).toList(), nowMs));
-    List<String> hints = new Activity(admin, answers.keySet()).hotPartitions(pages);
+    List<String> hints = new ArrayList<>();
+    answers.silent().forEach(id -> hints.add(ActivityAdvice.onSilentBroker(id)));
+    hints.addAll(new Activity(admin, answers.pages().keySet()).hotPartitions(pages));
     List<ClusterSample> history =
         ActivityHistory.sum(pages, nowMs).stream()
             .map(
@@ -63,28 +68,28 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
     return new ClusterActivity(nodes, history, advice, hints);
   }
 
-  /// All topics by name. One that was just created may be missing.
-  public Map<String, TopicSummary> topics() {
+  public TopicList topics() {
+    Answers answers = ask(request(ActivityScope.TOPICS, "", Long.MAX_VALUE));
     Map<String, TopicSummary> topics = new HashMap<>();
-    TopicTotals.byName(allPages(ask(request(ActivityScope.TOPICS, "", Long.MAX_VALUE))))
+    TopicTotals.byName(answers.allPages())
         .forEach((name, totals) -> topics.put(name, totals.summary()));
-    return topics;
+    return new TopicList(topics, answers.silent());
   }
 
-  /// All groups, sorted by id.
-  public List<GroupSummary> groups() {
+  public GroupList groups() {
+    Answers answers = ask(request(ActivityScope.GROUPS, "", Long.MAX_VALUE));
     SortedMap<String, GroupSummary> groups = new TreeMap<>();
-    for (var page : allPages(ask(request(ActivityScope.GROUPS, "", Long.MAX_VALUE)))) {
+    for (var page : answers.allPages()) {
       page.groups().forEach(row -> groups.put(row.id(), summary(row)));
     }
-    return List.copyOf(groups.values());
+    return new GroupList(List.copyOf(groups.values()), answers.silent());
   }
 
   public TopicActivity topic(String name, long sinceMs) {
     DescribeActivityRequest request = request(ActivityScope.TOPIC, name, sinceMs);
-    SortedMap<Integer, List<DescribeActivityResponse>> answers = ask(request);
+    Answers answers = ask(request);
     SortedMap<Integer, PartitionActivity> partitions = new TreeMap<>();
-    for (DescribeActivityResponse page : allPages(answers)) {
+    for (DescribeActivityResponse page : answers.allPages()) {
       for (PartitionRow row : page.partitions()) {
         partitions.put(
             row.partition(),
@@ -92,28 +97,33 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
                 row.partition(), row.sizeBytes(), row.bytesIn(), row.recordsIn()));
       }
     }
-    HotPartition hot = HotPartition.find(name, firstPages(answers));
+    HotPartition hot = HotPartition.find(name, answers.firstPages());
     return new TopicActivity(
         List.copyOf(partitions.values()),
-        ActivityHistory.sum(firstPages(answers), request.nowMs()).stream()
+        ActivityHistory.sum(answers.firstPages(), request.nowMs()).stream()
             .map(at -> new TopicSample(at.atMs(), at.value(0), at.value(1), at.value(2)))
             .toList(),
-        lags(allPages(answers)),
-        hot == null ? null : hot.skew());
+        lags(answers.allPages()),
+        hot == null ? null : hot.skew(),
+        answers.silent());
   }
 
   /// The history is empty unless the user may describe all of the group's topics.
   public GroupActivity group(String id, long sinceMs) {
     DescribeActivityRequest request = request(ActivityScope.GROUP, id, sinceMs);
-    SortedMap<Integer, List<DescribeActivityResponse>> answers = ask(request);
+    Answers answers = ask(request);
     // Two brokers answer for a moment when the group's coordinator changes.
     List<DescribeActivityResponse> one =
-        firstPages(answers).stream().filter(page -> !page.history().isEmpty()).limit(1).toList();
+        answers.firstPages().stream().filter(page -> !page.history().isEmpty()).limit(1).toList();
     return new GroupActivity(
-        lags(allPages(answers)),
+        lags(answers.allPages()),
         ActivityHistory.sum(one, request.nowMs()).stream()
             .map(at -> new GroupSample(at.atMs(), at.value(0), at.value(1)))
-            .toList());
+            .toList(),
+        answers.firstPages().stream()
+            .flatMap(page -> page.groups().stream())
+            .anyMatch(GroupRow::incomplete),
+        answers.silent());
   }
 
   /// Advice about the busiest of the topics with a hot partition.
@@ -131,7 +141,8 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
             name ->
                 Stream.ofNullable(
                     HotPartition.find(
-                        name, firstPages(ask(request(ActivityScope.TOPIC, name, Long.MAX_VALUE))))))
+                        name,
+                        ask(request(ActivityScope.TOPIC, name, Long.MAX_VALUE)).firstPages())))
         .map(HotPartition::summary)
         .toList();
   }
@@ -142,18 +153,8 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
     return new DescribeActivityRequest(scope.code(), name, null, 0, nowMs, historyMs);
   }
 
-  private SortedMap<Integer, List<DescribeActivityResponse>> ask(DescribeActivityRequest request) {
+  private Answers ask(DescribeActivityRequest request) {
     return admin.probe((one, reply) -> ActivityAdmin.describe(one, brokerIds, request, reply));
-  }
-
-  private static List<DescribeActivityResponse> firstPages(
-      Map<Integer, List<DescribeActivityResponse>> answers) {
-    return answers.values().stream().map(List::getFirst).toList();
-  }
-
-  private static List<DescribeActivityResponse> allPages(
-      Map<Integer, List<DescribeActivityResponse>> answers) {
-    return answers.values().stream().flatMap(List::stream).toList();
   }
 
   private static NodeActivity node(int id, NodeRow node, long nowMs) {
@@ -175,13 +176,14 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
     return new GroupSummary(
         row.id(),
         row.state(),
-        row.members(),
+        row.members() < 0 ? null : row.members(),
         row.topics(),
         row.lagRecords(),
         row.lagSeconds(),
         row.deletedAtMs() < 0 ? null : row.deletedAtMs(),
         row.endangered(),
-        row.lostRecords());
+        row.lostRecords(),
+        row.incomplete());
   }
 
   /// Sorted, and each once.
@@ -214,7 +216,7 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
   ///
   /// @param history of the whole cluster, oldest first
   /// @param advice about disks that will soon be full, and groups that lose records
-  /// @param hints about hot partitions, which are no fault of the cluster
+  /// @param hints about hot partitions, and brokers that did not answer in time
   public record ClusterActivity(
       List<NodeActivity> nodes,
       List<ClusterSample> history,
@@ -240,6 +242,16 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
       @Nullable Double produceP50Ms,
       @Nullable Double produceP99Ms) {}
 
+  /// All topics. One that was just created may be missing.
+  ///
+  /// @param silentBrokers those that did not answer in time, whose partitions are not counted
+  public record TopicList(Map<String, TopicSummary> byName, List<Integer> silentBrokers) {}
+
+  /// All groups, sorted by id.
+  ///
+  /// @param silentBrokers those that did not answer in time, whose groups are missing
+  public record GroupList(List<GroupSummary> groups, List<Integer> silentBrokers) {}
+
   /// A topic's totals.
   ///
   /// @param sizeBytes of one replica of each partition
@@ -257,20 +269,23 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
 
   /// A group's totals.
   ///
+  /// @param members null without DESCRIBE on the group
   /// @param lagSeconds the age of its oldest unread record
   /// @param deletedAtMs when retention first deletes an unread record; null if it is not expected
   /// @param endangered whether that is soon
   /// @param lostRecords those that retention has deleted unread
+  /// @param incomplete whether the lag lacks partitions that could not be measured or are hidden
   public record GroupSummary(
       String id,
       String state,
-      int members,
+      @Nullable Integer members,
       List<String> topics,
       long lagRecords,
       double lagSeconds,
       @Nullable Long deletedAtMs,
       boolean endangered,
-      long lostRecords) {}
+      long lostRecords,
+      boolean incomplete) {}
 
   /// One topic's activity.
   ///
@@ -279,7 +294,8 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
       List<PartitionActivity> partitions,
       List<TopicSample> history,
       List<PartitionLag> lags,
-      @Nullable Skew skew) {}
+      @Nullable Skew skew,
+      List<Integer> silentBrokers) {}
 
   /// A partition at its leader.
   public record PartitionActivity(
@@ -307,7 +323,13 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
   public record HeavyProducer(String clientId, String principal, String host, double share) {}
 
   /// One group's activity.
-  public record GroupActivity(List<PartitionLag> lags, List<GroupSample> history) {}
+  ///
+  /// @param incomplete as in [GroupSummary]
+  public record GroupActivity(
+      List<PartitionLag> lags,
+      List<GroupSample> history,
+      boolean incomplete,
+      List<Integer> silentBrokers) {}
 
   /// A group's lag in one partition. The last fields are as in [GroupSummary].
   ///

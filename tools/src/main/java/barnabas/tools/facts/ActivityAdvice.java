@@ -44,6 +44,11 @@ final class ActivityAdvice {
     return lines;
   }
 
+  static String onSilentBroker(int nodeId) {
+    return "Node %d did not report its activity in time, so its disks and groups were not checked."
+        .formatted(nodeId);
+  }
+
   private static String onDisk(int nodeId, DiskRow disk) {
     return ("Node %d: the log directory %s will be full in about %s if it keeps growing (%s usable)."
             + " Lower a topic's retention, or add space; './barnabas cluster disks' shows the sizes.")

@@ -83,7 +83,7 @@ record HotPartition(TopicRow topic, @Nullable ProduceSample sample) {
 
   private String remedy() {
     if (sample == null) {
-      return "Its heaviest keys and producers are shown to users with READ on the topic.";
+      return "Its heaviest keys are shown to users with READ on the topic.";
     }
     if (!sample.conclusive()) {
       return "Too few of its records have been sampled to name keys. Look again in a minute.";
@@ -111,15 +111,9 @@ record HotPartition(TopicRow topic, @Nullable ProduceSample sample) {
     if (entity.isEmpty() || !producer.clientId().isEmpty()) {
       entity += " --client " + word(producer.clientId(), "CLIENT");
     }
-    long kibibytes = Math.max(1, Math.round(topic.busiestBytesIn() * producer.share() / 2 / 1_024));
     return ("The client \"%s\" at %s sends %s of it. If it harms others, a quota slows it down, in all"
-            + " its topics on each broker: './barnabas quotas set%s producer_byte_rate=%d'.")
-        .formatted(
-            producer.clientId(),
-            producer.host(),
-            percent(producer.share()),
-            entity,
-            kibibytes << 10);
+            + " its topics on each broker: './barnabas quotas set%s producer_byte_rate=N'. Choose N above its usual total rate.")
+        .formatted(producer.clientId(), producer.host(), percent(producer.share()), entity);
   }
 
   private static String word(String name, String placeholder) {

@@ -12,8 +12,9 @@ record TopicTotals(TopicRow row) {
   /// A hot partition gets at least this many times the average of the others.
   private static final int HOT_FACTOR = 3;
 
-  /// It also exceeds that average by this rate, so that a few batches make no partition hot.
-  private static final int HOT_EXCESS_BYTES_PER_SECOND = 10 << 10;
+  /// It also exceeds that average by this rate, so that a producer without keys, which stays on a
+  /// partition for some batches, makes none hot.
+  private static final int HOT_EXCESS_BYTES_PER_SECOND = 32 << 10;
 
   static Map<String, TopicTotals> byName(Collection<DescribeActivityResponse> pages) {
     Map<String, TopicTotals> topics = new HashMap<>();

@@ -60,6 +60,11 @@ public final class Times {
   ///
   /// @param what the prefix of the error message, such as the option's name
   public static long milliseconds(String what, String text, long nowMs) {
+    return milliseconds(what, text, nowMs, ZoneOffset.UTC);
+  }
+
+  /// @param zone for a time that names none
+  public static long milliseconds(String what, String text, long nowMs, ZoneId zone) {
     String plain = text.strip().toLowerCase(Locale.ROOT);
     if (AGO.matcher(plain).matches()) {
       return nowMs - spanMs(what, plain);
@@ -68,11 +73,11 @@ public final class Times {
       Matcher digits = DATE_IN_DIGITS.matcher(plain);
       if (digits.matches()) {
         String time = digits.group(4) == null ? "" : "t$4:$5:$6$7";
-        return date(digits.replaceFirst("$1-$2-$3" + time)).toEpochMilli();
+        return date(digits.replaceFirst("$1-$2-$3" + time), zone).toEpochMilli();
       }
       return NUMBER.matcher(plain).matches()
           ? sinceEpoch(new BigDecimal(plain))
-          : date(plain).toEpochMilli();
+          : date(plain, zone).toEpochMilli();
     } catch (DateTimeException | ArithmeticException e) {
       String advice =
           YEAR_LAST.matcher(plain).matches()
@@ -121,7 +126,7 @@ public final class Times {
     return number.movePointRight(shift).setScale(0, RoundingMode.FLOOR).longValueExact();
   }
 
-  private static Instant date(String text) {
+  private static Instant date(String text, ZoneId zone) {
     Matcher date = DATE.matcher(text);
     if (!date.matches()) {
       // As e-mail and HTTP write it: Wed, 10 Jan 2001 18:20:00 GMT.
@@ -136,7 +141,10 @@ public final class Times {
             number(date.group(6)),
             number(date.group(7)),
             number((fraction + "000000000").substring(0, 9)))
-        .atZone(zone(date.group(9), date.group(10)))
+        .atZone(
+            date.group(9) == null && date.group(10) == null
+                ? zone
+                : zone(date.group(9), date.group(10)))
         .toInstant();
   }
 

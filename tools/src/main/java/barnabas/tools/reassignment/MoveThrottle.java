@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sets and removes the replication throttle for reassignments (KIP-73). Owned by one command.
@@ -68,6 +69,13 @@ public final class MoveThrottle {
     return new MoveThrottle(admin, cluster, null).topics();
   }
 
+  /// Whether a topic's configs name throttled replicas.
+  public static boolean namesReplicas(Map<String, String> configs) {
+    return Stream.of(LEADERS, FOLLOWERS)
+        .map(key -> configs.getOrDefault(key, "").strip())
+        .anyMatch(list -> !list.isEmpty() && !list.equals(ALL));
+  }
+
   boolean isWanted() {
     return rate != null;
   }
@@ -105,9 +113,7 @@ public final class MoveThrottle {
   }
 
   private List<String> topics() {
-    return lists.keySet().stream()
-        .filter(topic -> !listsOf(topic).values().stream().allMatch(ALL::equals))
-        .toList();
+    return lists.keySet().stream().filter(topic -> namesReplicas(listsOf(topic))).toList();
   }
 
   private Map<String, String> listsOf(String topic) {

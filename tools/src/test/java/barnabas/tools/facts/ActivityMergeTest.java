@@ -61,7 +61,7 @@ class ActivityMergeTest {
   @Test
   void theQuotaCommandContainsNoShellSyntaxFromAClient() {
     assertThat(skew(key("a", 1), "app-1").advice().getLast())
-        .contains("'./barnabas quotas set --user alice --client app-1 producer_byte_rate=102400'");
+        .contains("'./barnabas quotas set --user alice --client app-1 producer_byte_rate=N'");
     assertThat(skew(key("a", 1), "a; b").advice().getLast()).contains("--client CLIENT ");
   }
 

@@ -69,9 +69,12 @@ class HotPartitionsTest {
 
       assertThat(activity.cluster(0).nodes()).hasSize(1);
       assertThat(activity.cluster(0).history()).isNotEmpty();
-      assertThat(activity.topics().get("views").skewed()).isTrue();
-      assertThat(activity.topics().get("calm").lagRecords()).isEqualTo(2);
-      assertThat(activity.groups()).singleElement().matches(group -> group.lagRecords() == 2);
+      assertThat(activity.topics().byName().get("views").skewed()).isTrue();
+      assertThat(activity.topics().byName().get("calm").lagRecords()).isEqualTo(2);
+      assertThat(activity.groups().silentBrokers()).containsExactly(7);
+      assertThat(activity.groups().groups())
+          .singleElement()
+          .matches(group -> group.lagRecords() == 2);
       assertThat(activity.group("readers", 0).history().getLast().lagRecords()).isPositive();
       assertThat(activity.topic("calm", 0).partitions()).hasSize(4);
     }

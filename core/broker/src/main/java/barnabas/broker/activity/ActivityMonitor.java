@@ -236,9 +236,7 @@ public final class ActivityMonitor {
       writtenBytes = written;
       List<DiskUsage.Reading> spaces = new ArrayList<>();
       for (Disk disk : disks) {
-        // A measurement would wake a thread of the directory.
-        Disk.Space space = idle ? null : disk.space();
-        spaces.add(new DiskUsage.Reading(disk.path(), shard.isOffline(disk.path()), space));
+        spaces.add(new DiskUsage.Reading(disk.path(), shard.isOffline(disk.path()), disk.space()));
       }
       NodeReading node =
           new NodeReading(

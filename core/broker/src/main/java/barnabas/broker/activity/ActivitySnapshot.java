@@ -72,13 +72,14 @@ public final class ActivitySnapshot {
     this.produceLatency = latency;
     addDisks(before, reading);
     addTopics(before, reading);
-    NavigableMap<String, GroupLag> polled = GroupLag.allOf(reading.lag());
+    NavigableMap<String, GroupLag> polled = GroupLag.allOf(reading.lag(), reading.image());
     this.groups = complete ? polled : new TreeMap<>();
     addLags(reading);
     this.nodeHistory = before.nodeHistory.with(atMs, nodeRates(before));
     this.topicHistories = topicHistories(before, reading);
     Map<String, float[]> lags = new LinkedHashMap<>();
-    polled.forEach((id, group) -> lags.put(id, group.latest()));
+    polled.forEach(
+        (id, group) -> lags.put(id, group.latest(before.groupHistories.series().get(id))));
     this.groupHistories =
         before.groupHistories.with(
             atMs,

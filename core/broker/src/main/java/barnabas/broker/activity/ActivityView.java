@@ -86,12 +86,16 @@ public record ActivityView(
     List<GroupRow> rows =
         groupPage(
             remaining(snapshot.groups).stream()
-                .filter(each -> seesGroup(each.group().groupId()))
-                .map(each -> each.row(this::seesTopic)));
+                .filter(each -> listsGroup(each.group().groupId()))
+                .map(
+                    each ->
+                        seesGroup(each.group().groupId())
+                            ? each.row(this::seesTopic)
+                            : each.listedRow()));
     boolean more =
         !rows.isEmpty()
             && snapshot.groups.tailMap(rows.getLast().id(), false).keySet().stream()
-                .anyMatch(this::seesGroup);
+                .anyMatch(this::listsGroup);
     return EMPTY.withGroups(rows).withMore(more);
   }
 
@@ -129,7 +133,10 @@ public record ActivityView(
         lagPage(group.lags().stream().filter(lag -> seesTopic(lag.place().topic())));
     boolean seesAll = group.topics().stream().allMatch(this::seesTopic);
     return withHistory(
-        EMPTY.withLags(lags).withMore(lags.size() == PAGE_ROWS),
+        EMPTY
+            .withGroups(List.of(group.row(this::seesTopic)))
+            .withLags(lags)
+            .withMore(lags.size() == PAGE_ROWS),
         seesAll ? snapshot.groupHistories.series().get(request.name()) : null);
   }
 
@@ -182,7 +189,9 @@ public record ActivityView(
                         each.item().host(),
                         each.weight()))
             .toList();
-    return new ProduceSample(conclusive ? keys : List.of(), conclusive, producers);
+    boolean seesClients = may.test(Operation.DESCRIBE, Resource.CLUSTER);
+    return new ProduceSample(
+        conclusive ? keys : List.of(), conclusive, seesClients ? producers : List.of());
   }
 
   /// The heaviest items over all loops, each with its share.
@@ -237,6 +246,10 @@ public record ActivityView(
 
   private boolean seesTopic(String name) {
     return may.test(Operation.DESCRIBE, Resource.topic(name));
+  }
+
+  private boolean listsGroup(String id) {
+    return may.test(Operation.DESCRIBE, Resource.CLUSTER) || seesGroup(id);
   }
 
   private boolean seesGroup(String id) {

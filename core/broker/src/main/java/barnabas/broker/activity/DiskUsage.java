@@ -2,38 +2,33 @@ package barnabas.broker.activity;
 
 import barnabas.wire.DescribeActivityResponse.DiskRow;
 import barnabas.world.Disk;
-import org.jspecify.annotations.Nullable;
 
 /// A log directory's free space and its growth, as of one sample. Immutable.
 ///
-/// @param measurements the number of consecutive samples that have measured it
+/// @param observedFromMs when the observation of its growth begins
 /// @param growth the used bytes per second
-record DiskUsage(String path, Disk.Space space, boolean offline, int measurements, Series growth) {
+record DiskUsage(
+    String path, Disk.Space space, boolean offline, long observedFromMs, Series growth) {
   private static final long OBSERVED_MS_MIN = 60_000;
   private static final long SHORT_TERM_MS = 600_000;
   private static final long LONG_TERM_MS = 3_600_000;
   private static final long FULL_IN_MS_MAX = 365 * Series.DAY_MS;
 
-  /// A disk answers with its previous measurement, so the first answer after a pause may be old.
-  private static final int MEASUREMENTS_MIN = 2;
+  /// A starting node allocates files, which says nothing about later growth.
+  private static final long START_MS = 60_000;
 
   static DiskUsage unknown(String path, long atMs) {
-    return new DiskUsage(path, new Disk.Space(0, 0), false, 0, Series.startingAt(atMs, 1));
+    return new DiskUsage(
+        path, new Disk.Space(0, 0), false, atMs + START_MS, Series.startingAt(atMs, 1));
   }
 
   DiskUsage next(Reading reading, long atMs, long elapsedMs) {
     Disk.Space now = reading.space;
-    if (now == null) {
-      return new DiskUsage(path, space, reading.offline, 0, growth.with(atMs, 0));
-    }
-    boolean comparable = measurements >= MEASUREMENTS_MIN && now.totalBytes() == space.totalBytes();
-    double rate = comparable ? (space.freeBytes() - now.freeBytes()) * 1_000.0 / elapsedMs : 0;
-    return new DiskUsage(
-        path,
-        now,
-        reading.offline,
-        Math.min(measurements + 1, MEASUREMENTS_MIN),
-        growth.with(atMs, (float) rate));
+    boolean comparable =
+        atMs - elapsedMs >= observedFromMs && now.totalBytes() == space.totalBytes();
+    float rate = (space.freeBytes() - now.freeBytes()) * 1_000f / elapsedMs;
+    Series next = comparable ? growth.with(atMs, rate) : Series.startingAt(atMs, 1);
+    return new DiskUsage(path, now, reading.offline, observedFromMs, next);
   }
 
   DiskRow row() {
@@ -52,6 +47,5 @@ record DiskUsage(String path, Disk.Space space, boolean offline, int measurement
     return leftMs <= FULL_IN_MS_MAX ? (long) leftMs : -1;
   }
 
-  /// @param space null if it was not measured
-  record Reading(String path, boolean offline, Disk.@Nullable Space space) {}
+  record Reading(String path, boolean offline, Disk.Space space) {}
 }

@@ -1,6 +1,7 @@
 package barnabas.broker.activity;
 
 import barnabas.broker.activity.ShardReading.PartitionCounters;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.Topic;
 import barnabas.wire.DescribeActivityResponse.PartitionRow;
 import barnabas.wire.DescribeActivityResponse.TopicRow;
@@ -15,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 record TopicTraffic(Topic topic, List<PartitionTraffic> partitions, Rate bytesOut) {
   /// The number of values in [#latest].
   static final int WIDTH = 3;
-
-  private static final String SERVICE_PREFIX = "_barnabas_";
 
   static TopicTraffic none(Topic topic) {
     return new TopicTraffic(topic, List.of(), Rate.ZERO);
@@ -99,7 +98,7 @@ record TopicTraffic(Topic topic, List<PartitionTraffic> partitions, Rate bytesOu
         busiest = each;
       }
     }
-    return topic.internal() || topic.name().startsWith(SERVICE_PREFIX) ? null : busiest;
+    return topic.internal() || InternalTopic.isOfService(topic.name()) ? null : busiest;
   }
 
   /// @param records the retained offsets

@@ -148,7 +148,7 @@ final class LagPoll {
         nextPosition = 0;
       } else {
         Position position = group.positions().get(nextPosition++);
-        Topic topic = topic(position);
+        Topic topic = LagReport.topicOf(position, asking.image());
         if (topic != null && asked++ < LAGS_MAX) {
           Lag.Place place =
               new Lag.Place(group.groupId(), topic.name(), topic.id(), position.partition());
@@ -176,16 +176,6 @@ final class LagPoll {
                 last.appendedBytes());
     subjects.add(new Subject(place, committed));
     return new Question(subjects.size() - 1, place.topicId(), place.partition(), committed, known);
-  }
-
-  private @Nullable Topic topic(Position position) {
-    Topic topic = asking.image().topic(position.topic());
-    boolean meant =
-        topic != null
-            && (position.topicId().isZero() || position.topicId().equals(topic.id()))
-            && position.partition() >= 0
-            && position.partition() < topic.partitions().size();
-    return meant ? topic : null;
   }
 
   private void note(Finding found) {

@@ -1,8 +1,11 @@
 package barnabas.broker.measure;
 
 import barnabas.coordinator.GroupSnapshot;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Topic;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A snapshot of the lag of consumer groups. Immutable.
 ///
@@ -22,6 +25,17 @@ public record LagReport(
     long lostRecords) {
 
   static final LagReport NONE = new LagReport(List.of(), Map.of(), 0, 0, 0, 0);
+
+  /// Null if the position's partition no longer exists.
+  public static @Nullable Topic topicOf(GroupSnapshot.Position position, ClusterImage image) {
+    Topic topic = image.topic(position.topic());
+    boolean exists =
+        topic != null
+            && (position.topicId().isZero() || position.topicId().equals(topic.id()))
+            && position.partition() >= 0
+            && position.partition() < topic.partitions().size();
+    return exists ? topic : null;
+  }
 
   LagReport withLost(long records) {
     return new LagReport(groups, lags, leftOut, nowMs, nanos, records);

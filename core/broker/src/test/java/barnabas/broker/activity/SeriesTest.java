@@ -94,6 +94,17 @@ class SeriesTest {
     assertThat(usage.row().fullInMs()).isEqualTo(-1);
   }
 
+  @Test
+  void filesAllocatedAtAStartAreNoGrowth() {
+    DiskUsage usage = DiskUsage.unknown("data", 0);
+
+    for (long atMs = 2_000; atMs < 200_000; atMs += 2_000) {
+      usage = usage.next(reading(atMs < 10_000 ? 10_000_000_000L : 9_000_000_000L), atMs, 2_000);
+    }
+
+    assertThat(usage.row().fullInMs()).isEqualTo(-1);
+  }
+
   private static DiskUsage.Reading reading(long freeBytes) {
     return new DiskUsage.Reading("data", false, new Disk.Space(freeBytes, 20_000_000_000L));
   }

@@ -69,6 +69,11 @@ public enum InternalTopic {
     this.protection = protection;
   }
 
+  /// Whether a topic or group is one of those in which SQL and Connect keep their state.
+  public static boolean isOfService(String name) {
+    return name.startsWith("_barnabas_") || name.startsWith("barnabas-connect-");
+  }
+
   /// The row of a topic; null if it is an ordinary topic.
   public static @Nullable InternalTopic named(String topic) {
     for (InternalTopic each : ALL) {

@@ -43,8 +43,7 @@ final class PendingProduce implements AppendListener {
   private final @Nullable Verifier verifier;
   private final @Nullable AppendAnswer[] answers;
   private @Nullable List<Remote> remotes;
-  private ProduceSampler.@Nullable Pick picked;
-  private int pickedSlot;
+  private @Nullable Picked picked;
   private int open;
   private boolean going;
 
@@ -69,8 +68,7 @@ final class PendingProduce implements AppendListener {
   void append(int slot, Topic topic, int index, ByteBuffer records) {
     ProduceSampler.Pick pick = sampler.offer(topic, index, records);
     if (pick != null) {
-      picked = pick;
-      pickedSlot = slot;
+      picked = new Picked(pick, slot, picked);
     }
     Shard owner = shard.owner(topic.id(), index);
     context.session().usesPartitionOn(owner.number());
@@ -175,11 +173,12 @@ final class PendingProduce implements AppendListener {
     context.answer(misdirected ? new LeaderHints(shard, context).addTo(response) : response);
   }
 
-  /// Samples the picked batch if it was appended, while the request's buffer is still valid.
+  /// Samples the picked batches that were appended, while the request's buffer is still valid.
   private void sample() {
-    ProduceSampler.Pick pick = picked;
-    if (pick != null && answered(answers[pickedSlot]).error() == ErrorCode.NONE) {
-      sampler.sample(context, pick);
+    for (Picked each = picked; each != null; each = each.previous) {
+      if (answered(answers[each.slot]).error() == ErrorCode.NONE) {
+        sampler.sample(context, each.pick);
+      }
     }
   }
 
@@ -269,4 +268,6 @@ final class PendingProduce implements AppendListener {
       }
     }
   }
+
+  private record Picked(ProduceSampler.Pick pick, int slot, @Nullable Picked previous) {}
 }

@@ -1,0 +1,31 @@
+package barnabas.tools.cluster;
+
+import barnabas.host.config.LauncherName;
+import barnabas.tools.facts.Activity;
+import barnabas.tools.facts.ClusterSnapshot;
+import barnabas.tools.facts.DiskSnapshot;
+import java.util.List;
+
+/// The verdict on a cluster, for `cluster status` and the console.
+///
+/// @param advice faults and what to do, most severe first
+/// @param hints improvements, and what could not be checked
+public record ClusterHealth(boolean available, List<String> advice, List<String> hints) {
+  /// @param peerFaults from [PeerAdvice]
+  /// @param layoutHints from [LayoutAdvice]
+  public static ClusterHealth of(
+      ClusterSnapshot cluster,
+      DiskSnapshot disks,
+      Activity.ClusterActivity activity,
+      List<String> peerFaults,
+      List<String> layoutHints) {
+    return new ClusterHealth(
+        cluster.isAvailable() && peerFaults.isEmpty(),
+        lines(List.of(peerFaults, disks.advice(), ClusterAdvice.on(cluster), activity.advice())),
+        lines(List.of(activity.hints(), layoutHints)));
+  }
+
+  private static List<String> lines(List<List<String>> sections) {
+    return sections.stream().flatMap(List::stream).map(LauncherName::in).toList();
+  }
+}
