@@ -10,6 +10,7 @@ of a network loop takes more than 5 ms meanwhile. Needs python3-confluent-kafka.
 import json
 import os
 import re
+import signal
 import subprocess
 import sys
 import time
@@ -44,8 +45,8 @@ def scan(api, order):
             return scanned / 1e6 / (time.monotonic() - began)
 
 
-def producer_p99_ms(broker, seconds):
-    """Of one record each 2 ms, with acks=all."""
+def produce_times(broker, seconds):
+    """The seconds that each request takes, with one record each 2 ms and acks=all."""
     connection, taken = broker.connect(), []
     frame = produce([("small", [(0, batch(b"x" * 100, int(time.time() * 1000)))])])
     end = time.monotonic() + seconds
@@ -54,7 +55,7 @@ def producer_p99_ms(broker, seconds):
         taken.append(time.monotonic() - began)
         time.sleep(0.002)
     connection.close()
-    return 1000 * percentile(sorted(taken), 0.99)
+    return taken
 
 
 def search(broker, api, _):
@@ -71,11 +72,16 @@ def search(broker, api, _):
     scan(api, "OLDEST")
     rates = {order: scan(api, order) for order in ("NEWEST", "OLDEST")}
     say(f"a search reads {rates['NEWEST']:.0f} MB/s from the newest record, and {rates['OLDEST']:.0f} MB/s from the oldest")
-    producer_p99_ms(broker, 5)
-    alone = producer_p99_ms(broker, 8)
+    times = {signal.SIGSTOP: [], signal.SIGCONT: []}
     with subprocess.Popen([sys.executable, __file__, "--keep-searching", api]) as searching:
-        beside = producer_p99_ms(broker, 8)
+        produce_times(broker, 15)
+        # Both cases take turns, since a disk's latency drifts.
+        for turn in 10 * list(times):
+            searching.send_signal(turn)
+            produce_times(broker, 0.5)
+            times[turn] += produce_times(broker, 1.5)
         searching.kill()
+    alone, beside = (1000 * percentile(sorted(each), 0.99) for each in times.values())
     say(f"a producer's p99 is {alone:.2f} ms alone, and {beside:.2f} ms beside a search: ×{beside / alone:.1f}")
     return min(rates.values()) >= 200 and beside <= 2 * alone
 
