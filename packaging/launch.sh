@@ -17,8 +17,10 @@ common_flags=(-XX:+UseSerialGC "${base_flags[@]}")
 # The optimizing compiler inlines less than usual, which saves more than half of its work. Otherwise it takes half of the CPU
 # in a broker's first minute, and while clients wait for a fail-over of 10,000 partitions.
 # AES-GCM must not wait: only that compiler uses the processor's instructions for it, which are fifty times as fast.
+# The excluded method only links lambdas, and compiling it takes 8 MB.
 compiler_flags=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
-  -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01')
+  -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01'
+  -XX:CompileCommand=exclude,jdk.internal.classfile.impl.StackMapGenerator::processBlock)
 # Without trimming, the C library keeps the memory that the JIT compiler has freed.
 broker_flags=("${base_flags[@]}" "${compiler_flags[@]}" -Xms48m
   -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=60000 -Djdk.nio.maxCachedBufferSize=262144)

@@ -14,6 +14,8 @@ public final class TrainingRun {
   /// None has `--json`: a broker loads every class in the cache, and needs no Jackson.
   private static final List<String> COMMANDS =
       List.of(
+          // Only with several partitions does `describe` make the broker sample its activity.
+          "topics create rehearsal --partitions 2",
           "produce rehearsal -z gzip",
           "consume rehearsal --count 10",
           "consume rehearsal --from -1",
