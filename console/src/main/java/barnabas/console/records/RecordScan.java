@@ -38,6 +38,10 @@ public final class RecordScan {
   private static final long PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
   private static final long PAGE_BYTES_MAX =
       Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 256);
+
+  /// A page of a few records is not delayed.
+  private static final int PACED_BYTES = 256 << 10;
+
   private static final int SHORT_TEXT_LENGTH = 16 << 10;
 
   private final User user;
@@ -164,7 +168,8 @@ public final class RecordScan {
       SortedMap<Integer, Long> positions,
       int limit,
       boolean full,
-      SortedMap<TopicPartition, Long> ends) {
+      SortedMap<TopicPartition, Long> ends)
+      throws InterruptedException {
     List<PartitionScan> parts = parts(positions, limit, ends);
     long before = parts.stream().mapToLong(PartitionScan::remainingOffsets).sum();
     List<Place> found = scan(parts, limit);
@@ -179,13 +184,14 @@ public final class RecordScan {
         offline);
   }
 
-  private List<Place> scan(List<PartitionScan> parts, int limit) {
+  private List<Place> scan(List<PartitionScan> parts, int limit) throws InterruptedException {
     var waiting =
         new PriorityQueue<>(
             Comparator.comparingLong(PartitionScan::rank)
                 .thenComparingInt(PartitionScan::partition));
     parts.stream().filter(part -> part.remainingOffsets() > 0).forEach(waiting::add);
     List<Place> found = new ArrayList<>();
+    var pacer = new ScanPacer();
     long bytes = 0;
     long beganNanos = System.nanoTime();
     while (!waiting.isEmpty() && found.size() < limit && bytes < PAGE_BYTES_MAX) {
@@ -198,6 +204,9 @@ public final class RecordScan {
         break;
       } else {
         part.advance(filter);
+        if (part.scannedBytes() > PACED_BYTES) {
+          pacer.pace();
+        }
       }
       if (part.remainingOffsets() > 0) {
         waiting.add(part);
