@@ -14,7 +14,7 @@
   <properties>
     <forkCount>2</forkCount>
     <schema.phase>generate-sources</schema.phase>
-    <schema.package>barnabas.coordinator</schema.package>
+    <schema.package>barnabas.coordinator.schema</schema.package>
   </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>generator</artifactId><scope>provided</scope></dependency>

@@ -2,6 +2,13 @@ package barnabas.coordinator;
 
 import barnabas.coordinator.assignment.PartitionsByTopic;
 import barnabas.coordinator.engine.RecordCodec;
+import barnabas.coordinator.schema.ConsumerCurrentValue;
+import barnabas.coordinator.schema.ConsumerGroupKey;
+import barnabas.coordinator.schema.ConsumerGroupValue;
+import barnabas.coordinator.schema.ConsumerMemberKey;
+import barnabas.coordinator.schema.ConsumerMemberValue;
+import barnabas.coordinator.schema.ConsumerTargetMemberValue;
+import barnabas.coordinator.schema.ConsumerTargetValue;
 import barnabas.coordinator.state.ClassicProtocol;
 import barnabas.coordinator.state.ConsumerEvent;
 import barnabas.coordinator.state.ConsumerGroupMember;

@@ -3,6 +3,10 @@ package barnabas.coordinator;
 import static barnabas.coordinator.engine.RecordCodec.bytes;
 
 import barnabas.coordinator.engine.RecordCodec;
+import barnabas.coordinator.schema.GroupMetadataKey;
+import barnabas.coordinator.schema.GroupMetadataValue;
+import barnabas.coordinator.schema.OffsetCommitKey;
+import barnabas.coordinator.schema.OffsetCommitValue;
 import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ClassicGroupMember;
 import barnabas.coordinator.state.ClassicProtocol;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import barnabas.coordinator.engine.RecordCodec;
+import barnabas.coordinator.schema.ConsumerCurrentValue;
 import barnabas.coordinator.state.ClassicProtocol;
 import barnabas.coordinator.state.ConsumerEvent;
 import barnabas.coordinator.state.ConsumerGroupMember;

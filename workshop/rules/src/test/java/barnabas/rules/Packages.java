@@ -44,6 +44,7 @@ final class Packages {
           "barnabas.replica.follower",
           "barnabas.replica.repair",
           "barnabas.replica",
+          "barnabas.coordinator.schema",
           "barnabas.coordinator.engine",
           "barnabas.coordinator.assignment",
           "barnabas.coordinator.state",

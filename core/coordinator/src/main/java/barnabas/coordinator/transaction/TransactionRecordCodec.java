@@ -2,10 +2,10 @@ package barnabas.coordinator.transaction;
 
 import static barnabas.coordinator.engine.RecordCodec.bytes;
 
-import barnabas.coordinator.TransactionLogKey;
-import barnabas.coordinator.TransactionLogValue;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.engine.RecordCodec;
+import barnabas.coordinator.schema.TransactionLogKey;
+import barnabas.coordinator.schema.TransactionLogValue;
 import barnabas.wire.Reader;
 import java.nio.ByteBuffer;
 import java.util.List;
