@@ -28,6 +28,8 @@ import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.membership.GroupSettings;
 import barnabas.coordinator.membership.RebalanceHistory;
+import barnabas.coordinator.share.ShareMembers;
+import barnabas.coordinator.share.ShareStates;
 import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ClassicGroupMember;
 import barnabas.coordinator.state.GroupEvent;
@@ -66,8 +68,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The group coordinator of one `__consumer_offsets` partition: manages the members of both group
-/// protocols, and committed offsets. Owned by that partition's loop; every method is called there.
+/// The group coordinator of one `__consumer_offsets` partition: manages the members of all group
+/// types, and committed offsets. Owned by that partition's loop; every method is called there.
 ///
 /// It returns COORDINATOR_LOAD_IN_PROGRESS until [#load] has completed. The partition's owner
 /// reports the high watermark ([#committed]) and the loss of leadership or of appended records
@@ -100,6 +102,8 @@ public final class GroupCoordinator implements Coordinator {
   private final ConsumerHeartbeats consumerHeartbeats;
   private final ClassicJoinGroup classicJoinGroup;
   private final ClassicMembers classicMembers;
+  private final ShareMembers shareMembers;
+  private final ShareStates shareStates;
   private final GroupDirectory groups;
   private final GroupDescriptions descriptions;
   private final ConsumerDescriptions consumerDescriptions;
@@ -151,6 +155,8 @@ public final class GroupCoordinator implements Coordinator {
     classicJoinGroup = new ClassicJoinGroup(context, consumerGroups, pending, joinGroup);
     classicMembers = new ClassicMembers(context, consumerGroups, pending);
 
+    shareMembers = new ShareMembers(context, classicGroups::exists);
+    shareStates = new ShareStates(context, shareMembers);
     groups = new GroupDirectory(context, classicGroups, targets);
     descriptions = new GroupDescriptions(context, groups, classicGroups);
     consumerDescriptions = new ConsumerDescriptions(context, classicGroups, targets);
@@ -188,6 +194,8 @@ public final class GroupCoordinator implements Coordinator {
       }
     }
     consumerGroups.revive(graceMs);
+    shareMembers.revive(graceMs);
+    shareStates.removeDeletedTopics();
     int count = context.stored().groupIds().size();
     if (count > 0) {
       LOG.info(
@@ -257,6 +265,7 @@ public final class GroupCoordinator implements Coordinator {
     expiry.end();
     List<LiveGroup> dropped = classicGroups.drop();
     consumerGroups.drop();
+    shareMembers.drop();
     pending.clear();
     engine.lost(refusal);
     for (LiveGroup group : dropped) {
@@ -275,7 +284,9 @@ public final class GroupCoordinator implements Coordinator {
       Consumer<JoinGroupResponse> answer) {
     ErrorCode refusal = refusal();
     DelayedJoin join = new DelayedJoin(version, answer);
-    if (refusal == null && isOfConsumers(request.groupId())) {
+    if (refusal == null && groups.isShare(request.groupId())) {
+      answer.accept(join.refused(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, request.memberId()));
+    } else if (refusal == null && isOfConsumers(request.groupId())) {
       classicJoinGroup.join(new JoinAttempt(request, client, join));
     } else if (refusal == null) {
       joinGroup.join(new JoinAttempt(request, client, join));
@@ -388,6 +399,14 @@ public final class GroupCoordinator implements Coordinator {
     }
   }
 
+  public ShareMembers shareMembers() {
+    return shareMembers;
+  }
+
+  public ShareStates shareStates() {
+    return shareStates;
+  }
+
   /// The last rebalances of a group that this broker remembers, oldest first.
   public List<GroupRebalances.Rebalance> rebalances(String groupId) {
     return context.history().of(groupId);
@@ -408,7 +427,11 @@ public final class GroupCoordinator implements Coordinator {
   /// Removes a group that has no members: NONE, or why not.
   public void deleteGroup(String groupId, Consumer<ErrorCode> answer) {
     if (admits(answer, code -> code)) {
-      deletion.group(groupId, answer);
+      if (groups.isShare(groupId)) {
+        shareStates.deleteGroup(groupId, answer);
+      } else {
+        deletion.group(groupId, answer);
+      }
     }
   }
 
@@ -424,6 +447,7 @@ public final class GroupCoordinator implements Coordinator {
   public void topicDeleted(String topic) {
     if (isOpen()) {
       deletion.topic(topic);
+      shareStates.removeDeletedTopics();
     }
   }
 

@@ -82,7 +82,7 @@ record GroupDeletion(CoordinatorContext context, GroupDirectory groups) {
     }
     GroupState state = groups.state(groupId);
     boolean hasMembers = state != GroupState.EMPTY && state != GroupState.DEAD;
-    if (state == GroupState.DEAD) {
+    if (state == GroupState.DEAD || groups.isShare(groupId)) {
       context.answer(answer, refused(ErrorCode.GROUP_ID_NOT_FOUND), GroupDeletion::refused);
       return;
     }

@@ -23,15 +23,13 @@ import org.jspecify.annotations.Nullable;
 record GroupDescriptions(
     CoordinatorContext context, GroupDirectory groups, ClassicGroups classicGroups) {
   private static final int FIRST_WITH_NOT_FOUND = 6;
-  private static final String CLASSIC = "classic";
-  private static final String CONSUMER = "consumer";
 
   /// The groups of the states and types asked for; no filter lets all of them pass.
   void list(ListGroupsRequest request, Consumer<ListGroupsResponse> answer) {
     List<ListedGroup> listed = new ArrayList<>();
     for (String groupId : groups.groupIds()) {
       GroupState state = groups.state(groupId);
-      String type = groups.isConsumer(groupId) ? CONSUMER : CLASSIC;
+      String type = groups.type(groupId);
       if (passes(request.statesFilter(), state.kafkaName) && passes(request.typesFilter(), type)) {
         listed.add(
             ListedGroup.DEFAULT
@@ -54,8 +52,8 @@ record GroupDescriptions(
   }
 
   private String protocolType(String groupId) {
-    if (groups.isConsumer(groupId)) {
-      return CONSUMER;
+    if (!groups.type(groupId).equals(GroupDirectory.CLASSIC)) {
+      return groups.type(groupId);
     }
     LiveGroup live = classicGroups.group(groupId);
     ClassicGroup stored = context.stored().group(groupId);
@@ -76,7 +74,7 @@ record GroupDescriptions(
   }
 
   private DescribedGroup described(String groupId, short version) {
-    if (groups.isConsumer(groupId)) {
+    if (!groups.type(groupId).equals(GroupDirectory.CLASSIC)) {
       return absent(groupId, version, "Group " + groupId + " is not a classic group.");
     }
     GroupState state = groups.state(groupId);

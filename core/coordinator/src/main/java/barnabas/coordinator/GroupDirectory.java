@@ -7,15 +7,17 @@ import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.GroupState;
+import barnabas.coordinator.state.ShareGroup;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Looks up the groups of one coordinator across both protocols: their ids, states and subscribed
+/// Looks up the groups of one coordinator across all types: their ids, states and subscribed
 /// topics. Owned by the coordinator's loop.
 record GroupDirectory(
     CoordinatorContext context, ClassicGroups classicGroups, TargetAssignments targets) {
+  static final String CLASSIC = "classic";
 
   /// Every group, in order.
   SortedSet<String> groupIds() {
@@ -29,6 +31,9 @@ record GroupDirectory(
     LiveGroup live = classicGroups.group(groupId);
     if (live != null && live.isRebalancing()) {
       return GroupState.PREPARING_REBALANCE;
+    }
+    if (context.stored().share(groupId) instanceof ShareGroup share) {
+      return share.state();
     }
     ConsumerGroup consumer = context.stored().consumer(groupId);
     if (!consumer.isNothing()) {
@@ -44,6 +49,15 @@ record GroupDirectory(
   /// Whether it is a group of the consumer protocol, with members or without.
   boolean isConsumer(String groupId) {
     return !context.stored().consumer(groupId).isNothing();
+  }
+
+  boolean isShare(String groupId) {
+    return context.stored().share(groupId) != null;
+  }
+
+  /// The group's type, as ListGroups names it.
+  String type(String groupId) {
+    return isShare(groupId) ? "share" : isConsumer(groupId) ? "consumer" : CLASSIC;
   }
 
   /// Whether the topics that the group's members subscribe to are known.

@@ -56,11 +56,12 @@ public final class GroupRecordCodec implements RecordCodec<GroupEvent> {
           new KeyValue(key(removed.groupId(), removed.topic(), removed.partition()), null);
       case GroupEvent.ConsumerChanged changed ->
           ConsumerRecordCodec.encode(changed.groupId(), changed.event());
+      case GroupEvent.ShareChanged changed ->
+          ShareRecordCodec.encode(changed.groupId(), changed.event());
     };
   }
 
-  /// The event that a record holds; null if it is of a kind that is not known here, such as one of
-  /// share groups.
+  /// The event that a record holds; null if it is of a kind that is not known here.
   ///
   /// @throws MalformedMessageException if the bytes are malformed
   @Override
@@ -70,7 +71,10 @@ public final class GroupRecordCodec implements RecordCodec<GroupEvent> {
     return switch (kind) {
       case OFFSET_OF_OLD, OFFSET -> offset(OffsetCommitKey.read(in, kind), value);
       case GROUP -> group(GroupMetadataKey.read(in, kind), value);
-      default -> ConsumerRecordCodec.decode(kind, in, value);
+      default ->
+          ShareRecordCodec.reads(kind)
+              ? ShareRecordCodec.decode(kind, in, value)
+              : ConsumerRecordCodec.decode(kind, in, value);
     };
   }
 

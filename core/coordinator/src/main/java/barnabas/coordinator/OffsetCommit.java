@@ -115,6 +115,9 @@ public final class OffsetCommit {
     if (!GroupIds.isValidOrEmpty(request.groupId())) {
       return ErrorCode.INVALID_GROUP_ID;
     }
+    if (context.stored().share(request.groupId()) != null) {
+      return ErrorCode.GROUP_ID_NOT_FOUND;
+    }
     if (instanceId == null
         && CommitOffsets.isFencedByProducerOnly(producer, request.memberId(), generation)) {
       return ErrorCode.NONE;

@@ -5,6 +5,7 @@ import barnabas.coordinator.membership.ConsumerGroupSettings;
 import barnabas.coordinator.membership.ConsumerGroupSettings.Migration;
 import barnabas.coordinator.membership.ConsumerGroupSettings.Timeouts;
 import barnabas.coordinator.membership.GroupSettings;
+import barnabas.coordinator.membership.ShareGroupSettings;
 
 /// Group coordinator settings for tests: a broker's defaults, and variations of them.
 final class TestSettings {
@@ -25,6 +26,15 @@ final class TestSettings {
 
   private static GroupSettings of(long retentionMs, long checkMs, ConsumerGroupSettings consumer) {
     return new GroupSettings(
-        6_000, 1_800_000, 10_000, 200, 4_096, 1_048_588, retentionMs, checkMs, consumer);
+        6_000,
+        1_800_000,
+        10_000,
+        200,
+        4_096,
+        1_048_588,
+        retentionMs,
+        checkMs,
+        consumer,
+        new ShareGroupSettings(_ -> 45_000, _ -> 5_000, 200));
   }
 }

@@ -51,6 +51,7 @@ final class Packages {
           "barnabas.coordinator.membership",
           "barnabas.coordinator.classic",
           "barnabas.coordinator.consumer",
+          "barnabas.coordinator.share",
           "barnabas.coordinator",
           "barnabas.coordinator.transaction",
           "barnabas.broker.peer",

@@ -4,6 +4,7 @@ import barnabas.broker.shard.Shard;
 import barnabas.coordinator.assignment.Assignor;
 import barnabas.coordinator.membership.ConsumerGroupSettings;
 import barnabas.coordinator.membership.GroupSettings;
+import barnabas.coordinator.membership.ShareGroupSettings;
 import barnabas.coordinator.transaction.TransactionSettings;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.InternalTopic;
@@ -37,7 +38,11 @@ record CoordinatorConfigs(Shard shard, Configs configs) {
         topic.maxMessageBytes(),
         configs.brokerNumber(image, "offsets.retention.minutes") * MS_PER_MINUTE,
         configs.brokerNumber(image, "offsets.retention.check.interval.ms"),
-        consumerSettings(image));
+        consumerSettings(image),
+        new ShareGroupSettings(
+            groupId -> bounded(groupId, "share.session.timeout.ms"),
+            groupId -> bounded(groupId, "share.heartbeat.interval.ms"),
+            number("group.share.max.size")));
   }
 
   /// Invalid values are replaced by the nearest valid ones, since the broker is running already.
@@ -53,20 +58,16 @@ record CoordinatorConfigs(Shard shard, Configs configs) {
     return new ConsumerGroupSettings(
         groupId ->
             new ConsumerGroupSettings.Timeouts(
-                bounded(groupId, "session.timeout.ms"),
-                bounded(groupId, "heartbeat.interval.ms"),
-                bounded(groupId, "assignment.interval.ms")),
+                bounded(groupId, "consumer.session.timeout.ms"),
+                bounded(groupId, "consumer.heartbeat.interval.ms"),
+                bounded(groupId, "consumer.assignment.interval.ms")),
         number("group.consumer.max.size"),
         assignors.isEmpty() ? Assignor.ALL : assignors,
         ConsumerGroupSettings.Migration.valueOf(policy.toUpperCase(Locale.ROOT)));
   }
 
-  /// The setting of a group: its own, else the broker's. A group's own may be older than the
-  /// broker's bounds.
-  private int bounded(String groupId, String time) {
-    long ms = Long.parseLong(configs.group(shard.image(), groupId, "consumer." + time));
-    long most = number("group.consumer.max." + time);
-    return (int) Math.max(number("group.consumer.min." + time), Math.min(most, ms));
+  private int bounded(String groupId, String name) {
+    return configs.groupNumber(shard.image(), groupId, name);
   }
 
   private int number(String key) {

@@ -15,6 +15,7 @@ package barnabas.coordinator.membership;
 /// @param offsetsCheckMs `offsets.retention.check.interval.ms`: how often offsets are checked for
 ///   expiry
 /// @param consumer the settings for consumer-protocol groups
+/// @param share the settings for share groups
 public record GroupSettings(
     int sessionTimeoutMinMs,
     int sessionTimeoutMaxMs,
@@ -24,7 +25,8 @@ public record GroupSettings(
     int batchBytesMax,
     long offsetsRetentionMs,
     long offsetsCheckMs,
-    ConsumerGroupSettings consumer) {
+    ConsumerGroupSettings consumer,
+    ShareGroupSettings share) {
 
   public GroupSettings {
     require(sessionTimeoutMinMs >= 0, "group.min.session.timeout.ms must be 0 or more");

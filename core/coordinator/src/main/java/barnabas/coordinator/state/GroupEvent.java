@@ -22,4 +22,7 @@ public sealed interface GroupEvent {
 
   /// A consumer-protocol group changed.
   record ConsumerChanged(String groupId, ConsumerEvent event) implements GroupEvent {}
+
+  /// A share group changed.
+  record ShareChanged(String groupId, ShareEvent event) implements GroupEvent {}
 }

@@ -20,6 +20,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
   private final Map<String, ClassicGroup> groups = new HashMap<>();
   private final Map<String, StoredOffsets> offsets = new HashMap<>();
   private final PendingOffsets pending = new PendingOffsets(this::count);
+  private final SortedMap<String, ShareGroup> shares = new TreeMap<>();
   private final StoredConsumerGroups consumers;
   private final GroupMemory memory;
   private long storedBytes;
@@ -64,6 +65,21 @@ public final class StoredGroups implements Machine<GroupEvent> {
       case GroupEvent.OffsetRemoved removed -> remove(removed);
       case GroupEvent.ConsumerChanged changed ->
           count(consumers.apply(changed.groupId(), changed.event()));
+      case GroupEvent.ShareChanged changed -> change(changed.groupId(), changed.event());
+    }
+  }
+
+  private void change(String groupId, ShareEvent event) {
+    ShareGroup group = shares.get(groupId);
+    if (group == null) {
+      group = new ShareGroup();
+      shares.put(groupId, group);
+      count(StoredSize.ofGroup(groupId));
+    }
+    count(group.apply(event));
+    if (group.isNothing()) {
+      shares.remove(groupId);
+      count(-StoredSize.ofGroup(groupId));
     }
   }
 
@@ -124,6 +140,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
     offsets.clear();
     pending.clear();
     consumers.clear();
+    shares.clear();
     count(-storedBytes);
   }
 
@@ -140,6 +157,16 @@ public final class StoredGroups implements Machine<GroupEvent> {
   /// All groups of the consumer protocol, in order.
   public SortedMap<String, ConsumerGroup> consumers() {
     return new TreeMap<>(consumers.all());
+  }
+
+  /// The share group of that name, null if none is stored.
+  public @Nullable ShareGroup share(String groupId) {
+    return shares.get(groupId);
+  }
+
+  /// All share groups, in order.
+  public SortedMap<String, ShareGroup> shares() {
+    return new TreeMap<>(shares);
   }
 
   /// The offsets of a group, empty if there are none.
@@ -169,6 +196,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
   public boolean knows(String groupId) {
     return groups.containsKey(groupId)
         || offsets.containsKey(groupId)
+        || shares.containsKey(groupId)
         || !consumers.group(groupId).isNothing()
         || !pending.of(groupId).isEmpty();
   }
@@ -179,6 +207,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
     all.addAll(offsets.keySet());
     pending.all().forEach(key -> all.add(key.groupId()));
     all.addAll(consumers.all().keySet());
+    all.addAll(shares.keySet());
     return all;
   }
 

@@ -5,7 +5,6 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.schema.ClusterCreated;
 import barnabas.metadata.schema.Event;
-import barnabas.metadata.schema.FeatureSet;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,7 +27,7 @@ public record BeginCluster(String clusterId) implements Command<Verdict> {
       return Decision.nothing(Verdict.NONE);
     }
     return new Decision<>(
-        List.of(new FeatureSet(Features.BARNABAS_VERSION, level)),
+        Features.set(image, Features.BARNABAS_VERSION, level),
         Verdict.NONE,
         List.of(
             Note.info(

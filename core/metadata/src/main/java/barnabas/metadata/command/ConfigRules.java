@@ -88,15 +88,31 @@ final class ConfigRules {
       if (fault != null) {
         return Verdict.of(INVALID_CONFIG, "%s", fault);
       }
-      long value = Long.parseLong(each.getValue().trim());
-      long min = configs.brokerNumber(image, name.replace("consumer.", "group.consumer.min."));
-      long max = configs.brokerNumber(image, name.replace("consumer.", "group.consumer.max."));
-      if (value < min || value > max) {
-        return Verdict.of(
-            INVALID_CONFIG, "%s must be in the range %d to %d inclusive.", name, min, max);
+      Verdict verdict =
+          name.startsWith("consumer.")
+              ? Verdict.NONE
+              : Features.check(image, Features.GROUP_TYPES_LEVEL, name);
+      verdict = verdict.refused() ? verdict : groupRange(configs, image, name, each.getValue());
+      if (verdict.refused()) {
+        return verdict;
       }
     }
     return Verdict.NONE;
+  }
+
+  /// The bounds of `TYPE.KEY` are `group.TYPE.min.KEY` and `group.TYPE.max.KEY`, if these exist.
+  private static Verdict groupRange(
+      Configs configs, ClusterImage image, String name, String value) {
+    String minKey = "group." + name.replaceFirst("\\.", ".min.");
+    if (configs.catalogue().broker(minKey) == null) {
+      return Verdict.NONE;
+    }
+    long min = configs.brokerNumber(image, minKey);
+    long max = configs.brokerNumber(image, "group." + name.replaceFirst("\\.", ".max."));
+    long number = Long.parseLong(value.trim());
+    return number >= min && number <= max
+        ? Verdict.NONE
+        : Verdict.of(INVALID_CONFIG, "%s must be in the range %d to %d inclusive.", name, min, max);
   }
 
   /// Whether a broker, or all of them, may be given these configs while running.

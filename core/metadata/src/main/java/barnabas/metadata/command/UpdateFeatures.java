@@ -8,7 +8,6 @@ import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.schema.Event;
-import barnabas.metadata.schema.FeatureSet;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +81,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
         return Decision.nothing(update.invalid(fault));
       }
       if (Features.level(situation.image(), update.feature()) != update.level()) {
-        events.add(new FeatureSet(update.feature(), update.level()));
+        events.addAll(Features.set(situation.image(), update.feature(), update.level()));
         notes.add(
             Note.info(
                 "%s was set to level %d by a client".formatted(update.feature(), update.level())));
@@ -112,6 +111,9 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     if (update.level() < feature.lowest() || update.level() > feature.highest()) {
       return "Local controller %d only supports versions %d-%d"
           .formatted(controller, feature.lowest(), feature.highest());
+    }
+    if (update.level() > 0 && Features.awaitsFinalize(situation.image(), feature)) {
+      return "It is enabled by: barnabas cluster finalize";
     }
     for (Broker broker : situation.image().brokers().values()) {
       if (!Features.knows(broker.features(), feature.name(), update.level())) {

@@ -28,6 +28,11 @@ public final class ConfigRange {
           switch (key.valid()) {
             case "host:count" -> counts(value);
             case "id" -> id(value);
+            case "reset" ->
+                ShareConfigs.resetTimestamp(value.trim(), 0) != null
+                    ? null
+                    : "it must be earliest, latest, or by_duration: with a duration such as PT1H.";
+            case "topic" -> topic(value.trim());
             default -> oneOf(key.valid(), value);
           };
     };
@@ -94,12 +99,25 @@ public final class ConfigRange {
   private static @Nullable String list(ConfigKey key, String value) {
     for (String element : elements(value)) {
       String fault =
-          key.valid().equals("replicas") ? replica(element) : oneOf(key.valid(), element);
+          switch (key.valid()) {
+            case "replicas" -> replica(element);
+            case "durations" ->
+                ShareConfigs.delayMs(element) >= 0
+                    ? null
+                    : "it must be delays of at most a year in ms, s, m, h or d, such as 1s,10s,5m.";
+            default -> oneOf(key.valid(), element);
+          };
       if (fault != null) {
         return fault;
       }
     }
     return null;
+  }
+
+  private static @Nullable String topic(String name) {
+    return name.matches("[A-Za-z0-9._-]{0,249}") && !name.startsWith("__")
+        ? null
+        : "it must be a topic's name that does not start with __, or empty.";
   }
 
   private static @Nullable String replica(String element) {

@@ -102,6 +102,15 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
         : inherited(dynamic(image), Objects.requireNonNull(catalogue.groupKeys().get(name), name));
   }
 
+  /// A group's number within the broker's bounds, which may be newer than the group's own value.
+  public int groupNumber(ClusterImage image, String groupId, String name) {
+    int dot = name.indexOf('.');
+    String type = "group." + name.substring(0, dot);
+    long most = brokerNumber(image, type + ".max" + name.substring(dot));
+    long least = brokerNumber(image, type + ".min" + name.substring(dot));
+    return (int) Math.max(least, Math.min(most, Long.parseLong(group(image, groupId, name))));
+  }
+
   /// The dynamic configs of this broker and of all brokers, looked up once for many keys.
   public record Dynamic(Map<String, String> one, Map<String, String> all) {}
 

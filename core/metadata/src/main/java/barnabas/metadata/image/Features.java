@@ -29,6 +29,9 @@ public final class Features {
   /// (KIP-890). Clients choose their protocol by it.
   public static final String TRANSACTION_VERSION = "transaction.version";
 
+  /// Level 1: share groups (KIP-932). Level 2: their dead-letter topics (KIP-1191).
+  public static final String SHARE_VERSION = "share.version";
+
   /// The feature that gates Barnabas's stored formats and its messages between nodes. Level 1:
   /// brokers are fenced. Level 2: replicas move. Level 3: ACLs and SCRAM users. Level 4: SQL of
   /// language version 2 with fail-over, dynamic TLS and SASL configs, and the schema registry. It
@@ -55,17 +58,20 @@ public final class Features {
   /// The level of [#BARNABAS_VERSION] from which topics have the configs of the schema registry.
   public static final short SCHEMAS_LEVEL = 4;
 
+  /// The level of [#BARNABAS_VERSION] from which groups may be of other types than classic and
+  /// consumer, and have their configs.
+  public static final short GROUP_TYPES_LEVEL = 4;
+
+  /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
+  private static final List<Feature> GROUP_TYPES =
+      List.of(new Feature(SHARE_VERSION, (short) 0, (short) 2));
+
   /// A key of [Configs#fixed] for tests: the highest level of [#BARNABAS_VERSION] that the node
   /// admits to know, so that it plays an earlier release.
   public static final String LEVEL_MAX_KEY = "barnabas.version.max";
 
   /// The features that are fully implemented here, by name. Clients rely on what is advertised.
-  public static final List<Feature> SUPPORTED =
-      List.of(
-          new Feature(METADATA_VERSION, (short) 33, (short) 33),
-          new Feature(GROUP_VERSION, (short) 0, (short) 1),
-          new Feature(TRANSACTION_VERSION, (short) 0, (short) 2),
-          new Feature(BARNABAS_VERSION, (short) 0, SQL_LANGUAGE_LEVEL));
+  public static final List<Feature> SUPPORTED = upTo(SQL_LANGUAGE_LEVEL);
 
   private Features() {}
 
@@ -119,8 +125,35 @@ public final class Features {
 
   /// The levels that a release supports, given its highest level of [#BARNABAS_VERSION].
   public static List<Feature> upTo(short levelMax) {
-    Feature earlier = new Feature(BARNABAS_VERSION, (short) 0, levelMax);
-    return SUPPORTED.stream().map(f -> f.name().equals(BARNABAS_VERSION) ? earlier : f).toList();
+    List<Feature> features = new ArrayList<>();
+    features.add(new Feature(METADATA_VERSION, (short) 33, (short) 33));
+    features.add(new Feature(GROUP_VERSION, (short) 0, (short) 1));
+    features.add(new Feature(TRANSACTION_VERSION, (short) 0, (short) 2));
+    features.add(new Feature(BARNABAS_VERSION, (short) 0, levelMax));
+    if (levelMax >= GROUP_TYPES_LEVEL) {
+      features.addAll(GROUP_TYPES);
+    }
+    return List.copyOf(features);
+  }
+
+  /// The events that set a feature's level, and enable the features that come with that level.
+  public static List<Event> set(ClusterImage image, String name, short level) {
+    List<Event> events = new ArrayList<>();
+    events.add(new FeatureSet(name, level));
+    if (name.equals(BARNABAS_VERSION)
+        && level >= GROUP_TYPES_LEVEL
+        && !reached(image, GROUP_TYPES_LEVEL)) {
+      for (Feature feature : GROUP_TYPES) {
+        events.add(new FeatureSet(feature.name(), feature.highest()));
+      }
+    }
+    return events;
+  }
+
+  /// Whether a feature can be enabled only at a higher level of [#BARNABAS_VERSION].
+  public static boolean awaitsFinalize(ClusterImage image, Feature feature) {
+    return !reached(image, GROUP_TYPES_LEVEL)
+        && GROUP_TYPES.stream().anyMatch(each -> each.name().equals(feature.name()));
   }
 
   /// Whether the cluster is at this level of [#BARNABAS_VERSION], or above.

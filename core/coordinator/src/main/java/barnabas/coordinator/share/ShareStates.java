@@ -1,0 +1,365 @@
+package barnabas.coordinator.share;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.coordinator.assignment.TopicCatalogue.TopicInfo;
+import barnabas.coordinator.engine.Decision;
+import barnabas.coordinator.membership.CoordinatorContext;
+import barnabas.coordinator.schema.ShareGroupValue;
+import barnabas.coordinator.schema.SharePage;
+import barnabas.coordinator.schema.ShareProgress;
+import barnabas.coordinator.state.GroupEvent;
+import barnabas.coordinator.state.ShareEvent;
+import barnabas.coordinator.state.ShareGroup;
+import barnabas.metadata.image.PartitionId;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.wire.Uuid;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the state of a share group's partitions for their leaders, and resets and deletes it for
+/// administrators (ADR 27). Owned by the coordinator's loop.
+///
+/// A leader opens the state, which fences all earlier writers, and then writes its changes in
+/// order. The coordinator does not look into the pages.
+public final class ShareStates {
+  private static final int LOADED_BYTES_MAX = 512 << 10;
+
+  /// More than the bytes of a key and its record, without the group's id.
+  private static final int RECORD_BYTES = 64;
+
+  private static final int PROGRESS_BYTES = 256;
+  private static final int UTF8_BYTES_MAX = 3;
+
+  private final CoordinatorContext context;
+  private final ShareMembers members;
+
+  public ShareStates(CoordinatorContext context, ShareMembers members) {
+    this.context = context;
+    this.members = members;
+  }
+
+  /// A part of a partition's state.
+  ///
+  /// @param more whether pages in later slots follow
+  /// @param writeBytesMax the limit for the records of one write
+  public record Loaded(
+      ErrorCode error,
+      ShareProgress progress,
+      SortedMap<Integer, ByteBuffer> pages,
+      boolean more,
+      int writeBytesMax) {
+    public static Loaded refused(ErrorCode error) {
+      return new Loaded(error, ShareProgress.DEFAULT, new TreeMap<>(), false, 0);
+    }
+  }
+
+  /// The result of a write.
+  ///
+  /// @param full whether the coordinator's memory is used up, so that the state should not grow
+  public record Written(ErrorCode error, boolean full) {
+    public static Written refused(ErrorCode error) {
+      return new Written(error, false);
+    }
+  }
+
+  /// A group's progress in its partitions.
+  public record Described(
+      @Nullable Refusal refusal, SortedMap<PartitionId, ShareProgress> partitions) {
+    public static Described refused(ErrorCode error) {
+      return new Described(new Refusal(error, ""), new TreeMap<>());
+    }
+  }
+
+  /// Begins a new state epoch, and returns the progress with the first pages.
+  public void open(
+      String groupId, PartitionId partition, int leaderEpoch, Consumer<Loaded> answer) {
+    ShareGroup group = context.stored().share(groupId);
+    ShareProgress before = group == null ? null : group.progress().get(partition);
+    TopicInfo topic = context.topics().withId(partition.topicId());
+    if (group == null || topic == null || partition.index() >= topic.partitions()) {
+      refuse(
+          group == null ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.COORDINATOR_NOT_AVAILABLE,
+          answer);
+    } else if (before != null && before.leaderEpoch() > leaderEpoch) {
+      refuse(ErrorCode.FENCED_LEADER_EPOCH, answer);
+    } else if ((before == null && !context.memory().fitsStored(PROGRESS_BYTES))
+        || !purge(groupId, partition)) {
+      refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, answer);
+    } else {
+      ShareProgress progress =
+          (before == null ? begun(topic, isAdded(group, partition) ? 0 : -1) : before)
+              .withLeaderEpoch(leaderEpoch)
+              .withStateEpoch(nextEpoch())
+              .withSequence(0);
+      context.submit(
+          _ ->
+              Decision.of(
+                  List.of(new ShareEvent.Progress(partition, progress).of(groupId)),
+                  loaded(progress, group.pages(partition))),
+          answer,
+          code -> answer.accept(Loaded.refused(code)));
+    }
+  }
+
+  /// Returns the pages after a slot.
+  public void load(
+      String groupId,
+      PartitionId partition,
+      long stateEpoch,
+      int afterSlot,
+      Consumer<Loaded> answer) {
+    ShareGroup group = context.stored().share(groupId);
+    ShareProgress progress = group == null ? null : group.progress().get(partition);
+    if (group == null || progress == null || progress.stateEpoch() != stateEpoch) {
+      refuse(ErrorCode.FENCED_STATE_EPOCH, answer);
+    } else {
+      context.answer(
+          answer,
+          loaded(progress, group.pages(partition).tailMap(afterSlot, false)),
+          Loaded::refused);
+    }
+  }
+
+  /// Stores a progress and pages atomically. A repeated write changes nothing.
+  ///
+  /// @param pages by slot; one without bytes is removed. The coordinator keeps the buffers
+  public void write(
+      String groupId,
+      PartitionId partition,
+      ShareProgress progress,
+      Map<Integer, ByteBuffer> pages,
+      Consumer<Written> answer) {
+    ShareGroup group = context.stored().share(groupId);
+    ShareProgress before = group == null ? null : group.progress().get(partition);
+    if (before == null || before.stateEpoch() != progress.stateEpoch()) {
+      context.answer(answer, Written.refused(ErrorCode.FENCED_STATE_EPOCH), Written::refused);
+      return;
+    }
+    List<GroupEvent> events = new ArrayList<>();
+    if (progress.sequence() > before.sequence()) {
+      pages.forEach(
+          (slot, bytes) ->
+              events.add(
+                  new ShareEvent.Page(
+                          partition,
+                          slot,
+                          bytes.hasRemaining() ? new SharePage(progress.stateEpoch(), bytes) : null)
+                      .of(groupId)));
+      events.add(new ShareEvent.Progress(partition, progress).of(groupId));
+    }
+    var written = new Written(ErrorCode.NONE, !context.memory().fitsStored(1));
+    context.submit(
+        _ -> Decision.of(events, written), answer, code -> answer.accept(Written.refused(code)));
+  }
+
+  public void describe(String groupId, Consumer<Described> answer) {
+    ShareGroup group = context.stored().share(groupId);
+    context.answer(
+        answer,
+        group == null
+            ? new Described(members.notFound(groupId), new TreeMap<>())
+            : new Described(null, new TreeMap<>(group.progress())),
+        Described::refused);
+  }
+
+  /// Sets start offsets, and forgets the unfinished records. It creates the group if need be.
+  ///
+  /// @param answer gets null on success
+  public void reset(
+      String groupId, SortedMap<PartitionId, Long> offsets, Consumer<@Nullable Refusal> answer) {
+    ShareGroup group = context.stored().share(groupId);
+    Refusal refusal = group == null && members.isFree(groupId) ? null : refusalToChange(groupId);
+    if (refusal == null && !context.memory().fitsStored((long) PROGRESS_BYTES * offsets.size())) {
+      refusal =
+          new Refusal(
+              ErrorCode.COORDINATOR_NOT_AVAILABLE,
+              "The coordinator's memory limit for groups has been reached.");
+    }
+    if (refusal != null) {
+      finish(refusal, answer);
+      return;
+    }
+    List<ShareEvent> events = new ArrayList<>();
+    if (group == null) {
+      events.add(new ShareEvent.Group(new ShareGroupValue(1)));
+    }
+    offsets.forEach(
+        (partition, offset) -> {
+          TopicInfo topic = context.topics().withId(partition.topicId());
+          if (topic != null) {
+            events.add(new ShareEvent.Progress(partition, begun(topic, offset)));
+          }
+        });
+    change(groupId, events, offsets.keySet(), answer);
+  }
+
+  /// Deletes the state in some topics.
+  ///
+  /// @param answer gets null on success
+  public void delete(String groupId, Predicate<Uuid> topics, Consumer<@Nullable Refusal> answer) {
+    Refusal refusal = refusalToChange(groupId);
+    if (refusal == null) {
+      remove(groupId, topics, List.of(), answer);
+    } else {
+      finish(refusal, answer);
+    }
+  }
+
+  /// Deletes a share group.
+  public void deleteGroup(String groupId, Consumer<ErrorCode> answer) {
+    Consumer<@Nullable Refusal> done =
+        result -> answer.accept(result == null ? ErrorCode.NONE : result.code());
+    Refusal refusal = refusalToChange(groupId);
+    if (refusal == null) {
+      remove(groupId, _ -> true, List.of(new ShareEvent.Group(null)), done);
+    } else {
+      finish(refusal, done);
+    }
+  }
+
+  /// Deletes the state in topics that no longer exist. A failure leaves it for the next call.
+  public void removeDeletedTopics() {
+    for (String groupId : context.stored().shares().keySet()) {
+      if (context.stored().share(groupId) != null) {
+        remove(groupId, context.topics()::isDeleted, List.of(), _ -> {});
+      }
+    }
+  }
+
+  private void remove(
+      String groupId,
+      Predicate<Uuid> topics,
+      List<ShareEvent> last,
+      Consumer<@Nullable Refusal> answer) {
+    List<PartitionId> gone =
+        requireNonNull(context.stored().share(groupId)).partitions().stream()
+            .filter(each -> topics.test(each.topicId()))
+            .toList();
+    List<ShareEvent> events = new ArrayList<>();
+    gone.forEach(partition -> events.add(new ShareEvent.Progress(partition, null)));
+    events.addAll(last);
+    change(groupId, events, gone, answer);
+  }
+
+  /// Appends events, and then removes the pages that they have made invalid.
+  private void change(
+      String groupId,
+      List<ShareEvent> events,
+      Collection<PartitionId> partitions,
+      Consumer<@Nullable Refusal> answer) {
+    boolean appended =
+        append(groupId, events) && partitions.stream().allMatch(each -> purge(groupId, each));
+    finish(
+        appended
+            ? null
+            : new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "The change could not be stored."),
+        answer);
+  }
+
+  private boolean purge(String groupId, PartitionId partition) {
+    ShareGroup group = context.stored().share(groupId);
+    if (group == null) {
+      return true;
+    }
+    ShareProgress progress = group.progress().get(partition);
+    List<ShareEvent> removals = new ArrayList<>();
+    group
+        .pages(partition)
+        .forEach(
+            (slot, page) -> {
+              if (progress == null || page.stateEpoch() < progress.resetEpoch()) {
+                removals.add(new ShareEvent.Page(partition, slot, null));
+              }
+            });
+    return append(groupId, removals);
+  }
+
+  /// Appends in batches that fit into the log, up to the first that is refused.
+  private boolean append(String groupId, List<ShareEvent> events) {
+    int batchMax =
+        Math.max(1, context.settings().batchBytesMax() / (recordBytes(groupId) + PROGRESS_BYTES));
+    for (int from = 0; from < events.size(); from += batchMax) {
+      List<GroupEvent> batch =
+          events.subList(from, Math.min(events.size(), from + batchMax)).stream()
+              .map(event -> event.of(groupId))
+              .toList();
+      if (context.submit(_ -> Decision.of(batch, true), _ -> {}, _ -> {}) == null) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// An upper bound of what a record of this group takes in a batch, besides its value.
+  public static int recordBytes(String groupId) {
+    return RECORD_BYTES + UTF8_BYTES_MAX * groupId.length();
+  }
+
+  private @Nullable Refusal refusalToChange(String groupId) {
+    ShareGroup group = context.stored().share(groupId);
+    if (group == null) {
+      return members.notFound(groupId);
+    }
+    return group.members().isEmpty()
+        ? null
+        : new Refusal(ErrorCode.NON_EMPTY_GROUP, "The group is not empty.");
+  }
+
+  private void finish(@Nullable Refusal refusal, Consumer<@Nullable Refusal> answer) {
+    context.submit(
+        _ -> Decision.answer(true),
+        _ -> answer.accept(refusal),
+        code -> answer.accept(new Refusal(code, "")));
+  }
+
+  private void refuse(ErrorCode error, Consumer<Loaded> answer) {
+    context.answer(answer, Loaded.refused(error), Loaded::refused);
+  }
+
+  /// Whether the partition was added to a topic that the group was already reading.
+  private static boolean isAdded(ShareGroup group, PartitionId partition) {
+    return group
+        .progress()
+        .subMap(new PartitionId(partition.topicId(), 0), partition)
+        .values()
+        .stream()
+        .anyMatch(other -> other.partitionCount() <= partition.index());
+  }
+
+  private ShareProgress begun(TopicInfo topic, long offset) {
+    return ShareProgress.DEFAULT
+        .withStateEpoch(nextEpoch())
+        .withResetEpoch(nextEpoch())
+        .withPartitionCount(topic.partitions())
+        .withStartOffset(offset)
+        .withNextOffset(offset);
+  }
+
+  /// The log's end is above all earlier epochs, even those of a state that was deleted.
+  private long nextEpoch() {
+    return context.engine().endOffset() + 1;
+  }
+
+  private Loaded loaded(ShareProgress progress, SortedMap<Integer, SharePage> pages) {
+    SortedMap<Integer, ByteBuffer> part = new TreeMap<>();
+    int bytes = 0;
+    var left = pages.entrySet().iterator();
+    while (left.hasNext() && bytes < LOADED_BYTES_MAX) {
+      Map.Entry<Integer, SharePage> page = left.next();
+      part.put(page.getKey(), page.getValue().entries().duplicate());
+      bytes += RECORD_BYTES + page.getValue().entries().remaining();
+    }
+    return new Loaded(
+        ErrorCode.NONE, progress, part, left.hasNext(), context.settings().batchBytesMax());
+  }
+}

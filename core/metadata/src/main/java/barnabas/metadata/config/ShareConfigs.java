@@ -1,0 +1,56 @@
+package barnabas.metadata.config;
+
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// Parses the group configs of share groups that are more than a number.
+public final class ShareConfigs {
+  /// The timestamps that ListOffsets takes for a partition's end and start.
+  private static final long LATEST = -1;
+
+  private static final long EARLIEST = -2;
+  private static final String BY_DURATION = "by_duration:";
+  private static final long DELAY_MS_MAX = 365 * 86_400_000L;
+
+  private ShareConfigs() {}
+
+  /// The timestamp for ListOffsets that `share.auto.offset.reset` stands for; null if it is
+  /// invalid.
+  public static @Nullable Long resetTimestamp(String value, long nowMs) {
+    if (!value.startsWith(BY_DURATION)) {
+      return value.equals("latest")
+          ? Long.valueOf(LATEST)
+          : value.equals("earliest") ? Long.valueOf(EARLIEST) : null;
+    }
+    try {
+      Duration age = Duration.parse(value.substring(BY_DURATION.length()));
+      return age.isNegative() ? null : Math.max(0, nowMs - age.toMillis());
+    } catch (DateTimeParseException | ArithmeticException _) {
+      return null;
+    }
+  }
+
+  /// One delay of `share.retry.backoff`, such as `10s`; -1 if it is invalid or above a year.
+  public static long delayMs(String text) {
+    int digits = 0;
+    while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
+      digits++;
+    }
+    long unitMs =
+        switch (text.substring(digits).strip().toLowerCase(Locale.ROOT)) {
+          case "ms" -> 1;
+          case "s" -> 1_000;
+          case "m" -> 60_000;
+          case "h" -> 3_600_000;
+          case "d" -> 86_400_000;
+          default -> 0;
+        };
+    if (digits == 0 || digits > 9 || unitMs == 0) {
+      return -1;
+    }
+    long delayMs = Long.parseLong(text, 0, digits, 10) * unitMs;
+    return delayMs <= DELAY_MS_MAX ? delayMs : -1;
+  }
+}
