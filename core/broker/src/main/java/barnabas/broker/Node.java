@@ -30,6 +30,7 @@ import barnabas.broker.shard.SecurityUpdates;
 import barnabas.broker.shard.Shard;
 import barnabas.broker.shard.ShardLeaders;
 import barnabas.broker.shard.ShardLogs;
+import barnabas.broker.share.SharePartitions;
 import barnabas.coordinator.transaction.TransactionLink;
 import barnabas.link.Connector;
 import barnabas.link.Links;
@@ -85,6 +86,7 @@ public final class Node {
   private final List<List<ListenerContext>> listenerContexts = new ArrayList<>();
   private final List<Coordinators> coordinators = new ArrayList<>();
   private final Map<Loop, AuthenticationContext> authenticationContexts = new LinkedHashMap<>();
+  private final List<SharePartitions> shares;
   private final NodeMonitors watches;
   private final ActivityMonitor activity;
   private final List<SchemaLog> schemaLogs;
@@ -143,6 +145,9 @@ public final class Node {
     shards.forEach(this::addReplicationAndCoordinators);
     List<Quotas> quotas = shards.stream().map(shard -> new Quotas(shard, rateWindows())).toList();
     Quotas.introduce(quotas);
+    this.shares =
+        SharePartitions.ofEach(
+            shards, settings.configs(), world.work(), coordinators, this::controllerClient);
     this.watches = new NodeMonitors(shards.getFirst(), coordinators);
     this.activity =
         new ActivityMonitor(shards.getFirst(), world.work(), watches, disks(), this::connections);
@@ -262,6 +267,7 @@ public final class Node {
             controllerClient(shard.loop()),
             settings.configs(),
             List.copyOf(coordinators),
+            shares.get(shard.number()),
             disks(),
             ports.logLevels(),
             ports.process(),

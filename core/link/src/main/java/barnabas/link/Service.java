@@ -23,7 +23,9 @@ public enum Service {
   SCHEMAS(8, 32 << 20),
   /// The Kafka protocol on behalf of a user of the console, on the inter-broker listener. It has no
   /// messages: both ends call [Link#handOver].
-  IMPERSONATION(9, 1);
+  IMPERSONATION(9, 1),
+  /// The state and dead letters of share groups, on the inter-broker listener.
+  SHARES(10, 8 << 20);
 
   /// The longest message that the accepting side reads. Records flow in the other direction.
   private static final int QUESTION_BYTES_MAX = 32 << 20;

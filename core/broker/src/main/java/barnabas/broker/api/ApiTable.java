@@ -10,6 +10,7 @@ import barnabas.broker.api.common.Handlers;
 import barnabas.broker.api.config.ConfigApis;
 import barnabas.broker.api.group.GroupApis;
 import barnabas.broker.api.records.RecordApis;
+import barnabas.broker.api.share.ShareApis;
 import barnabas.broker.api.topic.TopicApis;
 import barnabas.broker.api.transaction.TransactionApis;
 import barnabas.broker.session.RequestContext;
@@ -58,6 +59,7 @@ public final class ApiTable implements RequestDispatcher {
     RecordApis.registerOnBroker(handlers, apis, brokerCatchUp);
     TopicApis.registerOnBroker(handlers, apis, brokerCatchUp);
     GroupApis.registerOnBroker(handlers, apis);
+    ShareApis.registerOnBroker(handlers, apis);
     TransactionApis.registerOnBroker(handlers, apis);
     ClusterApis.registerOnBroker(handlers, apis, brokerCatchUp);
   }

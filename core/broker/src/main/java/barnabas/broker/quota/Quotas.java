@@ -108,7 +108,9 @@ public final class Quotas implements Throttle {
     QuotaKey key =
         cost.api() == ApiKey.PRODUCE
             ? QuotaKey.PRODUCER_BYTE_RATE
-            : cost.api() == ApiKey.FETCH ? QuotaKey.CONSUMER_BYTE_RATE : null;
+            : cost.api() == ApiKey.FETCH || cost.api() == ApiKey.SHARE_FETCH
+                ? QuotaKey.CONSUMER_BYTE_RATE
+                : null;
     return key == null ? null : limits.client(key, cost.user(), cost.clientId());
   }
 

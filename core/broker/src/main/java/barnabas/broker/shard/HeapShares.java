@@ -22,7 +22,9 @@ public record HeapShares(long heapBytes, int loops) {
     /// Committed offsets and the other stored state of groups.
     GROUP_STATE(2),
     /// Transactional ids and their open transactions.
-    TRANSACTIONS(3),
+    TRANSACTIONS(2),
+    /// The unfinished records of share groups, and the batches that are read for them.
+    QUEUES(1),
     FETCH_SESSIONS(1),
     WAITING_FETCHES(1),
     /// Fetch requests for many partitions, while they are decoded.

@@ -300,6 +300,15 @@ public final class ShareStates {
     return true;
   }
 
+  /// The number of records below the next offset that are not finished.
+  public static long unfinished(ShareProgress progress) {
+    return (long) progress.ready()
+        + progress.delayed()
+        + progress.blocked()
+        + progress.acquired()
+        + progress.archiving();
+  }
+
   /// An upper bound of what a record of this group takes in a batch, besides its value.
   public static int recordBytes(String groupId) {
     return RECORD_BYTES + UTF8_BYTES_MAX * groupId.length();

@@ -8,6 +8,7 @@ import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.NodeProcess;
 import barnabas.broker.shard.SecurityUpdates;
 import barnabas.broker.shard.Shard;
+import barnabas.broker.share.SharePartitions;
 import barnabas.coordinator.GroupCoordinator;
 import barnabas.coordinator.transaction.ProducerIds;
 import barnabas.coordinator.transaction.TransactionCoordinator;
@@ -30,6 +31,7 @@ public record ApiContext(
     ControllerClient controller,
     Configs configs,
     List<Coordinators> coordinators,
+    SharePartitions shares,
     List<Disk> disks,
     LogLevels logLevels,
     NodeProcess process,

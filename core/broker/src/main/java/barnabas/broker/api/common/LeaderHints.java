@@ -15,6 +15,7 @@ import barnabas.wire.ProduceResponse.PartitionProduceResponse;
 import barnabas.wire.ProduceResponse.TopicProduceResponse;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -63,6 +64,11 @@ public final class LeaderHints {
                 .toList());
   }
 
+  /// The leaders of the hints so far.
+  public Collection<BrokerView.Entry> named() {
+    return named.values();
+  }
+
   private TopicProduceResponse hinted(TopicProduceResponse topic) {
     List<PartitionProduceResponse> partitions = new ArrayList<>();
     for (PartitionProduceResponse each : topic.partitionResponses()) {
@@ -92,7 +98,7 @@ public final class LeaderHints {
 
   /// The partition, if it needs a hint and has a leader. That leader's address goes into the
   /// answer.
-  private @Nullable PartitionState hint(String name, Uuid id, int index, short errorCode) {
+  public @Nullable PartitionState hint(String name, Uuid id, int index, short errorCode) {
     Topic topic = id.isZero() ? brokers.image().topic(name) : brokers.image().topic(id);
     if (topic == null || !helpWith(ErrorCode.of(errorCode))) {
       return null;

@@ -18,11 +18,11 @@ import java.util.function.Function;
 
 /// Routes the requests of one loop's handlers to group coordinators on any loop, and the results
 /// back. Owned by the handlers' loop.
-final class GroupCalls {
+public final class GroupCalls {
   private final ApiContext apis;
   private final CoordinatorCheck check;
 
-  GroupCalls(ApiContext apis) {
+  public GroupCalls(ApiContext apis) {
     this.apis = apis;
     this.check = new CoordinatorCheck(apis);
   }
@@ -33,7 +33,7 @@ final class GroupCalls {
   /// @param question runs on the coordinator's loop
   /// @param refused makes the answer if this broker does not coordinate the group
   /// @param answer called once, on this loop
-  <A> void ask(
+  public <A> void ask(
       RequestContext context,
       String groupId,
       BiConsumer<GroupCoordinator, Consumer<A>> question,
@@ -59,7 +59,7 @@ final class GroupCalls {
   /// @param question runs on the coordinator's loop
   /// @param refused builds the result for a group that is denied, or not coordinated here
   /// @param done receives the results in the order of the groups
-  <A> void askEach(
+  public <A> void askEach(
       RequestContext context,
       Operation operation,
       List<String> groupIds,
@@ -84,7 +84,7 @@ final class GroupCalls {
   }
 
   /// A call to a group's coordinator.
-  interface CoordinatorCall<A> {
+  public interface CoordinatorCall<A> {
     void put(GroupCoordinator coordinator, String groupId, Consumer<A> answer);
   }
 }

@@ -1,0 +1,133 @@
+package barnabas.broker.share;
+
+import barnabas.replica.model.ReadRequest;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Outcome;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads a share partition's log in [Chunk]s, and keeps the recently used ones. Owned by that
+/// partition.
+final class ChunkCache {
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkCache.class);
+  private static final int AHEAD_BYTES = 256 << 10;
+
+  /// For a record that waited. Its neighbours are often not due.
+  private static final int AGAIN_BYTES = 32 << 10;
+
+  private static final int CHUNKS_MAX = 32;
+
+  private final ShareScope scope;
+
+  /// The most recently used one last.
+  private final List<Chunk> chunks = new ArrayList<>();
+
+  private long warnedOffset = -1;
+
+  ChunkCache(ShareScope scope) {
+    this.scope = scope;
+  }
+
+  /// @param ahead whether its records are looked at for the first time, which needs the group's
+  ///   present isolation level and key hashes
+  @Nullable Chunk at(long offset, boolean ahead) {
+    for (int i = chunks.size() - 1; i >= 0; i--) {
+      Chunk chunk = chunks.get(i);
+      boolean suits =
+          ahead
+              ? chunk.committed() == scope.settings.readsCommitted()
+                  && chunk.keyed() == scope.settings.ordersKeys()
+              : !chunk.committed() || chunk.batchOf(offset) != null;
+      if (chunk.firstOffset() <= offset && offset < chunk.endOffset() && suits) {
+        chunks.addLast(chunks.remove(i));
+        return chunk;
+      }
+    }
+    return null;
+  }
+
+  /// Reads the chunk at an offset into the cache.
+  ///
+  /// @param done gets NONE or the reason why not, possibly before this call returns
+  void read(long offset, boolean ahead, Consumer<ErrorCode> done) {
+    boolean committed = ahead && scope.settings.readsCommitted();
+    boolean keyed = ahead && scope.settings.ordersKeys();
+    scope.partition.read(
+        new ReadRequest(offset, -1, -1, ahead ? AHEAD_BYTES : AGAIN_BYTES, committed),
+        answer -> {
+          if (answer.error() != ErrorCode.NONE || answer.records().size() == 0) {
+            answer.withoutRecords();
+            scope.run(
+                () ->
+                    done.accept(
+                        answer.error() == ErrorCode.NONE
+                            ? ErrorCode.OFFSET_NOT_AVAILABLE
+                            : answer.error()));
+            return;
+          }
+          Consumer<ByteBuffer> loaded =
+              bytes ->
+                  index(
+                      bytes,
+                      () -> Chunk.of(bytes, offset, answer.aborted(), committed, keyed),
+                      offset,
+                      done);
+          scope
+              .all
+              .shard()
+              .logs()
+              .load(
+                  scope.partition.id(),
+                  answer.records(),
+                  Outcome.of(
+                      scope.guard(loaded),
+                      scope.guard(_ -> done.accept(ErrorCode.KAFKA_STORAGE_ERROR))));
+        });
+  }
+
+  /// Drops the chunks that end at an offset or before.
+  void dropBefore(long offset) {
+    for (int i = chunks.size() - 1; i >= 0; i--) {
+      if (chunks.get(i).endOffset() <= offset) {
+        drop(i);
+      }
+    }
+  }
+
+  private void index(
+      ByteBuffer bytes, Supplier<Chunk.Indexed> indexing, long offset, Consumer<ErrorCode> done) {
+    Consumer<Chunk.Indexed> then = indexed -> done.accept(keep(indexed, offset));
+    if (Chunk.hasCompressed(bytes)) {
+      scope.all.work().run(scope.loop, indexing, scope.guard(then));
+    } else {
+      then.accept(indexing.get());
+    }
+  }
+
+  private ErrorCode keep(Chunk.Indexed indexed, long offset) {
+    Chunk chunk = indexed.chunk();
+    if (chunk == null) {
+      if (warnedOffset != offset) {
+        warnedOffset = offset;
+        LOG.warn("{}: the batch at offset {} can't be read: {}", scope, offset, indexed.fault());
+      }
+      return ErrorCode.CORRUPT_MESSAGE;
+    }
+    chunks.add(chunk);
+    scope.all.memory().cache(chunk.heapBytes());
+    while (chunks.size() > CHUNKS_MAX || (chunks.size() > 1 && scope.all.memory().isCacheFull())) {
+      drop(0);
+    }
+    return ErrorCode.NONE;
+  }
+
+  private void drop(int index) {
+    scope.all.memory().cache(-chunks.remove(index).heapBytes());
+  }
+}

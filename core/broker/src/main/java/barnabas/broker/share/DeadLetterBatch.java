@@ -1,0 +1,91 @@
+package barnabas.broker.share;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.coordinator.schema.ShareProgress.DeadLetter;
+import barnabas.coordinator.schema.ShareProgress.DeadLetterProducer;
+import barnabas.record.BatchBuilder;
+import barnabas.record.DeadLetterHeaders;
+import barnabas.record.Header;
+import barnabas.record.Record;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Builds one batch of dead letters (KIP-1191). Owned by [DeadLetters].
+final class DeadLetterBatch {
+  /// More than a letter's own headers and its batch's take, without the group's id.
+  private static final int LETTER_BYTES = 1_024;
+
+  private final ShareScope scope;
+  private final BatchBuilder builder = new BatchBuilder();
+  private final List<DeadLetter> letters = new ArrayList<>();
+  private final int bytesMax;
+
+  /// @param bytesMax the dead-letter topic's `max.message.bytes`
+  DeadLetterBatch(ShareScope scope, int bytesMax) {
+    this.scope = scope;
+    this.bytesMax = bytesMax;
+  }
+
+  List<DeadLetter> letters() {
+    return letters;
+  }
+
+  /// Whether a letter with this record fits after those so far. The first always does.
+  boolean fits(@Nullable Record original) {
+    return letters.isEmpty() || builder.sizeInBytes() + bytes(original) <= bytesMax;
+  }
+
+  /// @param original null for a letter without a copy
+  /// @param omitted why it has none although the group wants one, or null
+  void add(DeadLetter letter, @Nullable Record original, @Nullable String omitted) {
+    boolean tooLarge = original != null && builder.sizeInBytes() + bytes(original) > bytesMax;
+    Record copied = tooLarge ? null : original;
+    Failure failure = Failure.of(letter.outcome());
+    List<Header> headers = new ArrayList<>(copied == null ? List.of() : copied.headers());
+    headers.add(header(DeadLetterHeaders.TOPIC, scope.partition.topic()));
+    headers.add(header(DeadLetterHeaders.PARTITION, scope.id.index()));
+    headers.add(header(DeadLetterHeaders.OFFSET, letter.offset()));
+    headers.add(header(DeadLetterHeaders.GROUP, scope.groupId));
+    headers.add(header(DeadLetterHeaders.DELIVERY_COUNT, letter.deliveryCount()));
+    // Kafka's texts, which programs compare.
+    headers.add(
+        header(
+            DeadLetterHeaders.MESSAGE,
+            failure == Failure.REJECTED
+                ? "Offset rejected by client."
+                : "Offset delivery count exceeded the threshold."));
+    headers.add(header(DeadLetterHeaders.LAST_FAILURE, failure.text()));
+    if (tooLarge || omitted != null) {
+      headers.add(
+          header(
+              DeadLetterHeaders.OMITTED,
+              omitted == null
+                  ? "the record is larger than this topic's max.message.bytes"
+                  : omitted));
+    }
+    builder.append(
+        scope.loop.wallMs(),
+        copied == null ? null : copied.key(),
+        copied == null ? null : copied.value(),
+        headers);
+    letters.add(letter);
+  }
+
+  ByteBuffer build(DeadLetterProducer producer) {
+    return builder.producer(producer.producerId(), (short) 0, producer.sequence()).build().bytes();
+  }
+
+  private long bytes(@Nullable Record original) {
+    long own = LETTER_BYTES + 3L * scope.groupId.length();
+    return original == null
+        ? own
+        : own + BatchBuilder.recordBytesMax(original.key(), original.value(), original.headers());
+  }
+
+  private static Header header(String name, Object value) {
+    return new Header(name, ByteBuffer.wrap(value.toString().getBytes(UTF_8)));
+  }
+}

@@ -1,0 +1,241 @@
+package barnabas.broker.share;
+
+import barnabas.broker.peer.AppendDeadLetters;
+import barnabas.coordinator.schema.ShareProgress.DeadLetter;
+import barnabas.coordinator.schema.ShareProgress.DeadLetterProducer;
+import barnabas.log.PartitionLog;
+import barnabas.metadata.image.Topic;
+import barnabas.record.IndexedBatch;
+import barnabas.record.Record;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Backoff;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes a share partition's archiving records to the dead-letter topic, each exactly once. Owned
+/// by that partition.
+///
+/// It is an idempotent producer whose state is stored with the partition's. A batch is stored as a
+/// plan before it is sent. After a fail-over the plan is sent again with the same sequence numbers,
+/// so the topic's leader recognizes a duplicate.
+final class DeadLetters {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
+  private static final Backoff RETRIES = new Backoff(50, 2_000);
+  private static final int LETTERS_MAX = 100;
+  private static final int BATCH_BYTES_MAX = 7 << 20;
+  private static final int SEQUENCE_MAX = 1 << 30;
+
+  /// Shorter trouble, such as a leader change, is not logged.
+  private static final int QUIET_FAILURES = 6;
+
+  private final ShareScope scope;
+  private final PendingRecords pending;
+  private final ChunkCache cache;
+  private final StateWriter state;
+  private @Nullable DeadLetterProducer producer;
+  private boolean busy;
+  private int failures;
+
+  /// The offset from which the search for archiving records continues.
+  private long searchOffset;
+
+  DeadLetters(ShareScope scope, PendingRecords pending, ChunkCache cache, StateWriter state) {
+    this.scope = scope;
+    this.pending = pending;
+    this.cache = cache;
+    this.state = state;
+  }
+
+  @Nullable DeadLetterProducer producer() {
+    return producer;
+  }
+
+  void restore(@Nullable DeadLetterProducer stored) {
+    producer = stored;
+  }
+
+  /// Starts to write if there is something to write.
+  void resume() {
+    if (!busy
+        && (pending.count(RecordState.ARCHIVING) > 0
+            || (producer != null && !producer.batch().isEmpty()))) {
+      busy = true;
+      scope.atTurnEnd(this::next);
+    }
+  }
+
+  private void next() {
+    DeadLetterProducer planned = producer;
+    Topic plannedTopic =
+        planned == null ? null : scope.all.shard().image().topic(planned.topicId());
+    if (planned != null && plannedTopic != null && !planned.batch().isEmpty()) {
+      collect(planned.batch(), true, newBatch(plannedTopic), batch -> send(planned, batch));
+    } else if (scope.settings.deadLetterTopic().isEmpty()) {
+      producer = null;
+      finish(archiving());
+    } else {
+      scope
+          .all
+          .deadLetterTopics()
+          .find(
+              scope.settings.deadLetterTopic(), scope.guard(this::plan), scope.guard(this::retry));
+    }
+  }
+
+  private void plan(Topic topic) {
+    DeadLetterProducer known = producer;
+    if (known == null || !known.topicId().equals(topic.id()) || known.sequence() > SEQUENCE_MAX) {
+      scope
+          .all
+          .producerIds()
+          .take(
+              scope.guard(
+                  result -> {
+                    if (result.error() != ErrorCode.NONE) {
+                      retry("there is no producer id: " + result.error());
+                      return;
+                    }
+                    int partition = scope.id.index() % topic.partitions().size();
+                    producer =
+                        new DeadLetterProducer(
+                            topic.id(), partition, result.producer().id(), 0, List.of());
+                    next();
+                  }));
+      return;
+    }
+    List<DeadLetter> letters = archiving();
+    if (letters.isEmpty()) {
+      busy = false;
+      return;
+    }
+    collect(
+        letters,
+        false,
+        newBatch(topic),
+        batch -> {
+          DeadLetterProducer planned = known.withBatch(batch.letters());
+          producer = planned;
+          state.whenStored(scope.guard(_ -> send(planned, batch)));
+        });
+  }
+
+  private DeadLetterBatch newBatch(Topic topic) {
+    return new DeadLetterBatch(
+        scope, Math.min(BATCH_BYTES_MAX, scope.all.deadLetterTopics().batchBytesMax(topic)));
+  }
+
+  /// Adds letters to a batch, with their records from the log.
+  ///
+  /// @param all whether the batch must have every one
+  private void collect(
+      List<DeadLetter> letters,
+      boolean all,
+      DeadLetterBatch batch,
+      Consumer<DeadLetterBatch> done) {
+    for (DeadLetter letter : letters.subList(batch.letters().size(), letters.size())) {
+      PartitionLog log = scope.partition.log();
+      boolean copies = scope.settings.copiesDeadLetters();
+      Chunk chunk = copies ? cache.at(letter.offset(), false) : null;
+      if (copies && chunk == null && (log == null || letter.offset() >= log.startOffset())) {
+        cache.read(
+            letter.offset(),
+            false,
+            error -> {
+              if (error == ErrorCode.NONE) {
+                collect(letters, all, batch, done);
+              } else {
+                retry("offset " + letter.offset() + " can't be read: " + error);
+              }
+            });
+        return;
+      }
+      IndexedBatch source = chunk == null ? null : chunk.batchOf(letter.offset());
+      Record original = source == null ? null : source.record(source.indexOf(letter.offset()));
+      if (!all && !batch.fits(original)) {
+        break;
+      }
+      String omitted =
+          source == null
+              ? "the record was deleted"
+              : "the record's batch is too large to decompress";
+      batch.add(letter, original, copies && original == null ? omitted : null);
+    }
+    done.accept(batch);
+  }
+
+  private void send(DeadLetterProducer planned, DeadLetterBatch batch) {
+    scope
+        .all
+        .link()
+        .append(
+            new AppendDeadLetters(planned.topicId(), planned.partition(), batch.build(planned)),
+            scope.guard(
+                error -> {
+                  if (error == ErrorCode.NONE || error == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
+                    producer =
+                        planned
+                            .withSequence(planned.sequence() + planned.batch().size())
+                            .withBatch(List.of());
+                    finish(planned.batch());
+                    return;
+                  }
+                  // The topic has lost records or this producer's state, so this batch is not
+                  // there.
+                  if (error == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
+                      || error == ErrorCode.UNKNOWN_PRODUCER_ID) {
+                    producer = null;
+                  }
+                  retry("the dead-letter topic answers " + error);
+                }));
+  }
+
+  private void finish(List<DeadLetter> letters) {
+    for (DeadLetter letter : letters) {
+      if (Entry.is(pending.entry(letter.offset()), RecordState.ARCHIVING)) {
+        pending.set(letter.offset(), Entry.NONE, null);
+      }
+    }
+    if (failures >= QUIET_FAILURES) {
+      LOG.info("{}: its dead letters no longer wait", scope);
+    }
+    failures = 0;
+    busy = false;
+    state.changed();
+    resume();
+  }
+
+  private void retry(String reason) {
+    if (++failures == QUIET_FAILURES) {
+      LOG.warn(
+          "{}: {} dead letters wait, because {}",
+          scope,
+          pending.count(RecordState.ARCHIVING),
+          reason);
+    }
+    scope.after(RETRIES.afterMs(failures), this::next);
+  }
+
+  /// The next archiving records. The search goes round, so that it passes waiting records once.
+  private List<DeadLetter> archiving() {
+    List<DeadLetter> letters = new ArrayList<>();
+    int wanted = Math.min(LETTERS_MAX, pending.count(RecordState.ARCHIVING));
+    for (int pass = 0; pass < 2 && letters.isEmpty() && wanted > 0; pass++) {
+      pending.visit(
+          pass == 0 ? searchOffset : 0,
+          (offset, entry) -> {
+            if (Entry.is(entry, RecordState.ARCHIVING)) {
+              letters.add(
+                  new DeadLetter(
+                      offset, (byte) Entry.deliveries(entry), Entry.failure(entry).code()));
+            }
+            return letters.size() < wanted;
+          });
+    }
+    searchOffset = letters.isEmpty() ? 0 : letters.getFirst().offset();
+    return letters;
+  }
+}

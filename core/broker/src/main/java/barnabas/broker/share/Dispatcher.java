@@ -1,0 +1,319 @@
+package barnabas.broker.share;
+
+import barnabas.log.PartitionLog;
+import barnabas.record.DueTime;
+import barnabas.record.IndexedBatch;
+import barnabas.wire.ErrorCode;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Fills a share partition's deliveries, one after another: with ready records in the order of
+/// their offsets, and with records from the log that it admits as they are needed. Owned by that
+/// partition.
+final class Dispatcher {
+  private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
+
+  /// The limits of one delivery's work. A fetch that has got nothing then tries again.
+  private static final int READS_MAX = 64;
+
+  private static final int ADMITTED_MAX = 8_192;
+
+  private final ShareScope scope;
+  private final PendingRecords pending;
+  private final Locks locks;
+  private final ChunkCache cache;
+  private final Listener listener;
+  private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
+  private long nextOffset;
+  private boolean reading;
+  private boolean filling;
+  private boolean warnedOfTime;
+  private boolean warnedOfMemory;
+
+  /// The dispatcher's partition.
+  interface Listener {
+    /// The members that wait for records.
+    int waiters();
+
+    /// Whether the unfinished records should not become more.
+    boolean isFull();
+
+    /// Records were admitted, acquired or dropped.
+    void changed();
+
+    /// All deliveries are done.
+    void idle();
+  }
+
+  Dispatcher(
+      ShareScope scope, PendingRecords pending, Locks locks, ChunkCache cache, Listener listener) {
+    this.scope = scope;
+    this.pending = pending;
+    this.locks = locks;
+    this.cache = cache;
+    this.listener = listener;
+  }
+
+  /// The first offset that was not looked at.
+  long nextOffset() {
+    return nextOffset;
+  }
+
+  /// Skips the records before an offset.
+  void advanceTo(long offset) {
+    nextOffset = Math.max(nextOffset, offset);
+  }
+
+  boolean isIdle() {
+    return deliveries.isEmpty();
+  }
+
+  /// Whether a delivery would get records, or make progress in the log.
+  boolean hasWork() {
+    return mayAcquire() && (pending.count(RecordState.READY) > 0 || mayAdmit());
+  }
+
+  void serve(Delivery delivery) {
+    deliveries.add(delivery);
+    resume();
+  }
+
+  void refuseAll(ErrorCode error) {
+    while (!deliveries.isEmpty()) {
+      Delivery delivery = deliveries.remove();
+      delivery.receiver.accept(Delivery.refused(delivery.demand, error));
+    }
+  }
+
+  /// A read may complete within [#fill], and a receiver may ask for another delivery.
+  private void resume() {
+    if (filling) {
+      return;
+    }
+    filling = true;
+    while (!reading && !deliveries.isEmpty()) {
+      if (fill(deliveries.getFirst())) {
+        finish(ErrorCode.NONE);
+      }
+    }
+    filling = false;
+    if (deliveries.isEmpty() && !scope.hasEnded()) {
+      listener.idle();
+    }
+  }
+
+  private void finish(ErrorCode error) {
+    Delivery delivery = deliveries.remove();
+    if (pending.size() == pending.count(RecordState.ACQUIRED)) {
+      cache.dropBefore(nextOffset);
+    }
+    delivery.finish(error);
+    if (delivery.records() > 0
+        && !reading
+        && !scope.hasEnded()
+        && mayAdmit()
+        && pending.count(RecordState.READY) == 0
+        && !scope.all.memory().isCacheFull()
+        && cache.at(nextOffset, true) == null) {
+      // The next acknowledgement and acquisition can then share one write.
+      read(nextOffset, true, null);
+    }
+  }
+
+  /// @return false if it has begun a read
+  private boolean fill(Delivery delivery) {
+    while (delivery.records() < delivery.recordsMax && mayAcquire()) {
+      boolean spreads = scope.settings.ordersKeys() && delivery.records() == 0;
+      int wanted = spreads ? listener.waiters() : 0;
+      boolean admits =
+          pending.count(RecordState.READY) <= wanted
+              && delivery.admitted < ADMITTED_MAX
+              && mayAdmit();
+      long offset = admits ? nextOffset : pending.firstReady();
+      if (offset < delivery.endOffset) {
+        return true;
+      }
+      Chunk chunk = cache.at(offset, admits);
+      if (chunk == null && !dropsDeleted(offset, admits)) {
+        if (delivery.reads++ == READS_MAX) {
+          return true;
+        }
+        read(offset, admits, delivery);
+        return false;
+      } else if (chunk != null && admits) {
+        delivery.admitted += admit(chunk);
+      } else if (chunk != null && !acquire(delivery, chunk, offset, spreads)) {
+        return true;
+      }
+    }
+    return true;
+  }
+
+  /// @param waiting null if it only reads ahead
+  private void read(long offset, boolean ahead, @Nullable Delivery waiting) {
+    reading = true;
+    cache.read(
+        offset,
+        ahead,
+        error -> {
+          reading = false;
+          if (error != ErrorCode.NONE && waiting != null && offset >= logStartOffset()) {
+            finish(
+                error == ErrorCode.CORRUPT_MESSAGE || error == ErrorCode.KAFKA_STORAGE_ERROR
+                    ? error
+                    : ErrorCode.NOT_LEADER_OR_FOLLOWER);
+          }
+          resume();
+        });
+  }
+
+  private boolean dropsDeleted(long offset, boolean ahead) {
+    long startOffset = logStartOffset();
+    if (offset >= startOffset) {
+      return false;
+    }
+    if (ahead) {
+      nextOffset = startOffset;
+    } else {
+      pending.set(offset, Entry.NONE, null);
+    }
+    listener.changed();
+    return true;
+  }
+
+  /// Adds the records of the next batch to the unfinished ones.
+  ///
+  /// @return their number
+  private int admit(Chunk chunk) {
+    IndexedBatch batch = chunk.batchFrom(nextOffset);
+    listener.changed();
+    if (batch == null) {
+      nextOffset = chunk.endOffset();
+      return 1;
+    }
+    long nowMs = scope.loop.wallMs();
+    int first = batch.indexOf(nextOffset);
+    int end = Math.min(batch.count(), first + ADMITTED_MAX);
+    for (int i = first; i < end; i++) {
+      long dueMs = batch.dueMs(i);
+      if (dueMs == DueTime.INVALID && !warnedOfTime) {
+        warnedOfTime = true;
+        LOG.warn(
+            "{}: the header {} of offset {} is not a time, so the record is not delayed; give milliseconds since 1970, or ISO 8601 with an offset",
+            scope,
+            DueTime.HEADER,
+            batch.offset(i));
+      }
+      pending.add(
+          batch.offset(i),
+          dueMs > nowMs
+              ? Entry.of(RecordState.DELAYED, 0, Failure.NONE, dueMs)
+              : Entry.of(RecordState.READY, 0, Failure.NONE, 0),
+          batch.keyHash(i));
+    }
+    nextOffset = end < batch.count() ? batch.offset(end) : batch.endOffset();
+    return Math.max(1, end - first);
+  }
+
+  /// Acquires the ready records of one batch.
+  ///
+  /// @param spreads whether to leave a part for each waiting member
+  /// @return whether the delivery may continue
+  private boolean acquire(Delivery delivery, Chunk chunk, long firstOffset, boolean spreads) {
+    IndexedBatch batch = chunk.batchOf(firstOffset);
+    if (batch == null) {
+      pending.set(firstOffset, Entry.NONE, null);
+      listener.changed();
+      return true;
+    } else if (!delivery.hasSpaceFor(batch.batch().sizeInBytes())) {
+      return false;
+    }
+    if (spreads) {
+      delivery.recordsMax =
+          Math.min(
+              delivery.recordsMax,
+              Math.ceilDiv(pending.count(RecordState.READY), listener.waiters() + 1));
+    }
+    boolean strict = delivery.demand.strict() || scope.settings.ordersKeys();
+    var indexes = new BitSet();
+    boolean goesOn = true;
+    for (long offset = firstOffset;
+        goesOn
+            && offset >= 0
+            && offset < batch.endOffset()
+            && mayAcquire()
+            && (!strict || delivery.records() < delivery.recordsMax);
+        offset = pending.firstReady()) {
+      goesOn = acquire(delivery, batch, offset, indexes);
+    }
+    if (!indexes.isEmpty()) {
+      delivery.add(batch.with(indexes), batch.endOffset());
+    }
+    listener.changed();
+    return goesOn;
+  }
+
+  private boolean acquire(Delivery delivery, IndexedBatch batch, long offset, BitSet indexes) {
+    long entry = pending.entry(offset);
+    int index = batch.indexOf(offset);
+    int deliveries = Entry.deliveries(entry);
+    if (index == batch.count() || batch.offset(index) != offset) {
+      pending.set(offset, Entry.NONE, null);
+      return true;
+    } else if (deliveries >= scope.settings.deliveriesMax()) {
+      locks.archive(offset, entry, Entry.failure(entry));
+      return true;
+    }
+    // A record that crashes its worker must not take the others of its delivery to the dead
+    // letters.
+    boolean alone =
+        deliveries == scope.settings.deliveriesMax() - 1
+            && Entry.failure(entry) == Failure.TIMED_OUT;
+    if (alone && delivery.records() > 0) {
+      return false;
+    }
+    if (delivery.lock == null) {
+      delivery.lock = locks.begin(delivery.demand.holder(), scope.loop.wallMs());
+    } else if (delivery.lock.held < delivery.records()) {
+      // The lock has ended during a read.
+      return false;
+    }
+    delivery.add(offset, locks.acquire(offset, entry, delivery.lock));
+    indexes.set(index);
+    return !alone;
+  }
+
+  /// A new leader's high watermark may be below what its predecessor has delivered.
+  private boolean mayAcquire() {
+    return pending.count(RecordState.ACQUIRED) < scope.settings.locksMax()
+        && nextOffset <= scope.partition.highWatermark();
+  }
+
+  private boolean mayAdmit() {
+    long end =
+        scope.settings.readsCommitted()
+            ? scope.partition.lastStableOffset()
+            : scope.partition.highWatermark();
+    if (nextOffset >= end) {
+      return false;
+    }
+    boolean full = pending.size() >= scope.settings.locksMax() && listener.isFull();
+    if (full && !warnedOfMemory) {
+      warnedOfMemory = true;
+      LOG.warn(
+          "{}: the memory for unfinished records is full, with {} here: records from offset {} on wait until some are finished; a larger heap raises the limit",
+          scope,
+          pending.size(),
+          nextOffset);
+    }
+    return !full;
+  }
+
+  private long logStartOffset() {
+    PartitionLog log = scope.partition.log();
+    return log == null ? 0 : log.startOffset();
+  }
+}

@@ -1,0 +1,211 @@
+package barnabas.broker.share;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.world.Invariant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Moves records into and out of the acquired state: by deliveries, acknowledgements and timeouts.
+/// Owned by a [SharePartition].
+final class Locks {
+  private final ShareScope scope;
+  private final PendingRecords pending;
+  private final Runnable expired;
+  private final Set<Lock> open = new LinkedHashSet<>();
+  long acceptedTotal;
+  long failedTotal;
+  long archivedTotal;
+
+  /// @param expired runs after a lock has timed out
+  Locks(ShareScope scope, PendingRecords pending, Runnable expired) {
+    this.scope = scope;
+    this.pending = pending;
+    this.expired = expired;
+  }
+
+  /// The locks that hold records, oldest first.
+  Set<Lock> open() {
+    return open;
+  }
+
+  /// A lock without records. It needs one before the loop's turn ends.
+  Lock begin(Holder holder, long sinceMs) {
+    var lock = new Lock(holder, sinceMs, scope.loop.wallMs() + scope.settings.lockMs());
+    open.add(lock);
+    lock.timer =
+        scope.after(
+            scope.settings.lockMs(),
+            () -> {
+              fail(lock, true);
+              expired.run();
+            });
+    return lock;
+  }
+
+  /// Locks a ready record.
+  ///
+  /// @return the number of this delivery
+  int acquire(long offset, long entry, Lock lock) {
+    Invariant.check(
+        Entry.is(entry, RecordState.READY), "only a ready record may be acquired", scope);
+    int deliveries = Entry.deliveries(entry) + 1;
+    hold(offset, deliveries, Entry.failure(entry), lock);
+    return deliveries;
+  }
+
+  /// Applies all acknowledgements, or none.
+  ///
+  /// @return null if they were applied
+  @Nullable Refusal acknowledge(Holder holder, List<Acknowledgement> acknowledgements) {
+    Refusal refusal = refusal(holder, acknowledgements);
+    if (refusal != null) {
+      return refusal;
+    }
+    Lock renewed = null;
+    long nowMs = scope.loop.wallMs();
+    for (Acknowledgement range : acknowledgements) {
+      for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
+        Lock lock = requireNonNull(pending.lock(offset));
+        long entry = pending.entry(offset);
+        switch (range.type(offset)) {
+          case Acknowledgement.RELEASE -> retry(offset, entry, Failure.RELEASED, nowMs + 1, true);
+          case Acknowledgement.REJECT -> archive(offset, entry, Failure.REJECTED);
+          case Acknowledgement.RENEW -> {
+            renewed = renewed == null ? begin(holder, lock.sinceMs) : renewed;
+            hold(offset, Entry.deliveries(entry), Entry.failure(entry), renewed);
+          }
+          default -> {
+            pending.set(offset, Entry.NONE, null);
+            acceptedTotal++;
+          }
+        }
+        letGo(lock);
+      }
+    }
+    return null;
+  }
+
+  /// Makes all records of a session available again, without a backoff.
+  void release(Holder holder) {
+    for (Lock lock : List.copyOf(open)) {
+      if (lock.holder == holder) {
+        fail(lock, false);
+      }
+    }
+  }
+
+  /// Undoes a delivery that was never sent.
+  void undo(Lock lock) {
+    forEachHeld(
+        lock,
+        offset -> {
+          long entry = pending.entry(offset);
+          pending.set(
+              offset,
+              Entry.of(RecordState.READY, Entry.deliveries(entry) - 1, Entry.failure(entry), 0),
+              null);
+        });
+  }
+
+  /// Gives up on a record.
+  void archive(long offset, long entry, Failure failure) {
+    String topic = scope.settings.deadLetterTopic();
+    boolean hasLetter = !topic.isEmpty() && !topic.equals(scope.partition.topic());
+    pending.set(
+        offset,
+        hasLetter
+            ? Entry.of(RecordState.ARCHIVING, Entry.deliveries(entry), failure, 0)
+            : Entry.NONE,
+        null);
+    archivedTotal++;
+  }
+
+  /// The entry for a stored one. A lock of an earlier leader can't be acknowledged any more, but
+  /// its member may still work on the record. So the record waits until the lock would have
+  /// expired.
+  long revived(long entry) {
+    if (!Entry.is(entry, RecordState.ACQUIRED)) {
+      return entry;
+    }
+    int deliveries = Entry.deliveries(entry);
+    long expiresMs = Math.min(Entry.timeMs(entry), scope.loop.wallMs() + scope.settings.lockMs());
+    return Entry.of(
+        RecordState.DELAYED,
+        deliveries,
+        Failure.TIMED_OUT,
+        expiresMs + 1 + scope.settings.backoffMs(deliveries));
+  }
+
+  void cancelTimers() {
+    open.forEach(lock -> lock.timer.cancel());
+  }
+
+  private @Nullable Refusal refusal(Holder holder, List<Acknowledgement> acknowledgements) {
+    for (Acknowledgement range : acknowledgements) {
+      if (!scope.settings.renews() && range.types().contains(Acknowledgement.RENEW)) {
+        return new Refusal(
+            ErrorCode.INVALID_RECORD_STATE, "The group has share.renew.acknowledge.enable=false.");
+      }
+      for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
+        Lock lock = pending.lock(offset);
+        if (lock == null
+            || (lock.holder != holder && !lock.holder.memberId().equals(holder.memberId()))) {
+          return new Refusal(
+              ErrorCode.INVALID_RECORD_STATE,
+              "The member does not hold offset %d. Its lock may have expired, or the leader has changed."
+                  .formatted(offset));
+        }
+      }
+    }
+    return null;
+  }
+
+  private void hold(long offset, int deliveries, Failure failure, Lock lock) {
+    pending.set(offset, Entry.of(RecordState.ACQUIRED, deliveries, failure, lock.expiresMs), lock);
+    lock.add(offset);
+  }
+
+  private void fail(Lock lock, boolean backsOff) {
+    long nowMs = scope.loop.wallMs();
+    forEachHeld(
+        lock,
+        offset -> retry(offset, pending.entry(offset), Failure.TIMED_OUT, nowMs + 1, backsOff));
+  }
+
+  private void forEachHeld(Lock lock, LongConsumer change) {
+    for (long offset : lock.offsets()) {
+      if (pending.lock(offset) == lock) {
+        change.accept(offset);
+        letGo(lock);
+      }
+    }
+  }
+
+  /// @param nowMs rounded up, so that no delay is short
+  private void retry(long offset, long entry, Failure failure, long nowMs, boolean backsOff) {
+    int deliveries = Entry.deliveries(entry);
+    long delayMs = backsOff ? scope.settings.backoffMs(deliveries) : 0;
+    failedTotal++;
+    if (deliveries >= scope.settings.deliveriesMax()) {
+      archive(offset, entry, failure);
+    } else if (delayMs == 0) {
+      pending.set(offset, Entry.of(RecordState.READY, deliveries, failure, 0), null);
+    } else {
+      pending.set(
+          offset, Entry.of(RecordState.DELAYED, deliveries, failure, nowMs + delayMs), null);
+    }
+  }
+
+  private void letGo(Lock lock) {
+    if (--lock.held == 0) {
+      lock.timer.cancel();
+      open.remove(lock);
+    }
+  }
+}

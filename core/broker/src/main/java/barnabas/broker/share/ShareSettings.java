@@ -1,0 +1,56 @@
+package barnabas.broker.share;
+
+import barnabas.metadata.config.ConfigRange;
+import barnabas.metadata.config.ShareConfigs;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.Features;
+import java.util.List;
+import java.util.function.Function;
+
+/// The configs of a share group that its partitions' leaders need.
+///
+/// @param backoffMs the delay before each retry; the last one repeats
+/// @param deadLetterTopic empty if there is none
+public record ShareSettings(
+    int lockMs,
+    int locksMax,
+    int deliveriesMax,
+    boolean renews,
+    boolean readsCommitted,
+    boolean ordersKeys,
+    String offsetReset,
+    List<Long> backoffMs,
+    String deadLetterTopic,
+    boolean copiesDeadLetters) {
+  private static final int DEAD_LETTERS_LEVEL = 2;
+
+  static ShareSettings of(Configs configs, ClusterImage image, String groupId) {
+    Function<String, String> value = name -> configs.group(image, groupId, name);
+    boolean hasDeadLetters = Features.level(image, Features.SHARE_VERSION) >= DEAD_LETTERS_LEVEL;
+    return new ShareSettings(
+        lockMs(configs, image, groupId),
+        configs.groupNumber(image, groupId, "share.partition.max.record.locks"),
+        configs.groupNumber(image, groupId, "share.delivery.count.limit"),
+        Boolean.parseBoolean(value.apply("share.renew.acknowledge.enable")),
+        value.apply("share.isolation.level").equals("read_committed"),
+        Boolean.parseBoolean(value.apply("share.key.ordering.enable")),
+        value.apply("share.auto.offset.reset"),
+        ConfigRange.elements(value.apply("share.retry.backoff")).stream()
+            .map(ShareConfigs::delayMs)
+            .toList(),
+        hasDeadLetters ? value.apply("errors.deadletterqueue.topic.name") : "",
+        Boolean.parseBoolean(value.apply("errors.deadletterqueue.copy.record.enable")));
+  }
+
+  public static int lockMs(Configs configs, ClusterImage image, String groupId) {
+    return configs.groupNumber(image, groupId, "share.record.lock.duration.ms");
+  }
+
+  /// The delay after this many failed deliveries.
+  long backoffMs(int deliveries) {
+    return backoffMs.isEmpty() || deliveries >= deliveriesMax
+        ? 0
+        : backoffMs.get(Math.clamp(deliveries, 1, backoffMs.size()) - 1);
+  }
+}

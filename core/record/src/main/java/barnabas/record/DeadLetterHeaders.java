@@ -1,0 +1,29 @@
+package barnabas.record;
+
+/// The headers of a share group's dead letter. Their values are text.
+public final class DeadLetterHeaders {
+  /// The prefix of Kafka's (KIP-1191).
+  private static final String KAFKA = "__dlq.errors.";
+
+  private static final String OWN = "__barnabas.dlq.";
+
+  public static final String TOPIC = KAFKA + "topic";
+  public static final String PARTITION = KAFKA + "partition";
+  public static final String OFFSET = KAFKA + "offset";
+  public static final String GROUP = KAFKA + "group";
+  public static final String DELIVERY_COUNT = KAFKA + "delivery.count";
+  public static final String MESSAGE = KAFKA + "message";
+
+  /// `rejected`, `released` or `timed out`.
+  public static final String LAST_FAILURE = OWN + "last.failure";
+
+  /// Why the letter has no copy of its record, although its group wants one.
+  public static final String OMITTED = OWN + "omitted";
+
+  private DeadLetterHeaders() {}
+
+  /// Whether a header is one of these.
+  public static boolean isOne(String name) {
+    return name.startsWith(KAFKA) || name.startsWith(OWN);
+  }
+}
