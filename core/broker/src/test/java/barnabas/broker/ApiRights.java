@@ -49,6 +49,12 @@ final class ApiRights {
       case OFFSET_COMMIT -> List.of("READ GROUP", "READ TOPIC");
       case OFFSET_FETCH -> List.of("DESCRIBE GROUP", "DESCRIBE TOPIC");
       case OFFSET_DELETE -> List.of("DELETE GROUP", "READ TOPIC");
+      case SHARE_GROUP_HEARTBEAT -> List.of("READ GROUP", "DESCRIBE TOPIC");
+      case SHARE_GROUP_DESCRIBE, DESCRIBE_QUEUE -> List.of("DESCRIBE GROUP");
+      case SHARE_FETCH, ALTER_SHARE_GROUP_OFFSETS -> List.of("READ GROUP", "READ TOPIC");
+      case SHARE_ACKNOWLEDGE -> List.of("READ GROUP");
+      case DESCRIBE_SHARE_GROUP_OFFSETS -> List.of("DESCRIBE GROUP", "DESCRIBE TOPIC");
+      case DELETE_SHARE_GROUP_OFFSETS -> List.of("DELETE GROUP", "READ TOPIC");
       case INIT_PRODUCER_ID, END_TXN -> List.of("WRITE TRANSACTIONAL_ID");
       case ADD_PARTITIONS_TO_TXN ->
           version < 4
@@ -114,6 +120,9 @@ final class ApiRights {
       case METADATA -> "Omits other topics. Creating a topic also needs what CreateTopics needs.";
       case DESCRIBE_TOPIC_PARTITIONS, OFFSET_FETCH, DESCRIBE_TRANSACTIONS ->
           "Omits topics without `DESCRIBE`.";
+      case SHARE_GROUP_DESCRIBE -> "Also `DESCRIBE` on its topics.";
+      case SHARE_ACKNOWLEDGE -> "In a share session, also `READ` on the topic.";
+      case DESCRIBE_QUEUE -> "Omits topics without `DESCRIBE`.";
       case FIND_COORDINATOR -> "For a transactional id, `DESCRIBE` on that id.";
       case LIST_GROUPS -> "Lists the groups with `DESCRIBE`; all with `DESCRIBE` on the cluster.";
       case LIST_TRANSACTIONS -> "Lists the transactional ids with `DESCRIBE`.";
@@ -135,7 +144,7 @@ final class ApiRights {
       case DESCRIBE_LOG_DIRS -> "Before version 3, a refusal is an empty response.";
       case DESCRIBE_CLUSTER -> "On the controller listener, `DESCRIBE` on the cluster.";
       case DESCRIBE_ACTIVITY ->
-          "For topics and groups, `DESCRIBE` on each instead; others are omitted. Keys and producers need `READ` on the topic, and retention settings `DESCRIBE_CONFIGS`.";
+          "For topics and groups, `DESCRIBE` on each instead; others are omitted, but groups are listed as by ListGroups. Keys need `READ` on the topic, producers also `DESCRIBE` on the cluster, and retention settings `DESCRIBE_CONFIGS`.";
       case DESCRIBE_NODE ->
           "Any authenticated user may ask for only the state and the addresses of the SQL server and the schema registry.";
       default -> "";

@@ -33,6 +33,8 @@ record PlainRequests(String name, Uuid topicId) {
           switch (fields[i].getName()) {
             case "unknownTags", "forgottenTopicsData" -> usual;
             case "topicId" -> type.getName().contains("Metadata") ? usual : topicId;
+            case "maxRecords" -> 1;
+            case "acknowledgementBatches" -> usual;
             case "acks" -> (short) -1;
             case "resourceType", "resourceTypeFilter", "operation", "permissionType" -> (byte) 2;
             case "principal" -> "User:" + name;

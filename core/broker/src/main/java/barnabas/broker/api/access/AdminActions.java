@@ -9,6 +9,7 @@ import barnabas.wire.AlterClientQuotasRequest;
 import barnabas.wire.AlterClientQuotasResponse;
 import barnabas.wire.AlterConfigsRequest;
 import barnabas.wire.AlterConfigsResponse;
+import barnabas.wire.AlterShareGroupOffsetsRequest;
 import barnabas.wire.AlterUserScramCredentialsRequest;
 import barnabas.wire.AlterUserScramCredentialsResponse;
 import barnabas.wire.CreateAclsRequest;
@@ -22,6 +23,7 @@ import barnabas.wire.DeleteAclsResponse;
 import barnabas.wire.DeleteGroupsResponse;
 import barnabas.wire.DeleteRecordsRequest;
 import barnabas.wire.DeleteRecordsResponse;
+import barnabas.wire.DeleteShareGroupOffsetsRequest;
 import barnabas.wire.DeleteTopicsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsRequest;
@@ -67,6 +69,19 @@ record AdminActions(ConfigCatalogue catalogue, BiConsumer<String, ErrorCode> act
       case DELETE_GROUPS -> deleteGroups((DeleteGroupsResponse) response);
       case OFFSET_DELETE ->
           deleteOffsets((OffsetDeleteRequest) request, (OffsetDeleteResponse) response);
+      case ALTER_SHARE_GROUP_OFFSETS -> {
+        var change = (AlterShareGroupOffsetsRequest) request;
+        List<String> topics = change.topics().stream().map(each -> each.topicName()).toList();
+        actions.accept(
+            "reset share group " + change.groupId() + " in " + topics, ErrorCode.firstIn(response));
+      }
+      case DELETE_SHARE_GROUP_OFFSETS -> {
+        var change = (DeleteShareGroupOffsetsRequest) request;
+        List<String> topics = change.topics().stream().map(each -> each.topicName()).toList();
+        actions.accept(
+            "delete the state of share group " + change.groupId() + " in " + topics,
+            ErrorCode.firstIn(response));
+      }
       default -> actions.accept(plain(request), ErrorCode.firstIn(response));
     }
   }

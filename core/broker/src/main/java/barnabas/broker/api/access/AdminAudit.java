@@ -29,6 +29,8 @@ public final class AdminAudit {
           ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
           ApiKey.DELETE_GROUPS,
           ApiKey.OFFSET_DELETE,
+          ApiKey.ALTER_SHARE_GROUP_OFFSETS,
+          ApiKey.DELETE_SHARE_GROUP_OFFSETS,
           ApiKey.WRITE_TXN_MARKERS,
           ApiKey.ELECT_LEADERS,
           ApiKey.ALTER_PARTITION_REASSIGNMENTS,

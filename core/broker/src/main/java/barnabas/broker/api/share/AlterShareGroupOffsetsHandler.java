@@ -42,6 +42,10 @@ record AlterShareGroupOffsetsHandler(ApiContext apis, GroupCalls groups) impleme
     SortedMap<PartitionId, Long> offsets = new TreeMap<>();
     List<TopicResult> results =
         request.topics().stream().map(topic -> check(context, topic, offsets)).toList();
+    if (offsets.isEmpty()) {
+      context.answer(AlterShareGroupOffsetsResponse.DEFAULT.withResponses(results));
+      return;
+    }
     ShareChanges.submit(
         context,
         groups,

@@ -42,6 +42,10 @@ record DeleteShareGroupOffsetsHandler(ApiContext apis, GroupCalls groups) implem
         results.add(new TopicResult(topic.name(), topic.id(), ErrorCode.NONE.code(), null));
       }
     }
+    if (ids.isEmpty()) {
+      context.answer(DeleteShareGroupOffsetsResponse.DEFAULT.withResponses(results));
+      return;
+    }
     ShareChanges.submit(
         context,
         groups,

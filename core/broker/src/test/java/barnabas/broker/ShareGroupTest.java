@@ -1,0 +1,360 @@
+package barnabas.broker;
+
+import static barnabas.broker.ShareCaller.ACCEPT;
+import static barnabas.broker.ShareCaller.REJECT;
+import static barnabas.broker.ShareCaller.RELEASE;
+import static barnabas.broker.ShareCaller.RENEW;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.metadata.command.AlterConfigs;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.record.BatchBuilder;
+import barnabas.record.Compression;
+import barnabas.record.CompressionChoice;
+import barnabas.record.DueTime;
+import barnabas.record.Record;
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
+import barnabas.wire.AlterShareGroupOffsetsRequest;
+import barnabas.wire.ConsumerGroupHeartbeatRequest;
+import barnabas.wire.DeleteGroupsRequest;
+import barnabas.wire.DescribeShareGroupOffsetsRequest;
+import barnabas.wire.DescribeShareGroupOffsetsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.FetchResponse;
+import barnabas.wire.Payload;
+import barnabas.wire.ProduceResponse;
+import barnabas.wire.Uuid;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Share groups on one node: locks, retries, schedules, the order of keys, and dead letters.
+class ShareGroupTest {
+  private final GuardedNode guarded = new GuardedNode();
+  private final OneNode node = guarded.node;
+  private final Uuid topicId = node.createTopic("jobs", 1);
+  private int members;
+
+  ShareGroupTest() {
+    configure("share.auto.offset.reset", "earliest");
+  }
+
+  @AfterEach
+  void noBugWasMet() {
+    assertThat(node.bugs()).isZero();
+  }
+
+  @Test
+  void membersShareAPartitionAndAcknowledgeOnlyTheirOwnRecords() {
+    produce("a", "b", "c");
+    ShareCaller one = member();
+    ShareCaller two = member();
+
+    assertThat(one.fetch(2)).containsExactly("0x1", "1x1");
+    assertThat(two.fetch(2)).containsExactly("2x1");
+
+    assertThat(two.acknowledge(ACCEPT, 1, 2)).isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+    two.must(RELEASE, 2, 2);
+    one.must(ACCEPT, 0, 0);
+    assertThat(one.acknowledge(ACCEPT, 0, 0)).isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+    assertThat(one.fetch(9)).containsExactly("2x2");
+    assertThat(offsets().startOffset()).isEqualTo(1);
+    assertThat(offsets().lag()).isEqualTo(2);
+  }
+
+  @Test
+  void aLockExpiresUnlessItIsRenewed() {
+    produce("a", "b");
+    ShareCaller slow = member();
+    slow.fetch(2);
+
+    node.world.runFor(20_000);
+    slow.must(RENEW, 1, 1);
+    node.world.runFor(11_000);
+
+    assertThat(member().fetch(9)).containsExactly("0x2");
+    assertThat(slow.acknowledge(ACCEPT, 0, 0)).isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+    slow.must(ACCEPT, 1, 1);
+  }
+
+  @Test
+  void aWaitingFetchGetsARetryAfterItsBackoffAndTheLastDelayRepeats() {
+    configure("share.retry.backoff", "1s, 10s");
+    produce("a");
+    ShareCaller worker = member();
+    worker.fetch(1);
+
+    for (long delayMs : List.of(1_000, 10_000, 10_000)) {
+      long releasedMs = node.machine.wallMs();
+      worker.must(RELEASE, 0, 0);
+
+      assertThat(worker.fetch(1, 19_000)).hasSize(1);
+      assertThat(node.machine.wallMs() - releasedMs).isBetween(delayMs, delayMs + 50);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "GZIP"})
+  void scheduledRecordsDoNotBlockOthersAndSurviveARestart(Compression codec) {
+    long dueMs = node.machine.wallMs() + 600_000;
+    var batch = new BatchBuilder().compression(CompressionChoice.of(codec));
+    for (int i = 0; i < 5_000; i++) {
+      batch.append(node.machine.wallMs(), null, bytes("later"), List.of(DueTime.header(dueMs + i)));
+    }
+    produce(batch.append(node.machine.wallMs(), null, bytes("now")));
+    ShareCaller first = member();
+    assertThat(first.fetch(9, 1_000)).containsExactly("5000x1");
+    first.must(ACCEPT, 5_000, 5_000);
+
+    restart();
+    ShareCaller second = member();
+
+    assertThat(second.fetch(9, 1_000)).isEmpty();
+    node.world.runFor(dueMs - 500 - node.machine.wallMs());
+    assertThat(member().fetch(1, 1_000)).containsExactly("0x1");
+    assertThat(node.machine.wallMs()).isBetween(dueMs, dueMs + 50);
+  }
+
+  @Test
+  void aRestartKeepsAcceptedRecordsAndWaitsForOldLocks() {
+    produce("a", "b", "c");
+    ShareCaller before = member();
+    before.fetch(2);
+    before.must(ACCEPT, 0, 0);
+
+    restart();
+    ShareCaller after = member();
+
+    assertThat(after.fetch(9)).containsExactly("2x1");
+    after.must(ACCEPT, 2, 2);
+    assertThat(after.fetch(9, 19_000)).isEmpty();
+    assertThat(after.fetch(9, 19_000)).containsExactly("1x2");
+  }
+
+  @Test
+  void aKeyIsHeldByOneMemberAndAFailingKeyHoldsUpOnlyItself() {
+    configure("share.key.ordering.enable", "true");
+    configure("share.retry.backoff", "10s");
+    produce("a", "a", "b", "b", "a");
+    ShareCaller one = member();
+    ShareCaller two = member();
+
+    assertThat(one.fetch(9)).containsExactly("0x1", "2x1");
+    assertThat(two.fetch(9)).isEmpty();
+    one.must(RELEASE, 0, 0);
+    one.must(ACCEPT, 2, 2);
+    assertThat(two.fetch(9)).containsExactly("3x1");
+    two.must(ACCEPT, 3, 3);
+    restart();
+
+    ShareCaller three = member();
+    assertThat(three.fetch(9, 19_000)).containsExactly("0x2");
+    three.must(REJECT, 0, 0);
+    assertThat(three.fetch(9)).containsExactly("1x1");
+  }
+
+  @Test
+  void aLostConnectionReleasesRecordsUnlessKeysAreOrdered() {
+    produce("a");
+    ShareCaller lost = member();
+    lost.fetch(1);
+    lost.caller.close();
+    ShareCaller next = member();
+    assertThat(next.fetch(1, 1_000)).containsExactly("0x2");
+
+    configure("share.key.ordering.enable", "true");
+    next.caller.close();
+
+    assertThat(member().fetch(1, 19_000)).isEmpty();
+    assertThat(member().fetch(1, 19_000)).containsExactly("0x3");
+  }
+
+  @Test
+  void theLastAttemptAfterATimeoutIsMadeAlone() {
+    configure("share.delivery.count.limit", "2");
+    produce("a", "b");
+    member().fetch(9);
+    node.world.runFor(31_000);
+
+    assertThat(member().fetch(9)).containsExactly("0x2");
+  }
+
+  @Test
+  void deadLettersWaitForTheirTopicAndHaveTheirOrigin() {
+    configure("share.delivery.count.limit", "2");
+    configure("errors.deadletterqueue.topic.name", "dlq.jobs");
+    configure("errors.deadletterqueue.copy.record.enable", "true");
+    produce("a", "b");
+    ShareCaller worker = member();
+    worker.fetch(2);
+    worker.must(RELEASE, 0, 0);
+    worker.must(REJECT, 1, 1);
+    worker.fetch(2);
+    worker.must(RELEASE, 0, 0);
+    node.createTopic("dlq.jobs", 1);
+    node.world.runFor(10_000);
+    assertThat(read("dlq.jobs")).as("the topic has not allowed them").isEmpty();
+
+    restart();
+    node.configure("dlq.jobs", "errors.deadletterqueue.group.enable", "true");
+    assertThat(member().fetch(9, 5_000)).isEmpty();
+
+    assertThat(read("dlq.jobs"))
+        .containsExactly(
+            "a [jobs, 0, 0, g, 2, Offset delivery count exceeded the threshold., released]",
+            "b [jobs, 0, 1, g, 1, Offset rejected by client., rejected]");
+    assertThat(offsets().lag()).isZero();
+  }
+
+  @Test
+  void readCommittedSkipsAbortedRecordsAndStopsAtOpenOnes() {
+    configure("share.isolation.level", "read_committed");
+    Uuid id = node.createTopic("flights", 1);
+    var producer = new TransactionalCaller(node, "t", true);
+    producer.init();
+    producer.send(0, 0);
+    var worker = new ShareCaller(node.caller(), "m", id, 1);
+    worker.join("flights");
+    assertThat(worker.fetch(9)).isEmpty();
+
+    producer.end(false);
+    producer.send(0, 0);
+    producer.end(true);
+
+    assertThat(worker.fetch(9, 1_000)).containsExactly("2x1");
+  }
+
+  @Test
+  void aResetNeedsAnEmptyGroupAndReachesALeaderThatHadNothingToDeliver() {
+    produce("a", "b");
+    ShareCaller worker = member();
+    worker.fetch(9);
+    worker.must(ACCEPT, 0, 1);
+    var offset = new AlterShareGroupOffsetsRequest.PartitionOffset(0, 1);
+    var reset =
+        new AlterShareGroupOffsetsRequest(
+            "g", List.of(new AlterShareGroupOffsetsRequest.TopicOffsets("jobs", List.of(offset))));
+    assertThat(ErrorCode.firstIn(guarded.call(reset))).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+
+    worker.leave();
+    assertThat(ErrorCode.firstIn(guarded.call(reset))).isEqualTo(ErrorCode.NONE);
+
+    assertThat(member().fetch(9, 1_000)).containsExactly("1x1");
+  }
+
+  @Test
+  void aShareGroupsIdIsNotFreeForOtherTypesUntilItIsDeleted() {
+    ShareCaller worker = member();
+    worker.fetch(1);
+    var join =
+        ConsumerGroupHeartbeatRequest.DEFAULT
+            .withGroupId("g")
+            .withMemberId("c")
+            .withRebalanceTimeoutMs(1_000)
+            .withSubscribedTopicNames(List.of("jobs"))
+            .withTopicPartitions(List.of());
+    var delete = new DeleteGroupsRequest(List.of("g"));
+    assertThat(ErrorCode.firstIn(guarded.call(join))).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+    assertThat(ErrorCode.firstIn(guarded.call(delete))).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+
+    node.world.runFor(46_000);
+    assertThat(ErrorCode.firstIn(guarded.call(delete))).isEqualTo(ErrorCode.NONE);
+
+    assertThat(ErrorCode.firstIn(guarded.call(join))).isEqualTo(ErrorCode.NONE);
+    assertThat(worker.join("jobs").errorCode()).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND.code());
+  }
+
+  @Test
+  void aSessionOutlivesNoPermission() {
+    produce("a");
+    var worker = new ShareCaller(guarded.caller, "m", topicId, 1);
+    worker.join("jobs");
+    worker.fetch(1);
+
+    guarded.grant("READ GROUP");
+
+    assertThat(worker.acknowledge(ACCEPT, 0, 0)).isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    assertThat(ErrorCode.firstIn(guarded.call(worker.request(1, 0).withTopics(List.of()))))
+        .isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  }
+
+  private ShareCaller member() {
+    var member = new ShareCaller(node.caller(), "m" + members++, topicId, 1);
+    assertThat(member.join("jobs").errorCode()).isZero();
+    return member;
+  }
+
+  private void restart() {
+    node.machine.kill();
+    node.start();
+  }
+
+  private void configure(String key, String value) {
+    var set = new AlterConfigs.Operation(key, AlterConfigs.ChangeKind.SET, value);
+    node.submit(
+        new AlterConfigs(
+            List.of(new AlterConfigs.Change(ConfigResource.group("g"), List.of(set))),
+            false,
+            false));
+    node.world.runFor(20);
+  }
+
+  private void produce(String... keys) {
+    var batch = new BatchBuilder();
+    Stream.of(keys).forEach(key -> batch.append(node.machine.wallMs(), bytes(key), bytes("value")));
+    produce(batch);
+  }
+
+  private void produce(BatchBuilder batch) {
+    assertThat(
+            ErrorCode.firstIn(
+                node.caller()
+                    .call(
+                        OneNode.produce("jobs", 0, batch.build().bytes()),
+                        11,
+                        ProduceResponse.class)))
+        .isEqualTo(ErrorCode.NONE);
+  }
+
+  /// Each record's key, and the values of its headers.
+  private List<String> read(String topic) {
+    Payload records =
+        OneNode.only(node.caller().call(OneNode.fetch(topic, 0, 0), 12, FetchResponse.class))
+            .records();
+    List<String> all = new ArrayList<>();
+    for (RecordBatch batch : RecordBatches.in(((Payload.Memory) records).bytes())) {
+      for (Record record : batch.records(1 << 20)) {
+        all.add(
+            UTF_8.decode(record.key())
+                + " "
+                + record.headers().stream().map(each -> UTF_8.decode(each.value())).toList());
+      }
+    }
+    return all;
+  }
+
+  private DescribeShareGroupOffsetsResponse.PartitionOffset offsets() {
+    var request =
+        new DescribeShareGroupOffsetsRequest(
+            List.of(new DescribeShareGroupOffsetsRequest.WantedGroup("g", null)));
+    return node.caller()
+        .call(request, DescribeShareGroupOffsetsResponse.class)
+        .groups()
+        .getFirst()
+        .topics()
+        .getFirst()
+        .partitions()
+        .getFirst();
+  }
+
+  private static ByteBuffer bytes(String text) {
+    return UTF_8.encode(text);
+  }
+}
