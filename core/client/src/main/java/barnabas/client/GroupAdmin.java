@@ -158,7 +158,7 @@ public final class GroupAdmin {
 
   /// Sends a request to the group's coordinator until it succeeds or fails with a non-retriable
   /// error.
-  private <R extends ResponseMessage, P> void at(
+  <R extends ResponseMessage, P> void at(
       String group, Call<R> call, Admin.Part<R, P> part, Reply<P> outcome) {
     CoordinatorLink coordinator = coordinator(group);
     Retrying.<P>until(

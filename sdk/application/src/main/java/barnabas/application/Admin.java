@@ -106,6 +106,15 @@ public final class Admin implements AutoCloseable {
             one.configs().alter(ConfigAdmin.Resource.topic(name), sorted, toReply(reply, name)));
   }
 
+  /// Changes a group's configs, such as a queue's `share.retry.backoff`. The group need not exist.
+  /// A null value removes a config.
+  public CompletableFuture<String> alterGroup(String group, Map<String, @Nullable String> changes) {
+    var sorted = new TreeMap<String, @Nullable String>(changes);
+    return ask(
+        (one, reply) ->
+            one.configs().alter(ConfigAdmin.Resource.group(group), sorted, toReply(reply, group)));
+  }
+
   /// The log start offsets.
   public CompletableFuture<SortedMap<TopicPartition, Long>> firstOffsets(
       Collection<TopicPartition> partitions) {

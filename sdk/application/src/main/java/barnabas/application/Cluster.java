@@ -5,6 +5,7 @@ import barnabas.client.Connector;
 import barnabas.client.ConsumerSettings;
 import barnabas.client.MemoryLimit;
 import barnabas.client.ProducerSettings;
+import barnabas.client.ShareConsumerSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -74,6 +75,17 @@ public final class Cluster implements AutoCloseable {
     PollSettings polls = PollSettings.taken(own);
     ConsumerSettings parsed = settings(own, ConsumerSettings::of, ConsumerSettings::unknownKeys);
     return new Consumer(thread, connector(own), parsed, polls, limit);
+  }
+
+  /// Creates a worker of a queue.
+  ///
+  /// @param settings `group.id`, and such as `max.poll.records`
+  /// @throws IllegalArgumentException naming the invalid setting and the problem
+  public QueueConsumer queueConsumer(Map<String, String> settings) {
+    return new QueueConsumer(
+        thread,
+        connector(settings),
+        settings(settings, ShareConsumerSettings::of, ShareConsumerSettings::unknownKeys));
   }
 
   public Admin admin() {

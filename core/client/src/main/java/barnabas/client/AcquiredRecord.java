@@ -1,0 +1,32 @@
+package barnabas.client;
+
+import barnabas.record.Record;
+import barnabas.wire.Uuid;
+
+/// A record that a [ShareConsumer] holds until it acknowledges it, or its lock expires.
+///
+/// @param deliveryCount 1 for the first attempt
+/// @param source the share session that it came by
+public record AcquiredRecord(
+    TopicPartition partition, Record record, int deliveryCount, Source source) {
+  /// What to do with a record.
+  public enum Verdict {
+    /// It is done.
+    ACCEPT,
+    /// It is to be retried, unless that was its last attempt.
+    RELEASE,
+    /// It can't be processed, and becomes a dead letter.
+    REJECT,
+    /// Its lock is to last longer.
+    RENEW;
+
+    byte code() {
+      return (byte) (ordinal() + 1);
+    }
+  }
+
+  /// A share session.
+  ///
+  /// @param number counts the sessions with that broker
+  public record Source(int brokerId, int number, Uuid topicId) {}
+}

@@ -1,0 +1,68 @@
+package barnabas.client;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.wire.AlterShareGroupOffsetsRequest;
+import barnabas.wire.AlterShareGroupOffsetsResponse;
+import barnabas.wire.DescribeQueueRequest;
+import barnabas.wire.DescribeQueueResponse;
+import barnabas.wire.ShareGroupDescribeRequest;
+import barnabas.wire.ShareGroupDescribeResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/// Admin operations on share groups. Owned by the admin's loop.
+public record ShareAdmin(Admin admin) {
+  /// Describes a group's state and members.
+  public void describe(String group, Reply<ShareGroupDescribeResponse.DescribedGroup> outcome) {
+    admin
+        .groups()
+        .at(
+            group,
+            admin.call(
+                new ShareGroupDescribeRequest(List.of(group), false),
+                ShareGroupDescribeResponse.class),
+            new Admin.Part<>(
+                ShareGroupDescribeResponse::groups,
+                ShareGroupDescribeResponse.DescribedGroup::errorCode,
+                ShareGroupDescribeResponse.DescribedGroup::errorMessage),
+            outcome);
+  }
+
+  /// Describes what waits in a group's partitions. Only Barnabas answers it.
+  ///
+  /// @param recordsMax about the most records to list; 0 for none, and no holders
+  public void describeQueue(String group, int recordsMax, Reply<DescribeQueueResponse> outcome) {
+    admin
+        .groups()
+        .at(
+            group,
+            admin.call(new DescribeQueueRequest(group, recordsMax), DescribeQueueResponse.class),
+            Admin.Part.whole(DescribeQueueResponse::errorMessage),
+            outcome);
+  }
+
+  /// Sets the start offsets of a group without members, which is created if need be.
+  public void reset(
+      String group,
+      Map<TopicPartition, Long> offsets,
+      Reply<AlterShareGroupOffsetsResponse> outcome) {
+    var topics =
+        ByTopic.of(
+            new TreeSet<>(offsets.keySet()),
+            one ->
+                new AlterShareGroupOffsetsRequest.PartitionOffset(
+                    one.partition(), requireNonNull(offsets.get(one))),
+            AlterShareGroupOffsetsRequest.TopicOffsets::new);
+    admin
+        .groups()
+        .at(
+            group,
+            admin.call(
+                new AlterShareGroupOffsetsRequest(group, topics),
+                AlterShareGroupOffsetsResponse.class),
+            Admin.Part.whole(AlterShareGroupOffsetsResponse::errorMessage),
+            outcome);
+  }
+}
