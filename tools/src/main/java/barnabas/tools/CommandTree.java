@@ -21,6 +21,10 @@ import barnabas.tools.connect.ConnectPluginsCommand;
 import barnabas.tools.connect.ConnectSetCommand;
 import barnabas.tools.connect.ConnectUpgradeCommand;
 import barnabas.tools.output.Terminal;
+import barnabas.tools.queues.DeadCommand;
+import barnabas.tools.queues.QueuesCommand;
+import barnabas.tools.queues.ResendCommand;
+import barnabas.tools.queues.SetCommand;
 import barnabas.tools.reassignment.DrainCommand;
 import barnabas.tools.reassignment.FillCommand;
 import barnabas.tools.reassignment.MoveDirCommand;
@@ -58,6 +62,7 @@ final class CommandTree {
           "produce",
           "consume",
           "groups",
+          "queues",
           "transactions",
           "configs",
           "quotas",
@@ -111,6 +116,12 @@ final class CommandTree {
               new TrimCommand(terminal),
               new ProducersCommand(terminal));
       case "groups" -> List.of(new GroupsCommand(terminal), new ResetCommand(terminal));
+      case "queues" ->
+          List.of(
+              new QueuesCommand(terminal),
+              new SetCommand(terminal),
+              new DeadCommand(terminal),
+              new ResendCommand(terminal));
       case "cluster" ->
           List.of(
               new ClusterCommand(terminal),

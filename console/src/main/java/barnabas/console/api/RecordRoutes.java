@@ -15,12 +15,12 @@ import barnabas.console.records.RecordScan;
 import barnabas.console.records.RecordScan.RecordPage;
 import barnabas.console.records.TopicRecord.RecordHeader;
 import barnabas.console.user.ApiError;
-import barnabas.console.user.Clients;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.record.Header;
 import barnabas.schemas.format.WireFormat;
 import barnabas.schemas.rest.RestHandler;
+import barnabas.tools.connection.RecordSender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -133,7 +133,7 @@ record RecordRoutes(RestHandler registry, Semaphore scans) {
               codec.encode(record.value, false),
               headers(record)));
     }
-    List<Clients.Sent> sent = call.user().send(records);
+    List<RecordSender.Sent> sent = call.user().send(records);
     if (sent.stream().allMatch(each -> each.failure() != null)) {
       throw requireNonNull(sent.getFirst().failure());
     }
@@ -157,7 +157,7 @@ record RecordRoutes(RestHandler registry, Semaphore scans) {
     return headers;
   }
 
-  private static Receipt receipt(Clients.Sent sent) {
+  private static Receipt receipt(RecordSender.Sent sent) {
     return sent.failure() == null
         ? new Receipt(sent.partition(), sent.offset(), null)
         : new Receipt(null, null, sent.failure().getMessage());

@@ -8,18 +8,17 @@ import barnabas.broker.Impersonation;
 import barnabas.broker.Node;
 import barnabas.broker.session.ImpersonatedUser;
 import barnabas.client.ClientSettings;
+import barnabas.client.Cluster;
 import barnabas.client.Connector;
-import barnabas.client.Delivery;
-import barnabas.client.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.schemas.rest.Caller;
 import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.RecordSender;
+import barnabas.tools.connection.RecordSender.Sent;
 import barnabas.tools.connection.ToolLoop;
-import barnabas.tools.output.ToolFailure;
-import barnabas.wire.ErrorCode;
 import barnabas.world.Outcome;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -143,22 +142,8 @@ public final class Clients implements AutoCloseable {
   List<Sent> send(Caller caller, List<ProducerRecord> records) {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     settings.putAll(PRODUCER_SETTINGS);
-    ToolLoop loop = loop(caller);
-    return loop.await(
-        promise -> {
-          var producer =
-              new Producer(
-                  loop.loop(), loop.connector(), loop.randomness(), ProducerSettings.of(settings));
-          producer.cluster().stayAtBootstrap();
-          var outcomes = new Sent[records.size()];
-          for (int i = 0; i < outcomes.length; i++) {
-            Delivery delivery = delivery(outcomes, i);
-            if (!producer.send(records.get(i), delivery)) {
-              delivery.failed(ErrorCode.MESSAGE_TOO_LARGE, "the records are too large together");
-            }
-          }
-          producer.close(() -> promise.complete(List.of(outcomes)));
-        });
+    return RecordSender.send(
+        loop(caller), ProducerSettings.of(settings), Cluster::stayAtBootstrap, records);
   }
 
   /// Whether a bug has ended the clients' thread.
@@ -174,14 +159,6 @@ public final class Clients implements AutoCloseable {
     impersonation.close();
   }
 
-  private static Delivery delivery(Sent[] outcomes, int index) {
-    return Delivery.of(
-        (partition, offset) -> outcomes[index] = new Sent(partition.partition(), offset, null),
-        (code, message) ->
-            outcomes[index] =
-                new Sent(-1, -1, new ToolFailure(code, BlockingAdmin.errorMessage(code, message))));
-  }
-
   private ToolLoop loop(Caller caller) {
     String principal = caller.principal();
     int colon = principal.indexOf(':');
@@ -191,7 +168,4 @@ public final class Clients implements AutoCloseable {
             caller.from());
     return new ToolLoop(thread, Connector.plain(impersonation.networkOf(user)));
   }
-
-  /// The outcome of one record.
-  public record Sent(int partition, long offset, @Nullable ToolFailure failure) {}
 }

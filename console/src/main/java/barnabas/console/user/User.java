@@ -11,6 +11,7 @@ import barnabas.schemas.rest.Caller;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.MissingTopics;
+import barnabas.tools.connection.RecordSender;
 import barnabas.tools.facts.Activity;
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,7 +33,7 @@ public record User(Logins.Identity identity, Clients clients, ClusterImage image
     return clients.admin(caller());
   }
 
-  public List<Clients.Sent> send(List<ProducerRecord> records) {
+  public List<RecordSender.Sent> send(List<ProducerRecord> records) {
     return clients.send(caller(), records);
   }
 

@@ -48,7 +48,7 @@ public final class OffsetTarget {
   }
 
   /// The time to go to, if that is the target.
-  long timeMs() {
+  public long timeMs() {
     return time == null ? 0 : Times.toSearchFor("--to-time: ", time, System.currentTimeMillis());
   }
 

@@ -1,7 +1,9 @@
 package barnabas.tools.records;
 
+import barnabas.client.AcquiredRecord.Verdict;
 import barnabas.client.Admin;
 import barnabas.client.ConsumerSettings;
+import barnabas.client.ShareConsumerSettings;
 import barnabas.client.Topology;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.MissingTopics;
@@ -20,8 +22,10 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// Reads topics and prints their records.
 @Command(
@@ -36,6 +40,7 @@ import picocli.CommandLine.Parameters;
       "  ./barnabas consume greetings --follow",
       "  ./barnabas consume greetings flights --format '%%t: %%s\\n'",
       "  ./barnabas consume flights --group delays --count 5000",
+      "  ./barnabas consume mails --queue mailers --follow",
       "  ./barnabas consume flights --from 2001-01-10T18:20:00Z --count 10",
       "  ./barnabas consume flights --from 2001-01-10 --until 2001-01-11",
       "  ./barnabas consume flights --from -5 --partition 2    the last five of partition 2",
@@ -59,6 +64,22 @@ public final class ConsumeCommand implements Callable<Integer> {
       paramLabel = "GROUP",
       description = "Read as a member of this group; a group without offsets begins at --from.")
   @Nullable String group;
+
+  @Option(
+      names = {"-q", "--queue"},
+      paramLabel = "QUEUE",
+      description = "Work for this queue (a share group): accept each record once it is printed.")
+  @Nullable String queue;
+
+  @Option(
+      names = "--release",
+      description = "With --queue: release each record for a retry instead.")
+  boolean release;
+
+  @Option(names = "--reject", description = "With --queue: reject each record instead.")
+  boolean reject;
+
+  @Spec @Nullable CommandSpec spec;
 
   @Option(
       names = "--from",
@@ -143,6 +164,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     boolean decodes = decode || (terminal.screens().out() && !noDecode);
     RecordDecoder decoder = decodes ? new RecordDecoder(registry, connecting, terminal) : null;
     RecordFormat printed = (json ? RecordFormat.json() : RecordFormat.of(format)).with(decoder);
+    if (queue != null) {
+      work(queue, printed);
+      return 0;
+    }
     ConsumerSettings settings = settings(start);
     try (ToolLoop loop = connecting.loop()) {
       List<String> distinct = topics.stream().distinct().toList();
@@ -158,6 +183,36 @@ public final class ConsumeCommand implements Callable<Integer> {
         throw new ToolFailure("all records were printed, but some could not be decoded");
       }
       return 0;
+    }
+  }
+
+  private void work(String name, RecordFormat printed) {
+    var settings =
+        connecting.settings(
+            Map.of("group.id", name),
+            ShareConsumerSettings::of,
+            ShareConsumerSettings::unknownKeys);
+    Verdict verdict = release ? Verdict.RELEASE : reject ? Verdict.REJECT : Verdict.ACCEPT;
+    try (ToolLoop loop = connecting.loop()) {
+      List<String> distinct = topics.stream().distinct().toList();
+      reportAbsent(loop, distinct);
+      new QueueRun(loop, settings, printed, terminal).run(distinct, verdict, count, follow);
+    }
+  }
+
+  private void checkQueue() {
+    if ((release || reject) && (queue == null || (release && reject))) {
+      throw ToolFailure.usage("--release, --reject: give one of them, with --queue");
+    }
+    for (String option :
+        List.of("--group", "--from", "--until", "--partition", "--key", "--isolation-level")) {
+      if (queue != null
+          && spec != null
+          && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw ToolFailure.usage(
+            option
+                + " can't be used with --queue; './barnabas queues set' and 'queues reset' choose a queue's records");
+      }
     }
   }
 
@@ -177,6 +232,7 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   private void check(StartingPoint start) {
     registry.check();
+    checkQueue();
     if (decode && noDecode) {
       throw ToolFailure.usage("--decode, --no-decode: give one of them");
     }

@@ -149,6 +149,7 @@ final class Packages {
           "barnabas.tools.admin",
           "barnabas.tools.schemas",
           "barnabas.tools.records",
+          "barnabas.tools.queues",
           "barnabas.tools.storage",
           "barnabas.tools.placement",
           "barnabas.tools.reassignment",

@@ -1,0 +1,87 @@
+package barnabas.tools.queues;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.client.TopicPartition;
+import barnabas.record.DeadLetterHeaders;
+import barnabas.record.Header;
+import barnabas.record.Record;
+import barnabas.tools.output.Utf8;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A record of a dead-letter topic.
+///
+/// @param id its place in that topic, as `PARTITION-OFFSET`
+/// @param topic with `partition` and `offset`, where the record was
+/// @param reason rejected, released or timed out: how its last attempt has ended
+/// @param key the start of its text, or of its Base64 after `base64:`; null if it has none or was
+///   not copied
+/// @param resent whether it was sent again
+public record DeadLetter(
+    String id,
+    long timestampMs,
+    String topic,
+    int partition,
+    long offset,
+    int attempts,
+    String reason,
+    @Nullable String key,
+    @Nullable String value,
+    boolean resent) {
+  private static final int SHOWN_BYTES_MAX = 1_000;
+
+  /// Null if the record is not one of this group's dead letters.
+  static @Nullable DeadLetter of(
+      String group, TopicPartition place, Record record, Predicate<String> resent) {
+    String id = place.partition() + "-" + record.offset();
+    String partition = header(record, DeadLetterHeaders.PARTITION);
+    String offset = header(record, DeadLetterHeaders.OFFSET);
+    String attempts = header(record, DeadLetterHeaders.DELIVERY_COUNT);
+    if (!header(record, DeadLetterHeaders.GROUP).equals(group)
+        || !partition.matches("\\d{1,9}")
+        || !offset.matches("\\d{1,18}")) {
+      return null;
+    }
+    String failure = header(record, DeadLetterHeaders.LAST_FAILURE);
+    return new DeadLetter(
+        id,
+        record.timestampMs(),
+        header(record, DeadLetterHeaders.TOPIC),
+        Integer.parseInt(partition),
+        Long.parseLong(offset),
+        attempts.matches("\\d{1,9}") ? Integer.parseInt(attempts) : 0,
+        failure.isEmpty() ? header(record, DeadLetterHeaders.MESSAGE) : failure,
+        shown(record.key()),
+        shown(record.value()),
+        resent.test(id));
+  }
+
+  /// The last header of that name; empty if there is none.
+  static String header(Record record, String name) {
+    for (Header header : record.headers().reversed()) {
+      if (header.key().equals(name) && header.value() instanceof ByteBuffer value) {
+        return UTF_8.decode(value.duplicate()).toString();
+      }
+    }
+    return "";
+  }
+
+  private static @Nullable String shown(@Nullable ByteBuffer bytes) {
+    if (bytes == null) {
+      return null;
+    }
+    String text = Utf8.text(bytes);
+    if (text == null) {
+      ByteBuffer start =
+          bytes.slice(bytes.position(), Math.min(bytes.remaining(), SHOWN_BYTES_MAX));
+      text = "base64:" + UTF_8.decode(Base64.getEncoder().encode(start));
+    }
+    return text.length() <= SHOWN_BYTES_MAX
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, text.codePointCount(0, SHOWN_BYTES_MAX) - 1))
+            + "…";
+  }
+}

@@ -1,0 +1,233 @@
+package barnabas.tools.queues;
+
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.client.Admin;
+import barnabas.client.ConfigAdmin;
+import barnabas.client.ProducerRecord;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.record.BatchBuilder;
+import barnabas.record.BoundedRecords;
+import barnabas.record.DeadLetterHeaders;
+import barnabas.record.Header;
+import barnabas.record.Record;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.Lookups;
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.output.Utf8;
+import barnabas.wire.CreateTopicsResponse;
+import barnabas.wire.ErrorCode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Lists a share group's dead letters, and sends them to their partitions again. Owned by one
+/// command or request.
+///
+/// The topic `NAME.resent` beside the dead-letter topic notes each letter that was sent again, so
+/// that a second run skips it. A run that is killed between the two writes repeats up to 500.
+public final class DeadLetters {
+  private static final int BATCH_RECORDS_MAX = 500;
+  private static final int BATCH_BYTES_MAX = 4 << 20;
+
+  private final BlockingAdmin admin;
+  private final String group;
+  private final Topology.Topic topic;
+  private final String notesTopic;
+  private final Set<String> resent = new HashSet<>();
+
+  /// Sends records, in order.
+  public interface Sender {
+    /// @return for each record null, or why it has failed
+    List<@Nullable ToolFailure> send(List<ProducerRecord> records);
+  }
+
+  /// The result of sending letters again.
+  ///
+  /// @param lost letters without a copy whose record was deleted
+  public record Resent(int sent, int lost) {}
+
+  /// @throws ToolFailure if the group has no dead-letter topic
+  public DeadLetters(BlockingAdmin admin, String group) {
+    String name = QueueSettings.of(admin, group).deadLetterTopic();
+    if (name == null) {
+      throw new ToolFailure(
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+          "%s has no dead-letter topic; './barnabas queues set %s --dead-letters' gives it one"
+              .formatted(group, group));
+    }
+    this.admin = admin;
+    this.group = group;
+    topic = Lookups.existingTopic(admin, name);
+    notesTopic = name + ".resent";
+    if (Lookups.topic(admin, notesTopic) instanceof Topology.Topic notes) {
+      String prefix = topic.id() + " ";
+      new TopicScan(admin)
+          .all(
+              Lookups.described(notes),
+              (_, note) -> {
+                if (note.key() instanceof ByteBuffer key
+                    && Utf8.text(key) instanceof String text
+                    && text.startsWith(prefix)) {
+                  resent.add(text.substring(prefix.length()));
+                }
+                return true;
+              });
+    }
+  }
+
+  /// Visits the matching letters by partition, oldest first, while `visitor` returns true.
+  public void list(DeadLetterFilter filter, Predicate<DeadLetter> visitor) {
+    scan(filter, (letter, _) -> visitor.test(letter));
+  }
+
+  /// Appends each matching letter's record to its partition, as a new record with all attempts.
+  public Resent resend(DeadLetterFilter filter, Sender sender) {
+    var run = new Run(sender);
+    scan(filter, run::add);
+    run.flush();
+    return new Resent(run.sent, run.lost);
+  }
+
+  private void scan(DeadLetterFilter filter, BiPredicate<DeadLetter, Record> visitor) {
+    new TopicScan(admin)
+        .all(
+            topic,
+            (place, record) -> {
+              DeadLetter letter = DeadLetter.of(group, place, record, resent::contains);
+              return letter == null
+                  || !filter.matches(letter, record)
+                  || visitor.test(letter, record);
+            });
+  }
+
+  /// The record to send: the letter's copy or, without one, the original. Null if that is gone.
+  private @Nullable ProducerRecord revived(DeadLetter letter, Record record) {
+    if (record.key() != null || record.value() != null) {
+      return copy(letter, record);
+    }
+    List<ProducerRecord> original = new ArrayList<>();
+    try {
+      new TopicScan(admin)
+          .range(
+              new TopicPartition(letter.topic(), letter.partition()),
+              letter.offset(),
+              letter.offset() + 1,
+              (_, found) -> original.add(copy(letter, found)));
+    } catch (ToolFailure e) {
+      if (e.code() != ErrorCode.OFFSET_OUT_OF_RANGE) {
+        throw e;
+      }
+    }
+    return original.isEmpty() ? null : original.getFirst();
+  }
+
+  private static ProducerRecord copy(DeadLetter letter, Record record) {
+    if (BoundedRecords.skipReason(record.headers()) instanceof String reason) {
+      throw new ToolFailure("dead letter " + letter.id() + " can't be sent again: " + reason);
+    }
+    List<Header> headers =
+        record.headers().stream()
+            .filter(each -> !DeadLetterHeaders.isOne(each.key()))
+            .map(each -> new Header(each.key(), copy(each.value())))
+            .toList();
+    return new ProducerRecord(
+        letter.topic(),
+        letter.partition(),
+        ProducerRecord.NOW,
+        copy(record.key()),
+        copy(record.value()),
+        headers);
+  }
+
+  private static @Nullable ByteBuffer copy(@Nullable ByteBuffer bytes) {
+    return bytes == null
+        ? null
+        : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+  }
+
+  /// The notes must last as long as the letters.
+  private void createNotesTopic() {
+    String retentionMs =
+        admin.configs(ConfigAdmin.Resource.topic(topic.name())).stream()
+            .filter(each -> each.name().equals("retention.ms"))
+            .map(each -> requireNonNullElse(each.value(), "-1"))
+            .findFirst()
+            .orElse("-1");
+    admin.change(
+        BlockingAdmin.<Admin, CreateTopicsResponse.CreatableTopicResult>unless(
+            List.of(ErrorCode.TOPIC_ALREADY_EXISTS),
+            CreateTopicsResponse.CreatableTopicResult.DEFAULT,
+            (one, reply) ->
+                one.createTopic(
+                    notesTopic, 1, (short) -1, Map.of("retention.ms", retentionMs), reply)));
+  }
+
+  /// Sends letters in batches, and notes each one that has arrived.
+  private final class Run {
+    private final Sender sender;
+    private final List<String> ids = new ArrayList<>();
+    private final List<ProducerRecord> records = new ArrayList<>();
+    private long bytes;
+    private int sent;
+    private int lost;
+
+    Run(Sender sender) {
+      this.sender = sender;
+    }
+
+    boolean add(DeadLetter letter, Record record) {
+      ProducerRecord revived = revived(letter, record);
+      if (revived == null) {
+        lost++;
+        return true;
+      }
+      ids.add(letter.id());
+      records.add(revived);
+      bytes += BatchBuilder.recordBytesMax(revived.key(), revived.value(), revived.headers());
+      if (records.size() == BATCH_RECORDS_MAX || bytes > BATCH_BYTES_MAX) {
+        flush();
+      }
+      return true;
+    }
+
+    void flush() {
+      if (records.isEmpty()) {
+        return;
+      }
+      if (sent == 0 && Lookups.topic(admin, notesTopic) == null) {
+        createNotesTopic();
+      }
+      List<@Nullable ToolFailure> results = new ArrayList<>(sender.send(records));
+      List<ProducerRecord> notes = new ArrayList<>();
+      for (int i = 0; i < ids.size(); i++) {
+        if (results.get(i) == null) {
+          notes.add(
+              ProducerRecord.of(
+                  notesTopic, Utf8.bytes(topic.id() + " " + ids.get(i)), Utf8.bytes(group)));
+        }
+      }
+      sent += notes.size();
+      results.addAll(sender.send(notes));
+      for (ToolFailure failure : results) {
+        if (failure != null) {
+          throw new ToolFailure(
+              failure.code(),
+              "stopped after %s: %s"
+                  .formatted(Counts.of(sent, "dead letter"), failure.getMessage()));
+        }
+      }
+      ids.clear();
+      records.clear();
+      bytes = 0;
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package barnabas.tools.queues;
+
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.client.ConfigAdmin;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.Durations;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ErrorCode;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The configs of a share group that decide what happens to a record.
+///
+/// @param backoff the delays before retries, such as `1s,10s,5m`; empty for none
+public record QueueSettings(
+    int attempts,
+    String backoff,
+    long lockMs,
+    boolean orderedByKey,
+    @Nullable String deadLetterTopic) {
+  static final String ATTEMPTS = "share.delivery.count.limit";
+  static final String BACKOFF = "share.retry.backoff";
+  static final String LOCK = "share.record.lock.duration.ms";
+  static final String ORDERED = "share.key.ordering.enable";
+  static final String DEAD_LETTERS = "errors.deadletterqueue.topic.name";
+
+  public static QueueSettings of(BlockingAdmin admin, String group) {
+    Map<String, String> values = new HashMap<>();
+    admin
+        .configs(ConfigAdmin.Resource.group(group))
+        .forEach(each -> values.put(each.name(), requireNonNullElse(each.value(), "")));
+    return new QueueSettings(
+        Integer.parseInt(values.getOrDefault(ATTEMPTS, "0")),
+        values.getOrDefault(BACKOFF, ""),
+        Long.parseLong(values.getOrDefault(LOCK, "0")),
+        Boolean.parseBoolean(values.get(ORDERED)),
+        Table.orNull(values.getOrDefault(DEAD_LETTERS, "")));
+  }
+
+  /// Null without DESCRIBE_CONFIGS on the group.
+  static @Nullable QueueSettings ifAllowed(BlockingAdmin admin, String group) {
+    try {
+      return of(admin, group);
+    } catch (ToolFailure e) {
+      if (e.code() != ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  /// One line.
+  String text() {
+    return "%s, %s, locks of %s, %s, %s"
+        .formatted(
+            Counts.of(attempts, "attempt"),
+            backoff.isEmpty() ? "no backoff" : "backoff " + backoff,
+            Durations.format(lockMs / 1_000.0),
+            orderedByKey ? "in order per key" : "in any order",
+            deadLetterTopic == null ? "no dead letters" : "dead letters in " + deadLetterTopic);
+  }
+}

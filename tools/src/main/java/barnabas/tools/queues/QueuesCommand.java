@@ -1,0 +1,254 @@
+package barnabas.tools.queues;
+
+import barnabas.client.ShareAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.tools.admin.OffsetTarget;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.Lookups;
+import barnabas.tools.connection.PartitionChoice;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.queues.QueueReport.QueueCounts;
+import barnabas.wire.AlterShareGroupOffsetsResponse;
+import barnabas.wire.DescribeQueueResponse;
+import barnabas.wire.ErrorCode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows what waits in queues, and resets them.
+@Command(
+    name = "queues",
+    addMethodSubcommands = false,
+    description =
+        "Sets up queues (share groups), shows what waits and fails, and resends dead letters.",
+    footer = {
+      "  ./barnabas queues set mailers --backoff 1s,10s,5m --dead-letters --from earliest",
+      "  ./barnabas consume mails --queue mailers",
+      "  ./barnabas queues describe mailers",
+      "  ./barnabas queues dead mailers",
+      "  ./barnabas queues resend mailers --all --execute"
+    })
+public record QueuesCommand(Terminal terminal) {
+  private static final int RECORDS_MAX = 1_000;
+
+  @Command(description = "Lists the queues.", footer = "  ./barnabas queues list --json")
+  void list(
+      @Mixin ConnectionOptions here,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    try (var admin = new BlockingAdmin(here)) {
+      var table =
+          new Table(
+              "QUEUE",
+              "STATE",
+              "TOPICS",
+              "AVAILABLE",
+              "ACQUIRED",
+              "DELAYED",
+              "BLOCKED",
+              "GIVEN UP");
+      for (QueueReport.QueueSummary queue : QueueReport.list(admin)) {
+        if (queue.counts() instanceof QueueCounts counts) {
+          table.add(
+              queue.id(),
+              queue.state(),
+              queue.topics(),
+              available(counts),
+              counts.acquired(),
+              counts.delayed(),
+              counts.blocked(),
+              counts.archivedTotal());
+        } else {
+          table.add(queue.id(), queue.state(), queue.topics(), null, null, null, null, null);
+        }
+      }
+      table.print(
+          terminal.out(), json, "no queues; a queue appears when a share consumer joins it");
+    }
+  }
+
+  @Command(
+      description = "Shows what waits, who works on what, and what fails.",
+      footer = {
+        "  ./barnabas queues describe mailers",
+        "  ./barnabas queues describe mailers --records 100 --json"
+      })
+  void describe(
+      @Mixin ConnectionOptions here,
+      @Parameters(paramLabel = "QUEUE") String group,
+      @Option(
+              names = "--records",
+              paramLabel = "N",
+              defaultValue = "10",
+              description = "List up to N records that have failed or are scheduled (default: 10).")
+          int records,
+      @Option(names = "--json", description = "As a JSON object.") boolean json) {
+    if (records < 0 || records > RECORDS_MAX) {
+      throw ToolFailure.usage("--records: give 0 to " + RECORDS_MAX);
+    }
+    try (var admin = new BlockingAdmin(here)) {
+      QueueReport queue = QueueReport.of(admin, group, records);
+      if (json) {
+        terminal.println(Json.of(object(queue)));
+        return;
+      }
+      QueueCounts total = queue.total();
+      terminal.println(
+          "%s  %s; accepted %d, failed attempts %d, given up %d"
+              .formatted(
+                  group,
+                  queue.state(),
+                  total.acceptedTotal(),
+                  total.failedTotal(),
+                  total.archivedTotal()));
+      if (queue.settings() != null) {
+        terminal.println(queue.settings().text());
+      }
+      partitions(queue, false).printSection(terminal.out());
+      workers(queue, false).printSection(terminal.out());
+      records(queue, false).printSection(terminal.out());
+      queue.advice().forEach(line -> terminal.message("queues describe: " + line));
+    }
+  }
+
+  @Command(
+      description = {
+        "Moves a queue without workers to other offsets, and forgets its retries there.",
+        "Only shows what would be done, unless --execute is given."
+      },
+      footer = "  ./barnabas queues reset mailers --topic mails --to-time 2h --execute")
+  void reset(
+      @Mixin ConnectionOptions here,
+      @Parameters(paramLabel = "QUEUE") String group,
+      @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "The topic.")
+          String topic,
+      @Mixin PartitionChoice partitions,
+      @ArgGroup(exclusive = true, multiplicity = "1") OffsetTarget target,
+      @Option(names = "--execute", description = "Apply the change.") boolean execute) {
+    long timeMs = target.timeMs();
+    try (var admin = new BlockingAdmin(here)) {
+      SortedMap<TopicPartition, Long> before = new TreeMap<>();
+      admin
+          .askUnless(
+              List.of(ErrorCode.GROUP_ID_NOT_FOUND),
+              DescribeQueueResponse.DEFAULT,
+              (one, reply) -> new ShareAdmin(one).describeQueue(group, 0, reply))
+          .partitions()
+          .forEach(
+              each ->
+                  before.put(
+                      new TopicPartition(each.topic(), each.partition()), each.startOffset()));
+      SortedMap<TopicPartition, Long> after =
+          target.resolve(admin, Lookups.existingTopic(admin, topic), timeMs, before);
+      after.keySet().removeIf(one -> !partitions.has(one.partition()));
+      if (after.isEmpty()) {
+        throw new ToolFailure("cannot reset " + group + ": no such partition or start offset");
+      }
+      if (execute) {
+        admin.<AlterShareGroupOffsetsResponse>change(
+            (one, reply) -> new ShareAdmin(one).reset(group, after, reply));
+      }
+      var table = new Table("TOPIC", "PARTITION", "START OFFSET", "NEW START OFFSET");
+      after.forEach(
+          (partition, offset) ->
+              table.add(partition.topic(), partition.partition(), before.get(partition), offset));
+      table.print(terminal.out());
+      terminal.println(execute ? "done" : "nothing was changed; add --execute to do it");
+    }
+  }
+
+  private static Map<String, @Nullable Object> object(QueueReport queue) {
+    var object = new LinkedHashMap<String, @Nullable Object>();
+    object.put("queue", queue.id());
+    object.put("state", queue.state());
+    object.put("accepted", queue.total().acceptedTotal());
+    object.put("failedAttempts", queue.total().failedTotal());
+    object.put("givenUp", queue.total().archivedTotal());
+    object.put("partitions", partitions(queue, true).objects());
+    object.put("workers", workers(queue, true).objects());
+    object.put("records", records(queue, true).objects());
+    object.put("advice", queue.advice());
+    return object;
+  }
+
+  private static Table partitions(QueueReport queue, boolean json) {
+    var table =
+        new Table(
+            "TOPIC",
+            "PARTITION",
+            "START OFFSET",
+            "AVAILABLE",
+            "ACQUIRED",
+            "DELAYED",
+            "BLOCKED",
+            "ARCHIVING",
+            "NEXT DUE");
+    for (QueueReport.PartitionCounts each : queue.partitions()) {
+      QueueCounts counts = each.counts();
+      table.add(
+          each.topic(),
+          each.partition(),
+          each.startOffset(),
+          available(counts),
+          counts.acquired(),
+          counts.delayed(),
+          counts.blocked(),
+          counts.archiving(),
+          time(counts.nextDueMs(), json));
+    }
+    return table;
+  }
+
+  private static Table workers(QueueReport queue, boolean json) {
+    var table = new Table("MEMBER", "CLIENT", "HOST", "RECORDS", "OLDEST", "SINCE");
+    queue
+        .workers()
+        .forEach(
+            each ->
+                table.add(
+                    each.id(),
+                    each.clientId(),
+                    each.host(),
+                    each.records(),
+                    each.oldest(),
+                    time(each.sinceMs(), json)));
+    return table;
+  }
+
+  private static Table records(QueueReport queue, boolean json) {
+    var table =
+        new Table("TOPIC", "PARTITION", "OFFSET", "STATE", "ATTEMPTS", "LAST FAILURE", "DUE");
+    queue
+        .records()
+        .forEach(
+            each ->
+                table.add(
+                    each.topic(),
+                    each.partition(),
+                    each.offset(),
+                    each.state(),
+                    each.attempts(),
+                    each.lastFailure(),
+                    time(each.dueMs(), json)));
+    return table;
+  }
+
+  private static @Nullable Long available(QueueCounts counts) {
+    return counts.incomplete() ? null : counts.available();
+  }
+
+  private static @Nullable Object time(@Nullable Long timeMs, boolean json) {
+    return timeMs == null ? null : Table.time(timeMs, json);
+  }
+}

@@ -1,0 +1,87 @@
+package barnabas.tools.queues;
+
+import barnabas.client.ProducerSettings;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.RecordSender;
+import barnabas.tools.connection.ToolLoop;
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Sends a share group's dead letters to their partitions again.
+@Command(
+    name = "resend",
+    description = {
+      "Appends dead letters to their partitions again, as new records. Every group that reads the topic gets them.",
+      "Only counts them, unless --execute is given."
+    },
+    footer = {
+      "  ./barnabas queues resend mailers --all --execute",
+      "  ./barnabas queues resend mailers --key customer-17 --execute"
+    })
+public final class ResendCommand implements Runnable {
+  private final Terminal terminal;
+
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin FilterOptions selection = new FilterOptions();
+
+  @Parameters(paramLabel = "QUEUE")
+  String group = "";
+
+  @Option(names = "--all", description = "All that were not sent again before.")
+  boolean all;
+
+  @Option(names = "--execute", description = "Send them.")
+  boolean execute;
+
+  public ResendCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    if (all != selection.isEmpty()) {
+      throw ToolFailure.usage("give either --all, or a filter such as --key or --since");
+    }
+    DeadLetterFilter filter = selection.filter();
+    try (var admin = new BlockingAdmin(connecting);
+        ToolLoop loop = connecting.loop()) {
+      var letters = new DeadLetters(admin, group);
+      if (!execute) {
+        long[] count = {0};
+        letters.list(filter, _ -> ++count[0] > 0);
+        terminal.println(
+            Counts.of(count[0], "dead letter") + " would be sent again; add --execute to do it");
+        return;
+      }
+      ProducerSettings settings =
+          connecting.settings(
+              Map.of(
+                  "allow.auto.create.topics",
+                  "false",
+                  "max.request.size",
+                  Integer.toString(8 << 20)),
+              ProducerSettings::of,
+              ProducerSettings::unknownKeys);
+      DeadLetters.Resent result =
+          letters.resend(
+              filter,
+              records ->
+                  RecordSender.send(loop, settings, _ -> {}, records).stream()
+                      .map(RecordSender.Sent::failure)
+                      .toList());
+      terminal.println("sent " + Counts.of(result.sent(), "dead letter") + " again");
+      if (result.lost() > 0) {
+        throw new ToolFailure(
+            Counts.of(result.lost(), "dead letter")
+                + " could not be sent: they have no copy, and their records were deleted");
+      }
+    }
+  }
+}

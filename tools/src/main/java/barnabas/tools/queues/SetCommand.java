@@ -1,0 +1,139 @@
+package barnabas.tools.queues;
+
+import barnabas.client.ConfigAdmin;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.Lookups;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.Times;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.CreateTopicsResponse;
+import barnabas.wire.IncrementalAlterConfigsResponse;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Sets a share group's configs, and prepares its dead-letter topic.
+@Command(
+    name = "set",
+    description = {
+      "Sets how a queue retries, orders and gives up. The queue need not exist yet.",
+      "These are configs of the group, which 'configs' can set too."
+    },
+    footer = {
+      "  ./barnabas queues set mailers --backoff 1s,10s,5m --attempts 4 --dead-letters",
+      "  ./barnabas queues set payments --order-by-key --from earliest"
+    })
+public final class SetCommand implements Runnable {
+  private static final String ENABLE = "errors.deadletterqueue.group.enable";
+  private static final String PREFIX = "dlq.";
+
+  private final Terminal terminal;
+
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+
+  @Parameters(paramLabel = "QUEUE")
+  String group = "";
+
+  @Option(
+      names = "--backoff",
+      paramLabel = "DELAYS",
+      description =
+          "The delays before retries, such as 1s,10s,5m; the last one repeats. Empty for none.")
+  @Nullable String backoff;
+
+  @Option(names = "--attempts", paramLabel = "N", description = "The most deliveries of a record.")
+  @Nullable Integer attempts;
+
+  @Option(
+      names = "--lock",
+      paramLabel = "TIME",
+      description = "How long a worker may hold a record, such as 45s.")
+  @Nullable String lock;
+
+  @Option(
+      names = "--order-by-key",
+      negatable = true,
+      description = "Deliver the records of a key one at a time, in order.")
+  @Nullable Boolean ordered;
+
+  @Option(
+      names = "--from",
+      paramLabel = "WHERE",
+      description =
+          "Where the queue begins in a topic that is new to it: earliest, or latest (the default).")
+  @Nullable String from;
+
+  @Option(
+      names = "--dead-letters",
+      description =
+          "Copy records that are rejected or have had their last attempt to a topic, which is created.")
+  boolean deadLetters;
+
+  @Option(
+      names = "--dead-letter-topic",
+      paramLabel = "TOPIC",
+      description = "The same with this topic instead of dlq.QUEUE. Empty for none.")
+  @Nullable String deadLetterTopic;
+
+  public SetCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    String topic =
+        deadLetterTopic == null && deadLetters
+            ? PREFIX + group.replaceAll("[^\\w.-]", "_")
+            : deadLetterTopic;
+    var changes = new TreeMap<String, @Nullable String>();
+    changes.put(QueueSettings.BACKOFF, backoff);
+    changes.put(QueueSettings.ATTEMPTS, attempts == null ? null : attempts.toString());
+    changes.put(
+        QueueSettings.LOCK, lock == null ? null : Long.toString(Times.spanMs("--lock: ", lock)));
+    changes.put(QueueSettings.ORDERED, ordered == null ? null : ordered.toString());
+    changes.put("share.auto.offset.reset", from == null ? null : from.toLowerCase(Locale.ROOT));
+    changes.put(QueueSettings.DEAD_LETTERS, topic);
+    changes.put("errors.deadletterqueue.copy.record.enable", topic == null ? null : "true");
+    changes.values().removeIf(Objects::isNull);
+    if (changes.isEmpty()) {
+      throw ToolFailure.usage("give what to set, such as --backoff 1s,10s,5m or --dead-letters");
+    }
+    try (var admin = new BlockingAdmin(connecting)) {
+      alter(admin, ConfigAdmin.Resource.group(group), changes);
+      if (topic != null && !topic.isEmpty()) {
+        prepare(admin, topic);
+      }
+      terminal.println(group + ": " + QueueSettings.of(admin, group).text());
+    }
+  }
+
+  private void prepare(BlockingAdmin admin, String topic) {
+    if (Lookups.topic(admin, topic) == null) {
+      admin.<CreateTopicsResponse.CreatableTopicResult>change(
+          (one, reply) -> one.createTopic(topic, 1, (short) -1, Map.of(ENABLE, "true"), reply));
+      terminal.println("created " + topic);
+    } else {
+      alter(admin, ConfigAdmin.Resource.topic(topic), new TreeMap<>(Map.of(ENABLE, "true")));
+    }
+    if (!topic.startsWith(PREFIX)) {
+      terminal.message(
+          "queues set: brokers write dead letters only to topics whose names begin with their errors.deadletterqueue.topic.name.prefix, which is dlq. by default");
+    }
+  }
+
+  private static void alter(
+      BlockingAdmin admin,
+      ConfigAdmin.Resource resource,
+      SortedMap<String, @Nullable String> changes) {
+    admin.<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse>change(
+        (one, reply) -> one.configs().alter(resource, changes, reply));
+  }
+}

@@ -1,0 +1,115 @@
+package barnabas.tools.records;
+
+import barnabas.client.AcquiredRecord;
+import barnabas.client.Reply;
+import barnabas.client.ShareConsumer;
+import barnabas.client.ShareConsumerSettings;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.ToolLoop;
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.ShutdownHook;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Prints the records that a member of a share group acquires, and acknowledges each once it is
+/// printed. Owned by the command's thread.
+record QueueRun(
+    ToolLoop loop, ShareConsumerSettings settings, RecordFormat format, Terminal terminal) {
+  private static final long POLL_MS = 1_000;
+  private static final long CLOSE_SECONDS = 5;
+
+  /// @param follow whether to wait for more when no record is available
+  void run(List<String> topics, AcquiredRecord.Verdict verdict, long count, boolean follow) {
+    ShareConsumer consumer =
+        loop.await(
+            promise -> {
+              var made =
+                  new ShareConsumer(loop.loop(), loop.connector(), loop.randomness(), settings);
+              made.subscribe(topics);
+              promise.complete(made);
+            });
+    long beganNanos = System.nanoTime();
+    try (var _ = new ShutdownHook(() -> close(consumer))) {
+      try {
+        for (long left = count; left > 0; ) {
+          boolean assigned =
+              loop.<Boolean>await(promise -> promise.complete(consumer.isAssigned()));
+          List<AcquiredRecord> records = poll(consumer, (int) Math.min(left, Integer.MAX_VALUE));
+          if (records.isEmpty() && !follow) {
+            if (assigned) {
+              return;
+            } else if (System.nanoTime() - beganNanos
+                > settings.client().apiTimeoutMs() * 1_000_000L) {
+              throw new ToolFailure(
+                  "the queue's coordinator, or the leaders of its partitions, can't be reached");
+            }
+          }
+          records.forEach(each -> format.print(terminal, each.partition(), each.record()));
+          if (terminal.out().checkError()) {
+            return;
+          }
+          acknowledge(consumer, records, verdict);
+          left -= records.size();
+        }
+      } finally {
+        close(consumer);
+      }
+    }
+  }
+
+  private List<AcquiredRecord> poll(ShareConsumer consumer, int recordsMax) {
+    return loop.await(
+        promise ->
+            consumer.poll(
+                POLL_MS,
+                recordsMax,
+                Reply.of(
+                    promise::complete,
+                    (code, message) ->
+                        promise.completeExceptionally(
+                            new ToolFailure(code, BlockingAdmin.errorMessage(code, message))))));
+  }
+
+  private void acknowledge(
+      ShareConsumer consumer, List<AcquiredRecord> records, AcquiredRecord.Verdict verdict) {
+    List<String> failures =
+        records.isEmpty()
+            ? List.of()
+            : loop.await(
+                promise -> {
+                  List<String> refused = new ArrayList<>();
+                  int[] open = {records.size()};
+                  Runnable settled =
+                      () -> {
+                        if (--open[0] == 0) {
+                          promise.complete(refused);
+                        }
+                      };
+                  Reply<Boolean> reply =
+                      Reply.of(
+                          _ -> settled.run(),
+                          (_, message) -> {
+                            refused.add(message);
+                            settled.run();
+                          });
+                  records.forEach(each -> consumer.acknowledge(each, verdict, reply));
+                });
+    if (!failures.isEmpty()) {
+      terminal.message(
+          "consume: %s may be delivered again: %s"
+              .formatted(Counts.of(failures.size(), "printed record"), failures.getFirst()));
+    }
+  }
+
+  /// Without an answer, the broker releases the records when the connection ends.
+  private void close(ShareConsumer consumer) {
+    var closed = new CompletableFuture<Boolean>();
+    loop.loop().post(() -> consumer.close(() -> closed.complete(true)));
+    closed.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join();
+    terminal.out().flush();
+  }
+}
