@@ -432,12 +432,13 @@ class AdminApisTest {
             DescribeConfigsResponse.class);
 
     assertThat(response.results().getFirst().configs())
+        .filteredOn(shown -> shown.name().startsWith("consumer."))
         .extracting(shown -> shown.name() + "=" + shown.value() + " from " + shown.configSource())
         .containsExactly(
             "consumer.assignment.interval.ms=1000 from 5",
             "consumer.heartbeat.interval.ms=5000 from 5",
             "consumer.session.timeout.ms=50000 from 8");
-    assertThat(response.results().getFirst().configs().getLast().synonyms())
+    assertThat(response.results().getFirst().configs().get(2).synonyms())
         .extracting(synonym -> synonym.name() + " from " + synonym.source())
         .containsExactly(
             "consumer.session.timeout.ms from 8", "group.consumer.session.timeout.ms from 5");

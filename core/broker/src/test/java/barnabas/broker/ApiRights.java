@@ -86,6 +86,15 @@ final class ApiRights {
           List.of("DESCRIBE CLUSTER");
       case DESCRIBE_CLIENT_QUOTAS, LIST_CONFIG_RESOURCES -> List.of("DESCRIBE_CONFIGS CLUSTER");
       case ALTER_CLIENT_QUOTAS -> List.of("ALTER_CONFIGS CLUSTER");
+      default -> needsOfNewerApis(key);
+    };
+  }
+
+  private static List<String> needsOfNewerApis(ApiKey key) {
+    return switch (key) {
+      case STREAMS_GROUP_HEARTBEAT, STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE ->
+          List.of("READ GROUP");
+      case STREAMS_GROUP_DESCRIBE -> List.of("DESCRIBE GROUP");
       default -> throw new AssertionError("Add the rights that " + key + " needs and asks for.");
     };
   }
@@ -129,6 +138,9 @@ final class ApiRights {
       case DESCRIBE_GROUPS -> "The last rebalances need `DESCRIBE` on the cluster.";
       case CONSUMER_GROUP_DESCRIBE ->
           "Also `DESCRIBE` on its topics. Rebalances as with DescribeGroups.";
+      case STREAMS_GROUP_HEARTBEAT ->
+          "To join, `DESCRIBE` on the topology's topics. Missing internal topics need what CreateTopics needs.";
+      case STREAMS_GROUP_DESCRIBE -> "Also `DESCRIBE` on its topics.";
       case CREATE_TOPICS ->
           "Or `CREATE` on the cluster. The response has configs only with `DESCRIBE_CONFIGS`.";
       case DELETE_TOPICS -> "Or `DELETE` on the cluster.";

@@ -8,6 +8,7 @@ import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.GroupCommand;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.StoredGroups;
+import barnabas.coordinator.state.StreamsGroup;
 import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ErrorCode;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Commits offsets for a group member or, with generation −1, for a client outside the group. The
 /// result is NONE or the error code.
 ///
-/// @param generation the member epoch in a group of the consumer protocol
+/// @param generation the member epoch in a consumer-protocol or streams group
 /// @param producer the producer whose open transaction the offsets belong to; null if not
 ///   transactional
 record CommitOffsets(
@@ -50,6 +51,9 @@ record CommitOffsets(
     if (!consumer.members().isEmpty()) {
       return refusal(consumer);
     }
+    if (groups.streams(groupId) instanceof StreamsGroup streams && !streams.members().isEmpty()) {
+      return refusal(streams);
+    }
     ClassicGroup group = groups.group(groupId);
     if (group == null || group.members().isEmpty()) {
       return generation < 0 ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
@@ -64,6 +68,16 @@ record CommitOffsets(
     return group.unassigned() && producer == null
         ? ErrorCode.REBALANCE_IN_PROGRESS
         : ErrorCode.NONE;
+  }
+
+  private ErrorCode refusal(StreamsGroup group) {
+    if (!group.members().containsKey(memberId)) {
+      return ErrorCode.UNKNOWN_MEMBER_ID;
+    }
+    return offsets.stream()
+            .allMatch(each -> group.mayCommit(memberId, generation, each.topic(), each.partition()))
+        ? ErrorCode.NONE
+        : ErrorCode.STALE_MEMBER_EPOCH;
   }
 
   /// Fencing by member epoch: a member that missed an epoch bump may still commit partitions that

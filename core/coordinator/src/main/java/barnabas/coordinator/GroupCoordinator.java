@@ -35,6 +35,9 @@ import barnabas.coordinator.state.ClassicGroupMember;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.GroupMemory;
 import barnabas.coordinator.state.StoredGroups;
+import barnabas.coordinator.streams.StreamsDescriptions;
+import barnabas.coordinator.streams.StreamsHeartbeats;
+import barnabas.coordinator.streams.StreamsSessions;
 import barnabas.log.TrustedClock;
 import barnabas.wire.ConsumerGroupDescribeResponse;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
@@ -104,6 +107,8 @@ public final class GroupCoordinator implements Coordinator {
   private final ClassicMembers classicMembers;
   private final ShareMembers shareMembers;
   private final ShareStates shareStates;
+  private final StreamsSessions streamsSessions;
+  private final StreamsHeartbeats streams;
   private final GroupDirectory groups;
   private final GroupDescriptions descriptions;
   private final ConsumerDescriptions consumerDescriptions;
@@ -157,6 +162,8 @@ public final class GroupCoordinator implements Coordinator {
 
     shareMembers = new ShareMembers(context, classicGroups::exists);
     shareStates = new ShareStates(context, shareMembers);
+    streamsSessions = new StreamsSessions(context);
+    streams = new StreamsHeartbeats(context, streamsSessions, classicGroups);
     groups = new GroupDirectory(context, classicGroups, targets);
     descriptions = new GroupDescriptions(context, groups, classicGroups);
     consumerDescriptions = new ConsumerDescriptions(context, classicGroups, targets);
@@ -195,6 +202,7 @@ public final class GroupCoordinator implements Coordinator {
     }
     consumerGroups.revive(graceMs);
     shareMembers.revive(graceMs);
+    streamsSessions.revive(graceMs);
     shareStates.removeDeletedTopics();
     int count = context.stored().groupIds().size();
     if (count > 0) {
@@ -266,6 +274,7 @@ public final class GroupCoordinator implements Coordinator {
     List<LiveGroup> dropped = classicGroups.drop();
     consumerGroups.drop();
     shareMembers.drop();
+    streamsSessions.drop();
     pending.clear();
     engine.lost(refusal);
     for (LiveGroup group : dropped) {
@@ -284,7 +293,7 @@ public final class GroupCoordinator implements Coordinator {
       Consumer<JoinGroupResponse> answer) {
     ErrorCode refusal = refusal();
     DelayedJoin join = new DelayedJoin(version, answer);
-    if (refusal == null && groups.isShare(request.groupId())) {
+    if (refusal == null && groups.excludesConsumers(request.groupId())) {
       answer.accept(join.refused(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, request.memberId()));
     } else if (refusal == null && isOfConsumers(request.groupId())) {
       classicJoinGroup.join(new JoinAttempt(request, client, join));
@@ -405,6 +414,14 @@ public final class GroupCoordinator implements Coordinator {
 
   public ShareStates shareStates() {
     return shareStates;
+  }
+
+  public StreamsHeartbeats streams() {
+    return streams;
+  }
+
+  public StreamsDescriptions streamsDescriptions() {
+    return new StreamsDescriptions(context, streamsSessions, classicGroups);
   }
 
   /// The last rebalances of a group that this broker remembers, oldest first.

@@ -33,7 +33,12 @@ record GroupDeletion(CoordinatorContext context, GroupDirectory groups) {
         switch (state) {
           case DEAD -> ErrorCode.GROUP_ID_NOT_FOUND;
           case EMPTY -> ErrorCode.NONE;
-          case PREPARING_REBALANCE, COMPLETING_REBALANCE, ASSIGNING, RECONCILING, STABLE ->
+          case PREPARING_REBALANCE,
+              COMPLETING_REBALANCE,
+              NOT_READY,
+              ASSIGNING,
+              RECONCILING,
+              STABLE ->
               ErrorCode.NON_EMPTY_GROUP;
         };
     if (refusal != ErrorCode.NONE) {

@@ -83,7 +83,7 @@ record GroupDescriptions(
     return switch (state) {
       case DEAD -> absent(groupId, version, "Group " + groupId + " not found.");
       case EMPTY -> group.withProtocolType(protocolType(groupId));
-      case PREPARING_REBALANCE, COMPLETING_REBALANCE, ASSIGNING, RECONCILING ->
+      case PREPARING_REBALANCE, COMPLETING_REBALANCE, NOT_READY, ASSIGNING, RECONCILING ->
           group.withProtocolType(protocolType(groupId)).withMembers(members(groupId, false));
       case STABLE -> stable(group, context.stored().group(groupId));
     };

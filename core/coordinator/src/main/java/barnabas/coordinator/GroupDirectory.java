@@ -8,6 +8,7 @@ import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.GroupState;
 import barnabas.coordinator.state.ShareGroup;
+import barnabas.coordinator.state.StreamsGroup;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -35,6 +36,9 @@ record GroupDirectory(
     if (context.stored().share(groupId) instanceof ShareGroup share) {
       return share.state();
     }
+    if (context.stored().streams(groupId) instanceof StreamsGroup streams) {
+      return streams.state();
+    }
     ConsumerGroup consumer = context.stored().consumer(groupId);
     if (!consumer.isNothing()) {
       return consumer.state();
@@ -55,19 +59,34 @@ record GroupDirectory(
     return context.stored().share(groupId) != null;
   }
 
+  boolean isStreams(String groupId) {
+    return context.stored().streams(groupId) != null;
+  }
+
+  /// Whether the group's type keeps consumers from joining. An empty streams group is converted.
+  boolean excludesConsumers(String groupId) {
+    return isShare(groupId) || context.stored().hasStreamsMembers(groupId);
+  }
+
   /// The group's type, as ListGroups names it.
   String type(String groupId) {
+    if (isStreams(groupId)) {
+      return "streams";
+    }
     return isShare(groupId) ? "share" : isConsumer(groupId) ? "consumer" : CLASSIC;
   }
 
   /// Whether the topics that the group's members subscribe to are known.
   boolean hasKnownSubscriptions(String groupId) {
     LiveGroup live = classicGroups.group(groupId);
-    return isConsumer(groupId) || (live != null && live.hasConsumers());
+    return isConsumer(groupId) || isStreams(groupId) || (live != null && live.hasConsumers());
   }
 
   /// The topics that a group's members subscribe to.
   Predicate<String> subscribedTopics(String groupId) {
+    if (context.stored().streams(groupId) instanceof StreamsGroup streams) {
+      return streams::reads;
+    }
     ConsumerGroup consumer = context.stored().consumer(groupId);
     if (consumer.isNothing()) {
       LiveGroup live = classicGroups.group(groupId);

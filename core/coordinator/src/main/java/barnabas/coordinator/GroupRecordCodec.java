@@ -58,6 +58,8 @@ public final class GroupRecordCodec implements RecordCodec<GroupEvent> {
           ConsumerRecordCodec.encode(changed.groupId(), changed.event());
       case GroupEvent.ShareChanged changed ->
           ShareRecordCodec.encode(changed.groupId(), changed.event());
+      case GroupEvent.StreamsChanged changed ->
+          StreamsRecordCodec.encode(changed.groupId(), changed.event());
     };
   }
 
@@ -74,7 +76,9 @@ public final class GroupRecordCodec implements RecordCodec<GroupEvent> {
       default ->
           ShareRecordCodec.reads(kind)
               ? ShareRecordCodec.decode(kind, in, value)
-              : ConsumerRecordCodec.decode(kind, in, value);
+              : StreamsRecordCodec.reads(kind)
+                  ? StreamsRecordCodec.decode(kind, in, value)
+                  : ConsumerRecordCodec.decode(kind, in, value);
     };
   }
 

@@ -5,6 +5,7 @@ import barnabas.coordinator.classic.LiveGroup;
 import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.StoredOffsets;
+import barnabas.coordinator.state.StreamsGroup;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,10 @@ public record GroupSnapshot(
       if (classic != null) {
         members += classic.members().size();
         rebalances += classic.rebalances();
+      }
+      if (context.stored().streams(groupId) instanceof StreamsGroup streams) {
+        members += streams.members().size();
+        rebalances += streams.value().targetEpoch();
       }
       surveys.add(
           new GroupSnapshot(

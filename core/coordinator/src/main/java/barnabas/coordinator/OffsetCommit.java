@@ -11,6 +11,7 @@ import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.GroupIds;
 import barnabas.coordinator.state.StoredSize;
+import barnabas.coordinator.state.StreamsGroup;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
@@ -121,6 +122,11 @@ public final class OffsetCommit {
     if (instanceId == null
         && CommitOffsets.isFencedByProducerOnly(producer, request.memberId(), generation)) {
       return ErrorCode.NONE;
+    }
+    if (context.stored().streams(request.groupId()) instanceof StreamsGroup streams) {
+      boolean tooOld =
+          version < FIRST_WITH_EPOCHS && streams.members().containsKey(request.memberId());
+      return tooOld ? ErrorCode.UNSUPPORTED_VERSION : ErrorCode.NONE;
     }
     ConsumerGroup consumer = context.stored().consumer(request.groupId());
     if (!consumer.isNothing()) {

@@ -6,6 +6,7 @@ import barnabas.coordinator.state.CommittedOffset;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.RemoveStored;
 import barnabas.coordinator.state.StoredOffsets;
+import barnabas.coordinator.state.StreamsGroup;
 import barnabas.log.TrustedClock;
 import barnabas.world.Loop;
 import java.util.ArrayList;
@@ -95,6 +96,10 @@ final class OffsetExpiry {
     boolean emptied = !consumer.isNothing() && consumer.members().isEmpty();
     boolean empty = emptied || (stored != null && stored.members().isEmpty());
     long emptySinceMs = stored != null && empty ? stored.stateSinceMs() : consumer.emptySinceMs();
+    if (context.stored().streams(groupId) instanceof StreamsGroup streams) {
+      empty = streams.members().isEmpty();
+      emptySinceMs = streams.value().emptySinceMs();
+    }
     StoredOffsets offsets = context.stored().offsets(groupId);
     int left = 0;
     for (String topic : offsets.topics()) {
@@ -116,7 +121,7 @@ final class OffsetExpiry {
   private @Nullable Predicate<String> read(String groupId) {
     return switch (groups.state(groupId)) {
       case EMPTY -> topic -> false;
-      case ASSIGNING, RECONCILING -> groups.subscribedTopics(groupId);
+      case NOT_READY, ASSIGNING, RECONCILING -> groups.subscribedTopics(groupId);
       case STABLE ->
           groups.hasKnownSubscriptions(groupId) ? groups.subscribedTopics(groupId) : null;
       case PREPARING_REBALANCE, COMPLETING_REBALANCE, DEAD -> null;

@@ -1,9 +1,11 @@
 package barnabas.coordinator;
 
 import barnabas.coordinator.membership.CoordinatorContext;
+import barnabas.coordinator.schema.StreamsMemberValue;
 import barnabas.coordinator.state.CommittedOffset;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.StoredOffsets;
+import barnabas.coordinator.state.StreamsGroup;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetFetchRequest.OffsetFetchRequestGroup;
 import barnabas.wire.OffsetFetchRequest.OffsetFetchRequestTopics;
@@ -60,10 +62,20 @@ record OffsetFetch(CoordinatorContext context) {
     return topic.withPartitions(partitions);
   }
 
-  /// Validates the member id and epoch of a request, in groups of the consumer protocol.
+  /// Validates the member id and epoch of a request, in groups of the consumer and streams
+  /// protocols.
   private ErrorCode refusal(OffsetFetchRequestGroup request) {
     ConsumerGroup group = context.stored().consumer(request.groupId());
     String memberId = request.memberId();
+    if (memberId != null
+        && context.stored().streams(request.groupId()) instanceof StreamsGroup streams) {
+      if (!(streams.members().get(memberId) instanceof StreamsMemberValue member)) {
+        return ErrorCode.UNKNOWN_MEMBER_ID;
+      }
+      return member.epoch() == request.memberEpoch()
+          ? ErrorCode.NONE
+          : ErrorCode.STALE_MEMBER_EPOCH;
+    }
     if (group.isNothing() || memberId == null) {
       return ErrorCode.NONE;
     }

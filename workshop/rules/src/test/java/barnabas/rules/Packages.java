@@ -52,6 +52,7 @@ final class Packages {
           "barnabas.coordinator.classic",
           "barnabas.coordinator.consumer",
           "barnabas.coordinator.share",
+          "barnabas.coordinator.streams",
           "barnabas.coordinator",
           "barnabas.coordinator.transaction",
           "barnabas.broker.peer",

@@ -5,8 +5,10 @@ import barnabas.coordinator.assignment.Assignor;
 import barnabas.coordinator.membership.ConsumerGroupSettings;
 import barnabas.coordinator.membership.GroupSettings;
 import barnabas.coordinator.membership.ShareGroupSettings;
+import barnabas.coordinator.membership.StreamsGroupSettings;
 import barnabas.coordinator.transaction.TransactionSettings;
 import barnabas.metadata.command.TopicSettings;
+import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
@@ -42,7 +44,23 @@ record CoordinatorConfigs(Shard shard, Configs configs) {
         new ShareGroupSettings(
             groupId -> bounded(groupId, "share.session.timeout.ms"),
             groupId -> bounded(groupId, "share.heartbeat.interval.ms"),
-            number("group.share.max.size")));
+            number("group.share.max.size")),
+        this::streamsSettings);
+  }
+
+  private StreamsGroupSettings streamsSettings(String groupId) {
+    ClusterImage image = shard.image();
+    return new StreamsGroupSettings(
+        new ConsumerGroupSettings.Timeouts(
+            bounded(groupId, "streams.session.timeout.ms"),
+            bounded(groupId, "streams.heartbeat.interval.ms"),
+            bounded(groupId, "streams.assignment.interval.ms")),
+        Integer.parseInt(configs.group(image, groupId, "streams.initial.rebalance.delay.ms")),
+        Math.min(
+            Integer.parseInt(configs.group(image, groupId, "streams.num.standby.replicas")),
+            number("group.streams.max.standby.replicas")),
+        ConfigRange.elements(configs.group(image, groupId, "streams.rack.aware.assignment.tags")),
+        number("group.streams.max.size"));
   }
 
   /// Invalid values are replaced by the nearest valid ones, since the broker is running already.

@@ -49,8 +49,10 @@ public final class JoinGroup {
       refuse(applicant, malformed);
       return;
     }
-    boolean isConsumer = !context.stored().consumer(request.groupId()).isNothing();
-    if (isConsumer && !takeOver(request)) {
+    boolean ofOtherType =
+        !context.stored().consumer(request.groupId()).isNothing()
+            || context.stored().streams(request.groupId()) != null;
+    if (ofOtherType && !takeOver(request)) {
       refuse(applicant, ErrorCode.COORDINATOR_NOT_AVAILABLE);
       return;
     }
@@ -64,7 +66,7 @@ public final class JoinGroup {
     }
   }
 
-  /// Converts an empty consumer-protocol group to a classic group.
+  /// Converts an empty consumer-protocol or streams group to a classic group.
   ///
   /// @return whether that succeeded
   private boolean takeOver(JoinGroupRequest request) {

@@ -134,7 +134,10 @@ public final class ConsumerHeartbeats {
     boolean joins = heartbeat.epoch() == JOINS;
     GroupDraft draft =
         classic == null ? upgrade.begun(stored, group.id) : upgrade.converted(stored, classic);
-    if (draft == null || stored.share(group.id) != null || (!joins && before.isNothing())) {
+    if (draft == null
+        || stored.share(group.id) != null
+        || stored.hasStreamsMembers(group.id)
+        || (!joins && before.isNothing())) {
       return GroupChange.none(before, refused(notFound(group.id)));
     }
     int membersMax = context.settings().consumer().membersMax();

@@ -1,5 +1,7 @@
 package barnabas.coordinator.membership;
 
+import java.util.function.Function;
+
 /// The settings of a group coordinator, with Kafka's keys.
 ///
 /// @param sessionTimeoutMinMs `group.min.session.timeout.ms`
@@ -16,6 +18,7 @@ package barnabas.coordinator.membership;
 ///   expiry
 /// @param consumer the settings for consumer-protocol groups
 /// @param share the settings for share groups
+/// @param streams gives the current settings of a streams group
 public record GroupSettings(
     int sessionTimeoutMinMs,
     int sessionTimeoutMaxMs,
@@ -26,7 +29,8 @@ public record GroupSettings(
     long offsetsRetentionMs,
     long offsetsCheckMs,
     ConsumerGroupSettings consumer,
-    ShareGroupSettings share) {
+    ShareGroupSettings share,
+    Function<String, StreamsGroupSettings> streams) {
 
   public GroupSettings {
     require(sessionTimeoutMinMs >= 0, "group.min.session.timeout.ms must be 0 or more");

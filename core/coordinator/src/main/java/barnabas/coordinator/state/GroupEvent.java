@@ -25,4 +25,7 @@ public sealed interface GroupEvent {
 
   /// A share group changed.
   record ShareChanged(String groupId, ShareEvent event) implements GroupEvent {}
+
+  /// A streams group changed.
+  record StreamsChanged(String groupId, StreamsEvent event) implements GroupEvent {}
 }

@@ -33,8 +33,8 @@ public final class GroupMemory {
     return stored.hasSpace(more);
   }
 
-  /// Whether pending transactional offsets fit. They may exceed the limit by an eighth, so that
-  /// existing groups keep working when it is reached.
+  /// Whether pending transactional offsets or moving tasks fit. They may exceed the limit by an
+  /// eighth, so that existing groups keep working when it is reached.
   public boolean fitsPending(long more) {
     return stored.bytes + more - stored.bytesMax / 8 <= stored.bytesMax || stored.hasSpace(more);
   }

@@ -8,9 +8,11 @@ public enum GroupState {
   PREPARING_REBALANCE("PreparingRebalance"),
   /// Its members are known; waits for the leader to assign.
   COMPLETING_REBALANCE("CompletingRebalance"),
-  /// Consumer protocol only: the assignor has yet to run.
+  /// Streams groups only: topics are missing, or have the wrong partition counts.
+  NOT_READY("NotReady"),
+  /// Consumer and streams groups only: the assignor has yet to run.
   ASSIGNING("Assigning"),
-  /// Consumer protocol only: members are reconciling with their target assignments.
+  /// Consumer and streams groups only: members are reconciling with their target assignments.
   RECONCILING("Reconciling"),
   /// Every member has its assignment.
   STABLE("Stable"),

@@ -21,6 +21,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
   private final Map<String, StoredOffsets> offsets = new HashMap<>();
   private final PendingOffsets pending = new PendingOffsets(this::count);
   private final SortedMap<String, ShareGroup> shares = new TreeMap<>();
+  private final SortedMap<String, StreamsGroup> streams = new TreeMap<>();
   private final StoredConsumerGroups consumers;
   private final GroupMemory memory;
   private long storedBytes;
@@ -39,6 +40,8 @@ public final class StoredGroups implements Machine<GroupEvent> {
       GroupDraft draft = new GroupDraft(consumer);
       draft.removeGroup();
       events.addAll(draft.groupEvents(groupId));
+    } else if (streams.get(groupId) instanceof StreamsGroup group) {
+      group.removals().forEach(event -> events.add(event.of(groupId)));
     } else if (groups.containsKey(groupId)) {
       events.add(new GroupEvent.GroupRemoved(groupId));
     }
@@ -66,6 +69,22 @@ public final class StoredGroups implements Machine<GroupEvent> {
       case GroupEvent.ConsumerChanged changed ->
           count(consumers.apply(changed.groupId(), changed.event()));
       case GroupEvent.ShareChanged changed -> change(changed.groupId(), changed.event());
+      case GroupEvent.StreamsChanged changed -> change(changed.groupId(), changed.event());
+    }
+  }
+
+  private void change(String groupId, StreamsEvent event) {
+    StreamsGroup group = streams.get(groupId);
+    if (group == null) {
+      group = new StreamsGroup();
+      streams.put(groupId, group);
+      count(StoredSize.ofGroup(groupId));
+    }
+    count(group.growth(event));
+    group.apply(event);
+    if (group.isNothing()) {
+      streams.remove(groupId);
+      count(-StoredSize.ofGroup(groupId));
     }
   }
 
@@ -141,6 +160,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
     pending.clear();
     consumers.clear();
     shares.clear();
+    streams.clear();
     count(-storedBytes);
   }
 
@@ -169,6 +189,21 @@ public final class StoredGroups implements Machine<GroupEvent> {
     return new TreeMap<>(shares);
   }
 
+  /// The streams group of that name, null if none is stored.
+  public @Nullable StreamsGroup streams(String groupId) {
+    return streams.get(groupId);
+  }
+
+  /// All streams groups, in order.
+  public SortedMap<String, StreamsGroup> streamsGroups() {
+    return new TreeMap<>(streams);
+  }
+
+  /// Whether it is a streams group with members.
+  public boolean hasStreamsMembers(String groupId) {
+    return streams.get(groupId) instanceof StreamsGroup group && !group.members().isEmpty();
+  }
+
   /// The offsets of a group, empty if there are none.
   public StoredOffsets offsets(String groupId) {
     return offsets.getOrDefault(groupId, NO_OFFSETS);
@@ -189,6 +224,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
   public boolean hasMembers(String groupId) {
     ClassicGroup group = groups.get(groupId);
     return (group != null && !group.members().isEmpty())
+        || hasStreamsMembers(groupId)
         || !consumers.group(groupId).members().isEmpty();
   }
 
@@ -197,6 +233,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
     return groups.containsKey(groupId)
         || offsets.containsKey(groupId)
         || shares.containsKey(groupId)
+        || streams.containsKey(groupId)
         || !consumers.group(groupId).isNothing()
         || !pending.of(groupId).isEmpty();
   }
@@ -208,6 +245,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
     pending.all().forEach(key -> all.add(key.groupId()));
     all.addAll(consumers.all().keySet());
     all.addAll(shares.keySet());
+    all.addAll(streams.keySet());
     return all;
   }
 

@@ -15,6 +15,7 @@ import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Cordons;
 import barnabas.metadata.image.Features;
 import barnabas.wire.ErrorCode;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -103,6 +104,18 @@ final class ConfigRules {
   /// The bounds of `TYPE.KEY` are `group.TYPE.min.KEY` and `group.TYPE.max.KEY`, if these exist.
   private static Verdict groupRange(
       Configs configs, ClusterImage image, String name, String value) {
+    if (name.equals("streams.rack.aware.assignment.tags")) {
+      List<String> tags = ConfigRange.elements(value);
+      return tags.stream().distinct().count() == tags.size()
+          ? Verdict.NONE
+          : Verdict.of(INVALID_CONFIG, "%s must not name a tag twice.", name);
+    }
+    if (name.equals("streams.num.standby.replicas")) {
+      long most = configs.brokerNumber(image, "group.streams.max.standby.replicas");
+      return Long.parseLong(value.trim()) <= most
+          ? Verdict.NONE
+          : Verdict.of(INVALID_CONFIG, "%s must be at most %d.", name, most);
+    }
     String minKey = "group." + name.replaceFirst("\\.", ".min.");
     if (configs.catalogue().broker(minKey) == null) {
       return Verdict.NONE;

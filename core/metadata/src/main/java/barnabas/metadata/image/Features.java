@@ -32,6 +32,9 @@ public final class Features {
   /// Level 1: share groups (KIP-932). Level 2: their dead-letter topics (KIP-1191).
   public static final String SHARE_VERSION = "share.version";
 
+  /// Level 1: streams groups (KIP-1071).
+  public static final String STREAMS_VERSION = "streams.version";
+
   /// The feature that gates Barnabas's stored formats and its messages between nodes. Level 1:
   /// brokers are fenced. Level 2: replicas move. Level 3: ACLs and SCRAM users. Level 4: SQL of
   /// language version 2 with fail-over, dynamic TLS and SASL configs, and the schema registry. It
@@ -64,7 +67,9 @@ public final class Features {
 
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
-      List.of(new Feature(SHARE_VERSION, (short) 0, (short) 2));
+      List.of(
+          new Feature(SHARE_VERSION, (short) 0, (short) 2),
+          new Feature(STREAMS_VERSION, (short) 0, (short) 1));
 
   /// A key of [Configs#fixed] for tests: the highest level of [#BARNABAS_VERSION] that the node
   /// admits to know, so that it plays an earlier release.

@@ -12,9 +12,9 @@ final class ReasonTable {
         ApiVersions | * | *Features[kraft.version] or *Features[eligible.leader.replicas.version] | there | absent
         DescribeQuorum | * | nodes[1].listeners[CONTROLLER] | there | absent
         DescribeQuorum | * | nodes[1].listeners[PLAINTEXT] | absent | there
-      Barnabas has neither share groups nor those of Kafka Streams yet.
-        ApiVersions | * | apiKeys[76] or apiKeys[77] or apiKeys[78] or apiKeys[79] or apiKeys[83] or apiKeys[84] or apiKeys[85] or apiKeys[86] or apiKeys[87] or apiKeys[88] or apiKeys[89] or apiKeys[90] or apiKeys[91] or apiKeys[92] or apiKeys[93] | there | absent
-        ApiVersions | * | *Features[share.version] or *Features[streams.version] | there | absent
+      Barnabas has no share groups yet.
+        ApiVersions | * | apiKeys[76] or apiKeys[77] or apiKeys[78] or apiKeys[79] or apiKeys[83] or apiKeys[84] or apiKeys[85] or apiKeys[86] or apiKeys[87] or apiKeys[90] or apiKeys[91] or apiKeys[92] | there | absent
+        ApiVersions | * | *Features[share.version] | there | absent
         DescribeConfigs | settings: of a group | results[32 g].configs[s*] or results[32 g].configs[errors.*] | there | absent
         FindCoordinator | coordinators: of a share group | coordinators[-1].errorMessage | | words
       Barnabas takes no metrics from clients yet (KIP-714).

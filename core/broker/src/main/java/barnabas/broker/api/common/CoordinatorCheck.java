@@ -109,7 +109,9 @@ public final class CoordinatorCheck {
 
   /// Members that only send heartbeats would else read on beside their successors.
   private boolean isDue(ApiKey key, String groupId) {
-    if (key != ApiKey.HEARTBEAT && key != ApiKey.CONSUMER_GROUP_HEARTBEAT) {
+    if (key != ApiKey.HEARTBEAT
+        && key != ApiKey.CONSUMER_GROUP_HEARTBEAT
+        && key != ApiKey.STREAMS_GROUP_HEARTBEAT) {
       return false;
     }
     Long lastNanos = confirmedNanos.get(apis.groups().partitionOf(groupId));

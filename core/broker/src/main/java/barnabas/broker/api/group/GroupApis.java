@@ -24,6 +24,14 @@ public final class GroupApis {
     handlers.add(
         ApiKey.CONSUMER_GROUP_DESCRIBE,
         new ConsumerGroupDescribeHandler(apis, new GroupCalls(apis)));
+    handlers.add(
+        ApiKey.STREAMS_GROUP_HEARTBEAT,
+        new StreamsGroupHeartbeatHandler(apis, new GroupCalls(apis)));
+    handlers.add(
+        ApiKey.STREAMS_GROUP_DESCRIBE, new StreamsGroupDescribeHandler(apis, new GroupCalls(apis)));
+    handlers.add(
+        ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+        new StreamsGroupTopologyDescriptionUpdateHandler(apis, new GroupCalls(apis)));
     handlers.add(ApiKey.LIST_GROUPS, new ListGroupsHandler(apis));
     handlers.add(ApiKey.DELETE_GROUPS, new DeleteGroupsHandler(new GroupCalls(apis)));
     handlers.add(ApiKey.OFFSET_DELETE, new OffsetDeleteHandler(apis, new GroupCalls(apis)));
