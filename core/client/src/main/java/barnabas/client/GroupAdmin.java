@@ -15,6 +15,8 @@ import barnabas.wire.OffsetDeleteRequest;
 import barnabas.wire.OffsetDeleteResponse;
 import barnabas.wire.RebalanceTag;
 import barnabas.wire.ResponseMessage;
+import barnabas.wire.StreamsGroupDescribeRequest;
+import barnabas.wire.StreamsGroupDescribeResponse;
 import barnabas.wire.Uuid;
 import java.util.Collection;
 import java.util.List;
@@ -73,6 +75,21 @@ public final class GroupAdmin {
             ConsumerGroupDescribeResponse::groups,
             ConsumerGroupDescribeResponse.DescribedGroup::errorCode,
             ConsumerGroupDescribeResponse.DescribedGroup::errorMessage),
+        outcome);
+  }
+
+  /// The state, topology and members of a streams group (KIP-1071).
+  public void describeStreams(
+      String group, Reply<StreamsGroupDescribeResponse.DescribedGroup> outcome) {
+    StreamsGroupDescribeRequest request =
+        StreamsGroupDescribeRequest.DEFAULT.withGroupIds(List.of(group));
+    at(
+        group,
+        admin.call(request, StreamsGroupDescribeResponse.class),
+        new Admin.Part<>(
+            StreamsGroupDescribeResponse::groups,
+            StreamsGroupDescribeResponse.DescribedGroup::errorCode,
+            StreamsGroupDescribeResponse.DescribedGroup::errorMessage),
         outcome);
   }
 

@@ -11,13 +11,13 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.GroupRebalances;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.RebalanceTag;
+import barnabas.wire.StreamsGroupDescribeResponse;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Description of a group and its members, for both the classic protocol and the consumer protocol
-/// of KIP-848.
+/// Description of a group and its members, for the classic, consumer and streams protocols.
 ///
 /// @param state such as `Stable`, `Empty` or `Assigning`
 /// @param assignor the partition assignor; empty if there is none
@@ -72,12 +72,40 @@ public record GroupDescription(
             List.of(ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNSUPPORTED_VERSION),
             ConsumerGroupDescribeResponse.DescribedGroup.DEFAULT.withGroupState(NO_GROUP),
             (one, reply) -> one.groups().describeConsumers(group, reply));
+    if (consumers.groupState().equals(NO_GROUP)) {
+      return ofStreams(admin, group);
+    }
     return new GroupDescription(
         group,
         consumers.groupState(),
         consumers.assignorName(),
         consumers.members().stream().map(GroupDescription::member).toList(),
         RebalanceTag.rebalancesIn(consumers.unknownTags()));
+  }
+
+  private static GroupDescription ofStreams(BlockingAdmin admin, String group) {
+    StreamsGroupDescribeResponse.DescribedGroup streams =
+        admin.askUnless(
+            List.of(ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNSUPPORTED_VERSION),
+            StreamsGroupDescribeResponse.DescribedGroup.DEFAULT.withGroupState(NO_GROUP),
+            (one, reply) -> one.groups().describeStreams(group, reply));
+    var sources = new TaskPartitions(admin, streams);
+    return new GroupDescription(
+        group,
+        streams.groupState(),
+        streams.assignorName() instanceof String assignor ? assignor : "",
+        streams.members().stream()
+            .map(
+                member ->
+                    new Member(
+                        member.memberId(),
+                        member.instanceId(),
+                        member.clientId(),
+                        member.clientHost(),
+                        member.memberEpoch(),
+                        sources.of(member)))
+            .toList(),
+        List.of());
   }
 
   /// @throws ToolFailure unless its offsets can be changed

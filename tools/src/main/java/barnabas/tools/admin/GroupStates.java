@@ -13,6 +13,7 @@ final class GroupStates implements Iterable<String> {
           "Empty",
           "PreparingRebalance",
           "CompletingRebalance",
+          "NotReady",
           "Assigning",
           "Reconciling",
           "Dead");
