@@ -21,6 +21,9 @@ public final class Suites {
 
   public static final Path CLIENTS = BuiltBroker.ROOT.resolve("workshop/compat/clients");
 
+  /// The system property that makes a suite of Kafka Streams use `group.protocol=streams`.
+  public static final String STREAMS_PROTOCOL = "compat.streams.protocol";
+
   /// All suites, in the order of the generated page.
   public static List<Suite> all() {
     return List.of(
@@ -43,6 +46,12 @@ public final class Suites {
         streams("streams", Pace.QUICK, "StreamsScenarios"),
         streams("streams-killed", Pace.LONG, "StreamsKillScenarios"),
         streams("streams-exactly-once", Pace.LONG, "StreamsExactlyOnceScenarios"),
+        streamsProtocol("streams-protocol", "StreamsScenarios"),
+        streamsProtocol("streams-protocol-killed", "StreamsKillScenarios"),
+        streamsProtocol("streams-protocol-exactly-once", "StreamsExactlyOnceScenarios"),
+        streamsProtocol("streams-protocol-rights", "StreamsRightsScenarios"),
+        streams("streams-groups", Pace.LONG, "StreamsGroupScenarios"),
+        streamsTool(),
         connect("connect-standalone", Pace.LONG, "ConnectStandaloneScenarios"),
         connect("connect", Pace.LONG, "ConnectScenarios"),
         connect("connect-exactly-once", Pace.LONG, "ConnectExactlyOnceScenarios"),
@@ -60,12 +69,7 @@ public final class Suites {
             Pace.LONG,
             "kafka-tools",
             "security.LoginScenarios"),
-        secured(
-            "streams-rights",
-            "Kafka Streams with minimal ACLs",
-            Pace.LONG,
-            "streams",
-            "streams.StreamsRightsScenarios"),
+        streamsRights(),
         secured(
             "connect-rights",
             "Kafka Connect with minimal ACLs",
@@ -231,7 +235,41 @@ public final class Suites {
   }
 
   private static Suite streams(String name, Pace pace, String main) {
-    return java(name, "Kafka Streams", "4.3.1", pace, "streams", "barnabas.compat.streams." + main);
+    return java(name, "Kafka Streams", "4.4.0", pace, "streams", "barnabas.compat.streams." + main);
+  }
+
+  private static Suite streamsTool() {
+    return java(
+        "streams-tool",
+        "kafka-streams-groups",
+        "4.3.1",
+        Pace.LONG,
+        "streams-tool",
+        "barnabas.compat.streams.StreamsToolScenarios");
+  }
+
+  private static Suite streamsRights() {
+    return java(
+        "streams-rights",
+        "Kafka Streams with minimal ACLs",
+        "4.4.0",
+        Pace.LONG,
+        "streams",
+        "barnabas.compat.streams.StreamsRightsScenarios");
+  }
+
+  private static Suite streamsProtocol(String name, String main) {
+    Suite classic = streams(name, Pace.LONG, main);
+    var command = new ArrayList<>(classic.command());
+    command.add(1, "-D" + STREAMS_PROTOCOL + "=true");
+    return new Suite(
+        name,
+        "Kafka Streams with the streams protocol",
+        classic.version(),
+        classic.pace(),
+        classic.folder(),
+        classic.preparation(),
+        command);
   }
 
   private static Suite connect(String name, Pace pace, String main) {

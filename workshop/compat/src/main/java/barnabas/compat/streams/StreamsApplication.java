@@ -35,6 +35,10 @@ public final class StreamsApplication {
   static final Duration WINDOW = Duration.ofMinutes(5);
   static final Duration GRACE = Duration.ofMinutes(10);
 
+  /// No window expires: orders that are seen again find their windows, and a restore, which skips
+  /// expired records, reads the whole changelog.
+  static final Duration RETENTION = Duration.ofDays(1);
+
   /// The kinds of application.
   enum Kind {
     /// Counts words over all lines of text.
@@ -105,7 +109,9 @@ public final class StreamsApplication {
   private static KStream<String, String> orders(KStream<String, String> orders) {
     return named(
         windowed(orders)
-            .count(Materialized.<String, Long, WindowStore<Bytes, byte[]>>as("orders")));
+            .count(
+                Materialized.<String, Long, WindowStore<Bytes, byte[]>>as("orders")
+                    .withRetention(RETENTION)));
   }
 
   private static KStream<String, String> distinctOrders(KStream<String, String> orders) {
@@ -114,9 +120,8 @@ public final class StreamsApplication {
             .aggregate(
                 () -> "",
                 (user, order, seen) -> with(seen, order),
-                // Orders that are seen again are to find their windows.
                 Materialized.<String, String, WindowStore<Bytes, byte[]>>as("orders")
-                    .withRetention(Duration.ofDays(1))));
+                    .withRetention(RETENTION)));
   }
 
   private static TimeWindowedKStream<String, String> windowed(KStream<String, String> orders) {

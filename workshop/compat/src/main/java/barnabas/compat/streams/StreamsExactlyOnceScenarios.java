@@ -32,8 +32,7 @@ public final class StreamsExactlyOnceScenarios {
 
   /// Arguments: an address, which is not used, and a prefix for the names of topics.
   public static void main(String[] args) throws Exception {
-    Broker broker = Broker.startAnother();
-    JavaProcess.atTheEnd(broker::close);
+    Broker broker = GroupProtocol.startBroker();
     var streams = new StreamsExactlyOnceScenarios(broker, args[1]);
     var all = new Scenarios();
     all.add("sums hold when the application is killed in a transaction", streams::applicationDies);

@@ -24,8 +24,9 @@ public final class StreamsKillScenarios {
   private final ClusterView cluster;
 
   /// Arguments: the bootstrap address, and a prefix for the names of topics and applications.
-  public static void main(String[] args) {
-    var streams = new StreamsKillScenarios(new ClusterView(args[0], args[1]));
+  public static void main(String[] args) throws Exception {
+    String bootstrap = GroupProtocol.isStreams() ? GroupProtocol.startBroker().address() : args[0];
+    var streams = new StreamsKillScenarios(new ClusterView(bootstrap, args[1]));
     var all = new Scenarios();
     all.add(
         "counts each user's orders in windows of five minutes; is killed, restores its state in an"
@@ -64,6 +65,10 @@ public final class StreamsKillScenarios {
         StreamsProcess.start(
             Kind.ORDERS, orders, counts, StreamsProcess.settings(cluster, "orders"))) {
       second.awaitWord("STATE RUNNING");
+      // With the streams protocol it runs without tasks until the killed member has timed out.
+      for (int partition = 0; partition < PARTITIONS; partition++) {
+        second.awaitWord("RESTORED " + partition);
+      }
       equal(Set.copyOf(second.said("RESTORED")), restoredWhole(changelog));
       produce(orders, all.subList(ORDERS / 2, ORDERS));
       cluster.awaitRecords(counts, StreamsOrders.inTime(all).size());
@@ -75,8 +80,7 @@ public final class StreamsKillScenarios {
 
   private String changelogOf(String application) throws Exception {
     String changelog = cluster.topics().named(application + "-orders-changelog");
-    long retentionMs =
-        StreamsApplication.WINDOW.plus(StreamsApplication.GRACE).plusDays(1).toMillis();
+    long retentionMs = StreamsApplication.RETENTION.plusDays(1).toMillis();
     equal(
         cluster.settings(changelog, "cleanup.policy", "retention.ms"),
         Map.of("cleanup.policy", "compact,delete", "retention.ms", String.valueOf(retentionMs)));
@@ -105,11 +109,17 @@ public final class StreamsKillScenarios {
     String seen = cluster.topics().topic("orders-seen", PARTITIONS);
     List<Order> all = StreamsOrders.inTime(StreamsOrders.list(ORDERS, PARTITIONS));
     var settings = new Instances();
+    if (GroupProtocol.isStreams()) {
+      GroupProtocol.keepStandbys(cluster, "two");
+    }
 
     StreamsProcess one = settings.start(orders, seen);
     try (StreamsProcess other = settings.start(orders, seen)) {
       one.awaitWord("STATE RUNNING");
       other.awaitWord("STATE RUNNING");
+      if (GroupProtocol.isStreams()) {
+        GroupProtocol.awaitStable(cluster, "two", 2);
+      }
       produce(orders, all.subList(0, ORDERS / 2));
       cluster.awaitRecords(seen, ORDERS / 4);
       one.kill();

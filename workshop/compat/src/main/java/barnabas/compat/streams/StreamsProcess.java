@@ -31,6 +31,9 @@ final class StreamsProcess implements AutoCloseable {
     settings.put("commit.interval.ms", "200");
     settings.put("session.timeout.ms", "6000");
     settings.put("heartbeat.interval.ms", "500");
+    if (GroupProtocol.isStreams()) {
+      GroupProtocol.useStreams(settings);
+    }
     return settings;
   }
 

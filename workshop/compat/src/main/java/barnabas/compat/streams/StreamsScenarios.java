@@ -1,7 +1,6 @@
 package barnabas.compat.streams;
 
 import static barnabas.compat.harness.JavaCluster.bytes;
-import static barnabas.compat.harness.Scenarios.check;
 import static barnabas.compat.harness.Scenarios.equal;
 
 import barnabas.compat.harness.ClusterView;
@@ -29,8 +28,11 @@ public final class StreamsScenarios {
     var streams = new StreamsScenarios(new ClusterView(args[0], args[1]));
     var all = new Scenarios();
     all.add("counts words, stops, and counts on from its state", streams::wordsAreCounted);
-    all.add("counts words with exactly_once_v2", streams::exactlyOnce);
-    all.add("the streams protocol is refused with words why", streams::streamsProtocolIsRefused);
+    all.add("counts words with exactly_once_v2", () -> streams.exactlyOnce("once", false));
+    if (!GroupProtocol.isStreams()) {
+      all.add(
+          "counts words with the streams protocol", () -> streams.exactlyOnce("protocol", true));
+    }
     all.play(args.length > 2 ? args[2] : "");
   }
 
@@ -111,40 +113,22 @@ public final class StreamsScenarios {
     equal(last, counted);
   }
 
-  private void exactlyOnce() throws Exception {
-    String lines = cluster.topics().topic("lines-once", 1);
-    String counts = cluster.topics().topic("counts-once", 2);
-    Map<String, String> settings = StreamsProcess.settings(cluster, "once");
+  private void exactlyOnce(String id, boolean streamsProtocol) throws Exception {
+    String lines = cluster.topics().topic("lines-" + id, 1);
+    String counts = cluster.topics().topic("counts-" + id, 2);
+    Map<String, String> settings = StreamsProcess.settings(cluster, id);
+    if (streamsProtocol) {
+      GroupProtocol.useStreams(settings);
+    }
     settings.put("processing.guarantee", "exactly_once_v2");
     Map<String, List<String>> expected = new TreeMap<>();
     int words = produceLines(lines, 0, LINES, expected);
 
     try (var _ = StreamsProcess.start(Kind.WORDS, lines, counts, settings)) {
       cluster.awaitReadable(counts, words);
-      cluster.awaitCommitted("once", lines);
+      cluster.awaitCommitted(id, lines);
     }
 
     equal(cluster.texts(counts), expected);
-  }
-
-  private void streamsProtocolIsRefused() throws Exception {
-    String lines = cluster.topics().topic("lines-protocol", 1);
-    Map<String, String> settings = StreamsProcess.settings(cluster, "protocol");
-    settings.remove("session.timeout.ms");
-    settings.remove("heartbeat.interval.ms");
-    settings.put("group.protocol", "streams");
-    refused(lines, settings, "org.apache.kafka.common.errors.UnsupportedVersionException");
-  }
-
-  /// The application ends by itself, and one of the reasons that it gives is this one.
-  private static void refused(String input, Map<String, String> settings, String why)
-      throws Exception {
-    try (var application = StreamsProcess.start(Kind.WORDS, input, "nowhere", settings)) {
-      String word = application.awaitWord("ERROR", "STATE RUNNING");
-      check(!word.equals("STATE RUNNING"), "it runs");
-      application.awaitWord("STATE ERROR");
-      List<String> said = application.said("ERROR");
-      check(said.stream().anyMatch(line -> line.contains(why)), "it says " + said);
-    }
   }
 }
