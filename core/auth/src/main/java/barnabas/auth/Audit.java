@@ -44,6 +44,12 @@ public final class Audit {
     write(Kind.LOGIN, who, "mechanism", mechanism);
   }
 
+  /// Records a successful authentication with a delegation token.
+  public void loggedIn(Actor who, String mechanism, String tokenId) {
+    meter.counter("logins", "listener", who.listener()).add(1);
+    write(Kind.LOGIN, who, "mechanism", mechanism, "token", tokenId);
+  }
+
   /// @param who with the claimed principal, which is empty if the client had not sent one yet
   public void loginFailed(Actor who, String mechanism, String reason) {
     meter.counter("login_failures", "listener", who.listener()).add(1);

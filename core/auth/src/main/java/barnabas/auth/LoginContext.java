@@ -7,6 +7,7 @@ import barnabas.world.Randomness;
 import barnabas.world.Work;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Starts the server-side SASL authentications of one loop and queues their credential checks.
 /// Owned by that loop.
@@ -22,12 +23,25 @@ public final class LoginContext {
   private final Work work;
   private final Randomness randomness;
   private final Supplier<ScramUsers> users;
+  private final @Nullable TokenKey tokenKey;
   private final FairQueue<Check> waiting = new FairQueue<>();
   private boolean checking;
 
+  /// A context that accepts no delegation tokens.
+  public LoginContext(Loop loop, Work work, Randomness randomness, Supplier<ScramUsers> users) {
+    this(loop, work, randomness, users, null);
+  }
+
   /// @param randomness secure enough for nonces: the system's generator, not a seeded one
   /// @param users called on the loop
-  public LoginContext(Loop loop, Work work, Randomness randomness, Supplier<ScramUsers> users) {
+  /// @param tokenKey null to accept no delegation tokens
+  public LoginContext(
+      Loop loop,
+      Work work,
+      Randomness randomness,
+      Supplier<ScramUsers> users,
+      @Nullable TokenKey tokenKey) {
+    this.tokenKey = tokenKey;
     this.loop = loop;
     this.work = work;
     this.randomness = randomness;
@@ -52,6 +66,10 @@ public final class LoginContext {
 
   ScramUsers users() {
     return users.get();
+  }
+
+  @Nullable TokenKey tokenKey() {
+    return tokenKey;
   }
 
   void add(Check check) {

@@ -15,12 +15,19 @@ public final class ScramClient implements ClientMechanism {
   private final Scram scram;
   private final String user;
   private final Secret password;
+  private final boolean delegated;
 
   /// The keys of the last authentication, cached to avoid deriving them again. Races between loops
   /// are harmless: the value is immutable, and is checked before use.
   private @Nullable Keys remembered;
 
   public ScramClient(Scram scram, String user, Secret password) {
+    this(scram, user, password, false);
+  }
+
+  /// @param delegated whether user and password are the id and the HMAC of a delegation token
+  public ScramClient(Scram scram, String user, Secret password, boolean delegated) {
+    this.delegated = delegated;
     this.scram = scram;
     this.user = user;
     this.password = password;
@@ -28,7 +35,10 @@ public final class ScramClient implements ClientMechanism {
 
   /// Whether another has the same mechanism, user and password.
   public boolean logsInAs(ScramClient other) {
-    return scram == other.scram && user.equals(other.user) && password.equals(other.password);
+    return scram == other.scram
+        && delegated == other.delegated
+        && user.equals(other.user)
+        && password.equals(other.password);
   }
 
   @Override
@@ -84,7 +94,8 @@ public final class ScramClient implements ClientMechanism {
     Exchange(Context context) {
       this.context = context;
       this.nonce = ScramText.random(context.randomness());
-      this.firstBare = "n=" + ScramText.escape(user) + ",r=" + nonce;
+      this.firstBare =
+          "n=" + ScramText.escape(user) + ",r=" + nonce + (delegated ? ",tokenauth=true" : "");
     }
 
     @Override

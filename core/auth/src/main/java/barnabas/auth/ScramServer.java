@@ -1,5 +1,8 @@
 package barnabas.auth;
 
+import barnabas.auth.ServerExchange.Accepted;
+import barnabas.auth.ServerExchange.Refused;
+import barnabas.auth.ServerExchange.Step;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Objects;
@@ -11,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// The server side of SCRAM (RFC 5802 and 7677, KIP-84), without channel binding.
 ///
 /// The client derives the key. The server's part takes microseconds and runs on the loop, so a
-/// flood of expensive authentications with other mechanisms does not delay SCRAM.
+/// flood of expensive authentications with other mechanisms does not delay SCRAM. The exception is
+/// a delegation token (KIP-48): no credential is stored for it, so the server derives one, off the
+/// loop.
 public record ScramServer(Scram scram) implements ServerMechanism {
 
   /// Limits the memory that a connection holds until its second message. The longest user name
@@ -33,6 +38,9 @@ public record ScramServer(Scram scram) implements ServerMechanism {
     private final Context context;
     private @Nullable PackedFirstRound first;
 
+    /// Not null if the client authenticates with a delegation token.
+    private @Nullable TokenKey tokenKey;
+
     Exchange(Scram scram, Context context) {
       this.scram = scram;
       this.context = context;
@@ -40,7 +48,11 @@ public record ScramServer(Scram scram) implements ServerMechanism {
 
     @Override
     public void evaluate(byte[] token, Consumer<Step> then) {
-      then.accept(first == null ? challenge(token) : verify(first.round(), token));
+      if (first == null) {
+        then.accept(challenge(token));
+      } else {
+        verify(first.round(), token, then);
+      }
     }
 
     private Step challenge(byte[] token) {
@@ -54,43 +66,92 @@ public record ScramServer(Scram scram) implements ServerMechanism {
       if (actsAs != null && !ScramText.unescape(actsAs).equals(user)) {
         return Refused.actingAsAnother(user);
       }
-      if (message.group("extensions").contains(",tokenauth=true")) {
-        return new Refused(user, "delegation tokens are not supported");
+      boolean delegated = (message.group("extensions") + ",").contains(",tokenauth=true,");
+      tokenKey = delegated ? context.tokenKey() : null;
+      if (delegated && tokenKey == null) {
+        return new Refused(user, "delegation tokens are not accepted here");
       }
       if (!context.users().areKnown()) {
         return Unavailable.USERS_UNKNOWN;
       }
+      if (tokenKey != null) {
+        // Token ids cannot be guessed, so an unknown one needs no decoy.
+        return validToken(tokenKey, user) == null
+            ? invalidToken(user)
+            : challenge(token, message, TokenKey.salt(user), Scram.ITERATIONS_MIN);
+      }
       ScramCredential credential = Account.of(context.users(), user, scram).credential();
-      String parameters =
-          ",s=" + ScramText.encode(credential.salt()) + ",i=" + credential.iterations();
+      return challenge(token, message, credential.salt(), credential.iterations());
+    }
+
+    private Step challenge(byte[] token, Matcher message, byte[] salt, int iterations) {
+      String parameters = ",s=" + ScramText.encode(salt) + ",i=" + iterations;
       first = new PackedFirstRound(token, ScramText.random(context.randomness()), parameters);
       return new Challenge(first.challenge(message).getBytes(UTF_8));
     }
 
-    private Step verify(FirstRound round, byte[] token) {
+    private void verify(FirstRound round, byte[] token, Consumer<Step> then) {
       Matcher message = ScramText.parse(ScramText.CLIENT_FINAL, token);
       if (message == null) {
-        return new Refused(round.user, "malformed SCRAM client-final message");
+        then.accept(new Refused(round.user, "malformed SCRAM client-final message"));
+        return;
       }
+      byte[] bytes = ScramText.decode(message.group("proof"));
+      var proof = new Proof(scram, round.user, bytes, round.messages + "," + message.group("bare"));
       if (!round.hasNonce(message.group("nonce")) || !round.hasHeader(message.group("header"))) {
-        return new Refused(
-            round.user, "the SCRAM client-final message has the wrong nonce or header");
+        then.accept(
+            new Refused(
+                round.user, "the SCRAM client-final message has the wrong nonce or header"));
+      } else if (bytes.length != scram.keyBytes()) {
+        then.accept(
+            new Refused(
+                round.user, "the client proof has the wrong length for " + scram.mechanism()));
+      } else if (tokenKey == null) {
+        // Looked up again: the user may have been deleted since the first round.
+        then.accept(proof.check(Account.of(context.users(), round.user, scram), null));
+      } else {
+        verifyToken(tokenKey, proof, then);
       }
-      byte[] proof = ScramText.decode(message.group("proof"));
-      if (proof.length != scram.keyBytes()) {
-        return new Refused(
-            round.user, "the client proof has the wrong length for " + scram.mechanism());
+    }
+
+    private void verifyToken(TokenKey key, Proof proof, Consumer<Step> then) {
+      DelegationToken token = validToken(key, proof.user);
+      if (token == null) {
+        then.accept(invalidToken(proof.user));
+      } else {
+        context.check(
+            () -> proof.check(new Account(key.credential(token.id(), scram), true), token), then);
       }
-      // Looked up again: the user may have been deleted since the first round.
-      Account account = Account.of(context.users(), round.user, scram);
+    }
+
+    private @Nullable DelegationToken validToken(TokenKey key, String id) {
+      DelegationToken token = context.users().token(id);
+      return token == null || token.hasExpired(context.loop().wallMs()) || !key.issued(token)
+          ? null
+          : token;
+    }
+
+    private static Refused invalidToken(String id) {
+      return new Refused(
+          id, "the delegation token is unknown, has expired, or is of another secret key");
+    }
+  }
+
+  /// The client's proof, and the messages that it signs.
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Proof(Scram scram, String user, byte[] bytes, String authMessage) {
+
+    /// @param token the delegation token that the account stands for, if any
+    Step check(Account account, @Nullable DelegationToken token) {
       ScramCredential credential = account.credential();
-      String authMessage = round.messages + "," + message.group("bare");
-      String fault = account.fault(scram.mask(proof, credential.storedKey(), authMessage));
+      String fault = account.fault(scram.mask(bytes, credential.storedKey(), authMessage));
       if (fault != null) {
-        return new Refused(round.user, fault);
+        return new Refused(user, fault);
       }
       String signature = "v=" + ScramText.encode(scram.hmac(credential.serverKey(), authMessage));
-      return new Accepted(Principal.user(round.user), signature.getBytes(UTF_8), Accepted.NEVER);
+      return token == null
+          ? new Accepted(Principal.user(user), signature.getBytes(UTF_8), Accepted.NEVER)
+          : new Accepted(token.owner(), signature.getBytes(UTF_8), token.expiryMs(), token.id());
     }
   }
 

@@ -16,6 +16,11 @@ public interface ScramUsers {
   /// never changed.
   Secret decoyKey();
 
+  /// The delegation token with this id, expired or not; null if there is none.
+  default @Nullable DelegationToken token(String id) {
+    return null;
+  }
+
   /// If false, clients are neither accepted nor rejected, but must retry.
   default boolean areKnown() {
     return true;

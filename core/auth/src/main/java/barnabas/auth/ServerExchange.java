@@ -23,8 +23,14 @@ public interface ServerExchange {
   ///
   /// @param token the final token for the client, often empty
   /// @param expiresAtMs wall-clock time at which its credential expires, or [#NEVER]
-  record Accepted(Principal principal, byte[] token, long expiresAtMs) implements Step {
+  /// @param tokenId the delegation token with which it authenticated, if any
+  record Accepted(Principal principal, byte[] token, long expiresAtMs, @Nullable String tokenId)
+      implements Step {
     public static final long NEVER = Long.MAX_VALUE;
+
+    public Accepted(Principal principal, byte[] token, long expiresAtMs) {
+      this(principal, token, expiresAtMs, null);
+    }
   }
 
   /// Authentication has failed.

@@ -94,6 +94,11 @@ public final class ServerLogin {
     }
 
     @Override
+    public @Nullable TokenKey tokenKey() {
+      return logins.tokenKey();
+    }
+
+    @Override
     public void check(Supplier<Step> check, Consumer<Step> then) {
       if (!closed) {
         pending = new LoginContext.Check(host, check, then);

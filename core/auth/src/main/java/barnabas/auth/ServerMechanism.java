@@ -4,6 +4,7 @@ import barnabas.world.Loop;
 import barnabas.world.Randomness;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The server side of a SASL mechanism, with its settings. Shared by all loops.
 public interface ServerMechanism {
@@ -23,6 +24,11 @@ public interface ServerMechanism {
 
     /// The current SCRAM users.
     ScramUsers users();
+
+    /// Null where delegation tokens are not accepted.
+    default @Nullable TokenKey tokenKey() {
+      return null;
+    }
 
     /// Computes a step off the loop, and delivers it on the loop. If the queue is full, the step is
     /// [ServerExchange.Unavailable]. If the connection closes first, nothing is delivered.

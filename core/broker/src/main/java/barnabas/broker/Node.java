@@ -2,6 +2,7 @@ package barnabas.broker;
 
 import barnabas.auth.Audit;
 import barnabas.auth.ScramUsers;
+import barnabas.auth.TokenKey;
 import barnabas.broker.activity.ActivityMonitor;
 import barnabas.broker.api.ApiTable;
 import barnabas.broker.api.common.ApiContext;
@@ -195,8 +196,9 @@ public final class Node {
 
   private void addAuthenticationContext(Loop loop, Supplier<ScramUsers> users) {
     Audit audit = new Audit(loop, ports.meter());
+    TokenKey key = TokenKey.of(settings.configs().fixed());
     authenticationContexts.put(
-        loop, new AuthenticationContext(loop, ports.work(), ports.randomness(), users, audit));
+        loop, new AuthenticationContext(loop, ports.work(), ports.randomness(), users, key, audit));
   }
 
   /// The authentication context of a shard's loop, or of the quorum's loop.

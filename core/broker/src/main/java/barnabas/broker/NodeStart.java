@@ -217,6 +217,7 @@ final class NodeStart {
 
   private void served() {
     node.shards().getFirst().loop().post(node.watches()::start);
+    TokenExpiry.start(node);
     Outcome<Node> hearing = Objects.requireNonNull(outcome);
     outcome = null;
     node.readiness().serving();

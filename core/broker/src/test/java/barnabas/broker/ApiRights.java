@@ -33,6 +33,11 @@ final class ApiRights {
           LIST_TRANSACTIONS,
           DESCRIBE_CLUSTER ->
           List.of();
+      case CREATE_DELEGATION_TOKEN,
+          RENEW_DELEGATION_TOKEN,
+          EXPIRE_DELEGATION_TOKEN,
+          DESCRIBE_DELEGATION_TOKEN ->
+          List.of();
       case PRODUCE -> List.of("WRITE TOPIC");
       case FETCH, DESCRIBE_PRODUCERS -> List.of("READ TOPIC");
       case LIST_OFFSETS, METADATA, DESCRIBE_TOPIC_PARTITIONS, OFFSET_FOR_LEADER_EPOCH ->
@@ -125,6 +130,12 @@ final class ApiRights {
     return switch (key) {
       case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> "Served before authentication.";
       case PRODUCE -> "In a transaction also `WRITE` on the transactional id.";
+      case CREATE_DELEGATION_TOKEN ->
+          "Only for authenticated users, and not with a token. For another owner, `CREATE_TOKENS` on that user.";
+      case RENEW_DELEGATION_TOKEN, EXPIRE_DELEGATION_TOKEN ->
+          "Only for the token's owner and renewers, and not with a token.";
+      case DESCRIBE_DELEGATION_TOKEN ->
+          "Not with a token. Lists a token for its owner, requester and renewers, and with `DESCRIBE` on it or `DESCRIBE_TOKENS` on its owner.";
       case FETCH -> "No client may fetch as a replica.";
       case METADATA -> "Omits other topics. Creating a topic also needs what CreateTopics needs.";
       case DESCRIBE_TOPIC_PARTITIONS, OFFSET_FETCH, DESCRIBE_TRANSACTIONS ->

@@ -9,6 +9,7 @@ import barnabas.metadata.command.ChangeBrokerState;
 import barnabas.metadata.command.ControllerRequest;
 import barnabas.metadata.command.CreateAcls;
 import barnabas.metadata.command.CreatePartitions;
+import barnabas.metadata.command.CreateToken;
 import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.command.DeleteAcls;
 import barnabas.metadata.command.DeleteTopics;
@@ -18,8 +19,10 @@ import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.command.QuorumRequest;
 import barnabas.metadata.command.ReadIndex;
 import barnabas.metadata.command.RegisterBroker;
+import barnabas.metadata.command.RemoveExpiredTokens;
 import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.command.ReturnLeaders;
+import barnabas.metadata.command.SetTokenExpiry;
 import barnabas.metadata.command.SettlePartitions;
 import barnabas.metadata.command.TakeProducerIds;
 import barnabas.metadata.command.UnregisterBroker;
@@ -63,7 +66,10 @@ final class RequestCodec {
           CreateAcls.class,
           DeleteAcls.class,
           AlterUsers.class,
-          FinishMoves.class);
+          FinishMoves.class,
+          CreateToken.class,
+          SetTokenExpiry.class,
+          RemoveExpiredTokens.class);
 
   private RequestCodec() {}
 

@@ -73,14 +73,12 @@ final class MechanismSettings {
     keys.requireKafkasClass("sasl.login.callback.handler.class");
     keys.requireKafkasClass("sasl.login.class");
     keys.requireKafkasClass("sasl.oauthbearer.jwt.retriever.class");
-    if (Boolean.parseBoolean(options.get("tokenauth"))) {
-      throw new IllegalArgumentException(
-          JAAS + " has tokenauth, but delegation tokens are not supported");
-    }
+    boolean delegated = Boolean.parseBoolean(options.get("tokenauth"));
     return switch (kind) {
       case PLAIN -> new PlainClient(credential("username"), Secret.of(credential("password")));
       case SCRAM ->
-          new ScramClient(scram(), credential("username"), Secret.of(credential("password")));
+          new ScramClient(
+              scram(), credential("username"), Secret.of(credential("password")), delegated);
       case OAUTHBEARER -> OAuth.client(keys.values(), options);
       case GSSAPI -> Kerberos.client(keys.values(), options);
     };

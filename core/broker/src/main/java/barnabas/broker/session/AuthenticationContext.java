@@ -1,9 +1,13 @@
 package barnabas.broker.session;
 
 import barnabas.auth.Audit;
+import barnabas.auth.DelegationToken;
 import barnabas.auth.LoginContext;
 import barnabas.auth.ScramUsers;
 import barnabas.auth.Secret;
+import barnabas.auth.TokenKey;
+import barnabas.quorum.Identity;
+import barnabas.wire.Uuid;
 import barnabas.world.Loop;
 import barnabas.world.Randomness;
 import barnabas.world.Work;
@@ -26,14 +30,22 @@ public final class AuthenticationContext {
   private final Work work;
   private final Randomness randomness;
   private final Supplier<ScramUsers> users;
+  private final @Nullable TokenKey tokenKey;
   private final Audit audit;
   private final Map<String, List<Session>> firstByHost = new HashMap<>();
   private @Nullable LoginContext logins;
   private @Nullable Pools pools;
 
   /// @param randomness the world's own, not one that follows from a seed
+  /// @param tokenKey null if delegation tokens are disabled
   public AuthenticationContext(
-      Loop loop, Work work, Randomness randomness, Supplier<ScramUsers> users, Audit audit) {
+      Loop loop,
+      Work work,
+      Randomness randomness,
+      Supplier<ScramUsers> users,
+      @Nullable TokenKey tokenKey,
+      Audit audit) {
+    this.tokenKey = tokenKey;
     this.loop = loop;
     this.work = work;
     this.randomness = randomness;
@@ -50,9 +62,30 @@ public final class AuthenticationContext {
     return Secret.random(randomness);
   }
 
+  /// The threads for hashing that is too slow for the loop.
+  public Work work() {
+    return work;
+  }
+
+  /// An unguessable id.
+  public Uuid drawId() {
+    return Identity.drawId(randomness);
+  }
+
+  /// Null if delegation tokens are disabled.
+  public @Nullable TokenKey tokenKey() {
+    return tokenKey;
+  }
+
+  /// Whether a delegation token still exists, and has not expired.
+  boolean isTokenValid(String id) {
+    DelegationToken token = users.get().token(id);
+    return token != null && !token.hasExpired(loop.wallMs());
+  }
+
   public LoginContext logins() {
     if (logins == null) {
-      logins = new LoginContext(loop, work, randomness, users);
+      logins = new LoginContext(loop, work, randomness, users, tokenKey);
     }
     return logins;
   }

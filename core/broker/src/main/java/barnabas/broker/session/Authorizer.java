@@ -17,6 +17,12 @@ public interface Authorizer {
   /// @param request identifies the client and its address
   boolean allows(RequestContext request, Operation operation, Resource resource);
 
+  /// The same, but a resource without ACLs is not open to everyone: for permissions that let a
+  /// client act as another user.
+  default boolean allowsExplicitly(RequestContext request, Operation operation, Resource resource) {
+    return allows(request, operation, resource);
+  }
+
   /// The client's present permissions, which any thread may query.
   default BiPredicate<Operation, Resource> snapshot(RequestContext request) {
     boolean all = !enforcesAcls();

@@ -118,6 +118,11 @@ public final class Login {
     return grant != null;
   }
 
+  /// Whether the current authentication is by a delegation token.
+  boolean isByToken() {
+    return grant != null && grant.tokenId != null;
+  }
+
   /// Whether the next frame has to wait.
   boolean isBusy() {
     if (awaited != null && awaited.isReady()) {
@@ -140,6 +145,10 @@ public final class Login {
       fault = earlyFault(key, sasl);
     } else if (!sasl && grant.hasExpired(nowNanos)) {
       fault = "its authentication has expired, and it has not re-authenticated";
+    } else if (!sasl
+        && grant.tokenId != null
+        && !session.authenticationContext().isTokenValid(grant.tokenId)) {
+      fault = "its delegation token has expired or was removed";
     }
     if (fault != null) {
       fail(fault);
@@ -181,8 +190,8 @@ public final class Login {
     attempt = null;
     endBareTokens();
     session.authenticationContext().leave(session);
-    grant = new Grant(offer.mechanism().name(), loop.nanos(), lifetimeMs);
-    session.identify(accepted.principal(), grant.mechanism, clientId);
+    grant = new Grant(offer.mechanism().name(), loop.nanos(), lifetimeMs, accepted.tokenId());
+    session.identify(accepted.principal(), grant.mechanism, clientId, accepted.tokenId());
     return lifetimeMs;
   }
 
@@ -271,7 +280,8 @@ public final class Login {
   /// A successful authentication.
   ///
   /// @param lifetimeMs 0 for no limit
-  record Grant(String mechanism, long beganNanos, long lifetimeMs) {
+  /// @param tokenId the delegation token that was used, if any
+  record Grant(String mechanism, long beganNanos, long lifetimeMs, @Nullable String tokenId) {
     boolean hasExpired(long nowNanos) {
       return lifetimeMs > 0 && (nowNanos - beganNanos) / 1_000_000 >= lifetimeMs;
     }

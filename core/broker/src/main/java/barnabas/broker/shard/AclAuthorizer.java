@@ -58,6 +58,11 @@ public final class AclAuthorizer implements Authorizer {
   }
 
   @Override
+  public boolean allowsExplicitly(RequestContext request, Operation operation, Resource resource) {
+    return decide(request, operation, resource).isExplicit();
+  }
+
+  @Override
   public BiPredicate<Operation, Resource> snapshot(RequestContext request) {
     AccessPolicy deciding = policy();
     Acls acls = acls();

@@ -21,6 +21,17 @@ public record Resource(ResourceType type, String name) {
     return new Resource(ResourceType.TRANSACTIONAL_ID, id);
   }
 
+  public static Resource delegationToken(String id) {
+    return new Resource(ResourceType.DELEGATION_TOKEN, id);
+  }
+
+  /// A user as the owner of delegation tokens (KIP-373).
+  ///
+  /// @param principal such as `User:alice`
+  public static Resource user(String principal) {
+    return new Resource(ResourceType.USER, principal);
+  }
+
   /// The error for a client that lacks a right for it.
   public ErrorCode denied() {
     return switch (type) {

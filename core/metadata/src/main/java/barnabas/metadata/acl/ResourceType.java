@@ -16,8 +16,7 @@ import static barnabas.metadata.acl.Operation.WRITE;
 
 import java.util.List;
 
-/// The resource types of ACLs. ACLs for delegation tokens and users are stored, but no API checks
-/// them.
+/// The resource types of ACLs.
 public enum ResourceType implements Coded {
   TOPIC(2),
   GROUP(3),

@@ -5,20 +5,26 @@ import static barnabas.wire.ErrorCode.POLICY_VIOLATION;
 import static barnabas.wire.ErrorCode.RESOURCE_NOT_FOUND;
 import static barnabas.wire.ErrorCode.UNACCEPTABLE_CREDENTIAL;
 
+import barnabas.auth.Principal;
 import barnabas.auth.Scram;
 import barnabas.auth.ScramCredential;
 import barnabas.auth.Secret;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Features;
+import barnabas.metadata.image.Tokens;
 import barnabas.metadata.image.Users;
 import barnabas.metadata.schema.Event;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Sets and deletes SCRAM credentials (KIP-554), atomically for each user.
+/// Sets and deletes SCRAM credentials (KIP-554), atomically for each user. A user's delegation
+/// tokens are removed with its last credential.
 ///
 /// @param decoyKey stored with the cluster's first user. The requester generates it, because the
 ///   controller's random numbers are derived from a seed
@@ -87,6 +93,7 @@ public record AlterUsers(List<Change> changes, Secret decoyKey, boolean initial)
         each -> byUser.computeIfAbsent(each.key.user(), _ -> new ArrayList<>()).add(each));
     SortedMap<String, Verdict> verdicts = new TreeMap<>();
     List<Event> events = new ArrayList<>();
+    Set<Principal> deleted = new HashSet<>();
     long space = (long) CREDENTIALS_MAX - users.credentials().size();
     for (List<Change> own : byUser.values()) {
       long added = own.stream().filter(each -> !users.credentials().containsKey(each.key)).count();
@@ -98,13 +105,30 @@ public record AlterUsers(List<Change> changes, Secret decoyKey, boolean initial)
       if (!verdict.refused()) {
         space -= added;
         own.forEach(each -> events.add(Users.set(each.key, each.credential)));
+        if (deletesUser(users, own)) {
+          deleted.add(Principal.user(own.getFirst().key.user()));
+        }
       }
       verdicts.put(own.getFirst().key.user(), verdict);
     }
+    users
+        .tokens()
+        .all()
+        .filter(token -> deleted.contains(token.owner()))
+        .map(Tokens::removed)
+        .forEach(events::add);
     if (!events.isEmpty() && !users.hasBegun()) {
       events.addFirst(Users.begun(decoyKey));
     }
     return new Decision<>(events, new Answer(verdicts));
+  }
+
+  /// @param own valid changes of one user
+  private static boolean deletesUser(Users users, List<Change> own) {
+    String user = own.getFirst().key.user();
+    return own.getFirst().deletes()
+        && own.size()
+            == Stream.of(Scram.values()).filter(scram -> users.find(user, scram) != null).count();
   }
 
   private static Verdict checkAll(Users users, List<Change> own) {

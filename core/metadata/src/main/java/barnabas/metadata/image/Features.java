@@ -7,6 +7,8 @@ import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ScramCredentialSet;
+import barnabas.metadata.schema.TokenRemoved;
+import barnabas.metadata.schema.TokenSet;
 import barnabas.metadata.schema.UsersBegun;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
@@ -57,6 +59,9 @@ public final class Features {
   /// The level of [#BARNABAS_VERSION] from which brokers have dynamic configs of TLS, SASL and
   /// single listeners, and unknown ones.
   public static final short DYNAMIC_CONFIGS_LEVEL = 4;
+
+  /// The level of [#BARNABAS_VERSION] from which the metadata has delegation tokens.
+  public static final short TOKENS_LEVEL = 4;
 
   /// The level of [#BARNABAS_VERSION] from which topics have the configs of the schema registry.
   public static final short SCHEMAS_LEVEL = 4;
@@ -216,6 +221,9 @@ public final class Features {
   private static int levelNeeded(Event event) {
     if (event instanceof PartitionSet set && !set.target().isEmpty()) {
       return MOVES_LEVEL;
+    }
+    if (event instanceof TokenSet || event instanceof TokenRemoved) {
+      return TOKENS_LEVEL;
     }
     if (event instanceof AclSet
         || event instanceof ScramCredentialSet

@@ -18,6 +18,8 @@ import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ProducerIdsTaken;
 import barnabas.metadata.schema.QuotaSet;
 import barnabas.metadata.schema.ScramCredentialSet;
+import barnabas.metadata.schema.TokenRemoved;
+import barnabas.metadata.schema.TokenSet;
 import barnabas.metadata.schema.TopicCreated;
 import barnabas.metadata.schema.TopicDeleted;
 import barnabas.metadata.schema.UsersBegun;
@@ -132,6 +134,10 @@ final class ImageBuilder {
       users = users.with(set);
     } else if (event instanceof UsersBegun begun) {
       users = users.with(begun);
+    } else if (event instanceof TokenSet set) {
+      users = users.with(users.tokens().with(set));
+    } else if (event instanceof TokenRemoved removed) {
+      users = users.with(users.tokens().with(removed));
     } else {
       throw new AssertionError("no handler for the event " + event);
     }

@@ -13,6 +13,8 @@ import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ProducerIdsTaken;
 import barnabas.metadata.schema.QuotaSet;
 import barnabas.metadata.schema.ScramCredentialSet;
+import barnabas.metadata.schema.TokenRemoved;
+import barnabas.metadata.schema.TokenSet;
 import barnabas.metadata.schema.TopicCreated;
 import barnabas.metadata.schema.UsersBegun;
 import barnabas.wire.UnknownTag;
@@ -122,6 +124,10 @@ final class UnknownTags {
       return e.withUnknownTags(visitor.tags(tags, "credential", e.mechanism(), e.user()));
     } else if (event instanceof UsersBegun e) {
       return e.withUnknownTags(visitor.tags(e.unknownTags(), "users"));
+    } else if (event instanceof TokenSet e) {
+      return e.withUnknownTags(visitor.tags(e.unknownTags(), "token", e.tokenId()));
+    } else if (event instanceof TokenRemoved e) {
+      return e.withUnknownTags(visitor.tags(List.of(), "token", e.tokenId()));
     }
     return event;
   }

@@ -3,6 +3,7 @@ package barnabas.metadata.image;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.Bytes;
+import barnabas.auth.DelegationToken;
 import barnabas.auth.Scram;
 import barnabas.auth.ScramCredential;
 import barnabas.auth.ScramUsers;
@@ -17,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// The cluster's SCRAM credentials, and the events that they are stored as. Immutable.
+/// The cluster's SCRAM credentials and delegation tokens, and the events that they are stored as.
+/// Immutable.
 ///
 /// @param storedDecoyKey null until the cluster gets its first user; it outlasts all users
-public record Users(PSortedMap<Key, ScramCredential> credentials, @Nullable Secret storedDecoyKey)
+public record Users(
+    PSortedMap<Key, ScramCredential> credentials, @Nullable Secret storedDecoyKey, Tokens tokens)
     implements ScramUsers {
 
-  static final Users NONE = new Users(TreePMap.empty(), null);
+  static final Users NONE = new Users(TreePMap.empty(), null, Tokens.NONE);
 
   /// Whether the cluster has ever had a user.
   public boolean hasBegun() {
@@ -51,8 +54,18 @@ public record Users(PSortedMap<Key, ScramCredential> credentials, @Nullable Secr
     return storedDecoyKey == null ? ScramUsers.none().decoyKey() : storedDecoyKey;
   }
 
+  @Override
+  public @Nullable DelegationToken token(String id) {
+    return tokens.byId().get(id);
+  }
+
+  Users with(Tokens next) {
+    return new Users(credentials, storedDecoyKey, next);
+  }
+
   Users with(UsersBegun event) {
-    return new Users(credentials, Secret.of(new String(Bytes.copy(event.decoyKey()), UTF_8)));
+    return new Users(
+        credentials, Secret.of(new String(Bytes.copy(event.decoyKey()), UTF_8)), tokens);
   }
 
   Users with(ScramCredentialSet event) {
@@ -62,7 +75,7 @@ public record Users(PSortedMap<Key, ScramCredential> credentials, @Nullable Secr
     }
     Key key = new Key(scram, event.user());
     if (event.removed()) {
-      return new Users(credentials.minus(key), storedDecoyKey);
+      return new Users(credentials.minus(key), storedDecoyKey, tokens);
     }
     ScramCredential credential =
         new ScramCredential(
@@ -71,14 +84,16 @@ public record Users(PSortedMap<Key, ScramCredential> credentials, @Nullable Secr
             event.iterations(),
             Bytes.copy(event.storedKey()),
             Bytes.copy(event.serverKey()));
-    return new Users(credentials.plus(key, credential), storedDecoyKey);
+    return new Users(credentials.plus(key, credential), storedDecoyKey, tokens);
   }
 
   /// The events that rebuild these users from none.
   Stream<Event> events() {
     return Stream.concat(
         Stream.ofNullable(storedDecoyKey).map(Users::begun),
-        credentials.entrySet().stream().map(each -> set(each.getKey(), each.getValue())));
+        Stream.concat(
+            credentials.entrySet().stream().map(each -> set(each.getKey(), each.getValue())),
+            tokens.all().map(Tokens::set)));
   }
 
   public static Event begun(Secret decoyKey) {

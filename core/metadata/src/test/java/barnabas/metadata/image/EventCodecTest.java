@@ -19,6 +19,7 @@ import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ProducerIdsTaken;
 import barnabas.metadata.schema.QuotaSet;
 import barnabas.metadata.schema.ScramCredentialSet;
+import barnabas.metadata.schema.TokenSet;
 import barnabas.metadata.schema.TopicCreated;
 import barnabas.metadata.schema.TopicDeleted;
 import barnabas.metadata.schema.UsersBegun;
@@ -54,7 +55,7 @@ class EventCodecTest {
         assertThat(itDoesNotFit).hasMessageNotContaining("no handler for the event");
       }
     }
-    assertThat(Event.class.getPermittedSubclasses()).hasSize(15);
+    assertThat(Event.class.getPermittedSubclasses()).hasSize(17);
   }
 
   @Test
@@ -161,6 +162,7 @@ class EventCodecTest {
                 UTF_8.encode("server"),
                 false,
                 tags),
+            new TokenSet("id", "print", "User:u", "User:r", List.of("User:n"), 1, 2, 3, tags),
             new BrokerEpochsTaken(1, 9, tags),
             new ProducerIdsTaken(1000, -1, -1, tags));
 

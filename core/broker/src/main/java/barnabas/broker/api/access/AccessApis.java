@@ -6,7 +6,7 @@ import barnabas.broker.shard.CatchUp;
 import barnabas.wire.ApiKey;
 import org.jspecify.annotations.Nullable;
 
-/// Registers the handlers of the APIs for authentication and ACLs.
+/// Registers the handlers of the APIs for authentication, delegation tokens and ACLs.
 public final class AccessApis {
   private AccessApis() {}
 
@@ -25,5 +25,13 @@ public final class AccessApis {
     handlers.addAfterCatchUp(ApiKey.DESCRIBE_ACLS, new DescribeAclsHandler(parts));
     handlers.add(ApiKey.CREATE_ACLS, new CreateAclsHandler(parts));
     handlers.add(ApiKey.DELETE_ACLS, new DeleteAclsHandler(parts));
+    var tokens = new TokenRequests(parts);
+    handlers.add(ApiKey.CREATE_DELEGATION_TOKEN, new CreateDelegationTokenHandler(tokens));
+    handlers.addAfterCatchUp(
+        ApiKey.RENEW_DELEGATION_TOKEN, new RenewDelegationTokenHandler(tokens));
+    handlers.addAfterCatchUp(
+        ApiKey.EXPIRE_DELEGATION_TOKEN, new ExpireDelegationTokenHandler(tokens));
+    handlers.addAfterCatchUp(
+        ApiKey.DESCRIBE_DELEGATION_TOKEN, new DescribeDelegationTokenHandler(tokens));
   }
 }

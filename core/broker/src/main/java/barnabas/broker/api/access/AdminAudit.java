@@ -85,7 +85,7 @@ public final class AdminAudit {
   }
 
   /// The outcome comes first, since a long line is cut.
-  private static void write(RequestContext context, String action, ErrorCode outcome) {
+  static void write(RequestContext context, String action, ErrorCode outcome) {
     if (!REFUSALS.contains(outcome)) {
       String reported = (outcome == ErrorCode.NONE ? "done" : outcome.name()) + ": " + action;
       context.session().audit().administered(context.who(), context.key().protocolName(), reported);
