@@ -26,6 +26,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>connect-shared</artifactId></dependency>
     <!-- Loaded at first use, and not a part of the testkit's jar. -->
     <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-registry</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>

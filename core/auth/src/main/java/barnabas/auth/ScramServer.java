@@ -1,10 +1,10 @@
 package barnabas.auth;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import barnabas.auth.ServerExchange.Accepted;
 import barnabas.auth.ServerExchange.Refused;
 import barnabas.auth.ServerExchange.Step;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;

@@ -38,6 +38,7 @@ final class ApiRights {
           EXPIRE_DELEGATION_TOKEN,
           DESCRIBE_DELEGATION_TOKEN ->
           List.of();
+      case GET_TELEMETRY_SUBSCRIPTIONS, PUSH_TELEMETRY -> List.of();
       case PRODUCE -> List.of("WRITE TOPIC");
       case FETCH, DESCRIBE_PRODUCERS -> List.of("READ TOPIC");
       case LIST_OFFSETS, METADATA, DESCRIBE_TOPIC_PARTITIONS, OFFSET_FOR_LEADER_EPOCH ->
@@ -163,7 +164,7 @@ final class ApiRights {
       case WRITE_TXN_MARKERS ->
           "To commit, an ACL for `CLUSTER_ACTION` instead, on the inter-broker listener.";
       case DESCRIBE_CONFIGS, ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS ->
-          "For a group's configs, on the group; for brokers and loggers, on the cluster.";
+          "For a group's configs, on the group; for brokers, loggers and client metrics, on the cluster.";
       case DESCRIBE_LOG_DIRS -> "Before version 3, a refusal is an empty response.";
       case DESCRIBE_CLUSTER -> "On the controller listener, `DESCRIBE` on the cluster.";
       case DESCRIBE_ACTIVITY ->

@@ -35,6 +35,7 @@ record PlainRequests(String name, Uuid topicId) {
             case "topicId" -> type.getName().contains("Metadata") ? usual : topicId;
             case "maxRecords" -> 1;
             case "acknowledgementBatches" -> usual;
+            case "clientInstanceId" -> topicId;
             case "acks" -> (short) -1;
             case "resourceType", "resourceTypeFilter", "operation", "permissionType" -> (byte) 2;
             case "principal" -> "User:" + name;

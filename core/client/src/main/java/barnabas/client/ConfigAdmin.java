@@ -173,7 +173,9 @@ public final class ConfigAdmin {
     BROKER(4),
     /// A broker's log levels, which are lost when its process ends.
     LOGGERS(8),
-    GROUP(32);
+    GROUP(32),
+    /// A subscription to the metrics of clients (KIP-714).
+    CLIENT_METRICS(16);
 
     private final byte code;
 
@@ -199,6 +201,10 @@ public final class ConfigAdmin {
 
     public static Resource group(String id) {
       return new Resource(Kind.GROUP, id);
+    }
+
+    public static Resource clientMetrics(String subscription) {
+      return new Resource(Kind.CLIENT_METRICS, subscription);
     }
 
     /// The cluster-wide defaults for brokers.

@@ -37,7 +37,8 @@ import java.util.List;
 ///
 /// The components of these records are a protocol between releases, and a test pins them. A request
 /// that needs other components becomes a new kind at the end of the list, and is sent once a level
-/// of `Features.BARNABAS_VERSION` allows it.
+/// of `Features.BARNABAS_VERSION` allows it. An enum travels by name, so a new constant needs only
+/// the level.
 final class RequestCodec {
   /// The id of a kind is its place here.
   static final List<Class<?>> KINDS =

@@ -119,6 +119,15 @@ class ConfigDocTest {
     page.append(
         """
 
+        ## Subscriptions to client metrics
+
+        | key | type | default | valid | broker key | meaning |
+        |---|---|---|---|---|---|
+        """);
+    rows(page, keys, "client_metrics");
+    page.append(
+        """
+
         ## Brokers
 
         | key | type | default | valid | changed | meaning |

@@ -254,6 +254,8 @@ public final class Server {
               HttpGuard.of(listener, node),
               new MetricsEndpoint.Subject(node::collectMetrics, node::checkReadiness, hosts),
               meter);
+      var sink = metrics.telemetrySink();
+      node.shards().forEach(shard -> shard.loop().post(() -> shard.exportTelemetryTo(sink)));
     } catch (IOException e) {
       stop();
       throw StartRefused.of("metrics.listener", "metrics.listener: " + e.getMessage()).temporary();

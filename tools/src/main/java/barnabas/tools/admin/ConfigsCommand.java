@@ -44,6 +44,7 @@ public record ConfigsCommand(Terminal terminal) {
   private static final byte LAST_DYNAMIC = 3;
 
   private static final byte LOGGER = 6;
+  private static final byte SUBSCRIPTION = 7;
   private static final byte GROUP_CONFIG = 8;
   private static final ErrorCode ABSENT = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 
@@ -67,7 +68,16 @@ public record ConfigsCommand(Terminal terminal) {
         description = "A broker's log levels, until it restarts.")
     @Nullable Integer loggers;
 
+    @Option(
+        names = "--client-metrics",
+        paramLabel = "NAME",
+        description = "A subscription to the metrics of clients.")
+    @Nullable String subscription;
+
     ConfigAdmin.Resource resource() {
+      if (subscription != null) {
+        return ConfigAdmin.Resource.clientMetrics(subscription);
+      }
       if (topic != null) {
         return ConfigAdmin.Resource.topic(topic);
       }
@@ -234,7 +244,10 @@ public record ConfigsCommand(Terminal terminal) {
 
   private static boolean changed(DescribeConfigsResourceResult one) {
     byte source = one.configSource();
-    return source >= 1 && source <= LAST_DYNAMIC || source == GROUP_CONFIG || source == LOGGER;
+    return source >= 1 && source <= LAST_DYNAMIC
+        || source == GROUP_CONFIG
+        || source == LOGGER
+        || source == SUBSCRIPTION;
   }
 
   /// The fallback values in order of precedence: Kafka's synonyms.
@@ -267,6 +280,7 @@ public record ConfigsCommand(Terminal terminal) {
       case 4 -> "this broker's settings";
       case 5 -> "default";
       case LOGGER -> "this process";
+      case SUBSCRIPTION -> "this subscription";
       case GROUP_CONFIG -> "this group";
       default -> "source " + code;
     };

@@ -73,6 +73,7 @@ final class Packages {
           "barnabas.broker.api.topic",
           "barnabas.broker.api.config",
           "barnabas.broker.api.cluster",
+          "barnabas.broker.api.telemetry",
           "barnabas.broker.api",
           "barnabas.broker",
           "barnabas.client",

@@ -11,6 +11,7 @@ import barnabas.broker.api.config.ConfigApis;
 import barnabas.broker.api.group.GroupApis;
 import barnabas.broker.api.records.RecordApis;
 import barnabas.broker.api.share.ShareApis;
+import barnabas.broker.api.telemetry.TelemetryApis;
 import barnabas.broker.api.topic.TopicApis;
 import barnabas.broker.api.transaction.TransactionApis;
 import barnabas.broker.session.RequestContext;
@@ -62,6 +63,7 @@ public final class ApiTable implements RequestDispatcher {
     ShareApis.registerOnBroker(handlers, apis);
     TransactionApis.registerOnBroker(handlers, apis);
     ClusterApis.registerOnBroker(handlers, apis, brokerCatchUp);
+    TelemetryApis.registerOnBroker(handlers, apis);
   }
 
   /// The APIs of a controller listener, on the quorum's loop (KIP-919).

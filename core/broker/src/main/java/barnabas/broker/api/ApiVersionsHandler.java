@@ -1,6 +1,8 @@
 package barnabas.broker.api;
 
 import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.telemetry.ClientSoftware;
+import barnabas.broker.api.telemetry.TelemetryApis;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
@@ -48,9 +50,17 @@ record ApiVersionsHandler(
       context.answer(ApiVersionsResponse.DEFAULT.withErrorCode(error.code()));
       return;
     }
+    boolean telemetry = image.get().hasMetricsSubscriptions();
+    if (telemetry && context.version() >= SOFTWARE_NAME_SINCE) {
+      context
+          .session()
+          .attachments()
+          .attach(
+              new ClientSoftware(request.clientSoftwareName(), request.clientSoftwareVersion()));
+    }
     context.answer(
         ApiVersionsResponse.DEFAULT
-            .withApiKeys(advertisedTo(request.clientSoftwareName()))
+            .withApiKeys(advertisedTo(request.clientSoftwareName(), telemetry))
             .withSupportedFeatures(supported(context.version()))
             .withFinalizedFeaturesEpoch(imageIndex.getAsLong())
             .withFinalizedFeatures(
@@ -66,8 +76,12 @@ record ApiVersionsHandler(
 
   /// Barnabas's own APIs are advertised only to its own client. Some proxies close the connection
   /// when they see a key that Kafka does not have.
-  private List<ApiVersionsResponse.ApiVersion> advertisedTo(String softwareName) {
+  ///
+  /// @param telemetry whether there is a subscription; without one, clients need not ask for it
+  private List<ApiVersionsResponse.ApiVersion> advertisedTo(
+      String softwareName, boolean telemetry) {
     return served.stream()
+        .filter(key -> telemetry || !TelemetryApis.covers(key))
         .filter(key -> key.id() < OWN_KEYS_FROM || softwareName.equals(OWN_SOFTWARE_NAME))
         .map(ApiVersionsHandler::range)
         .toList();

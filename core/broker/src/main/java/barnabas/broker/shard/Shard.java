@@ -56,6 +56,7 @@ public final class Shard {
   private long imageIndex = -1;
   private BrokerSettings settings;
   private boolean applying;
+  private TelemetrySink telemetrySink = TelemetrySink.NONE;
 
   public Shard(
       int number,
@@ -182,6 +183,15 @@ public final class Shard {
   /// The moves of this loop's logs between directories.
   public DirectoryMoves directoryMoves() {
     return logs.moves(this);
+  }
+
+  public TelemetrySink telemetrySink() {
+    return telemetrySink;
+  }
+
+  /// Sets the receiver of the metrics that this loop's clients push.
+  public void exportTelemetryTo(TelemetrySink sink) {
+    telemetrySink = sink;
   }
 
   public BufferPool buffers() {

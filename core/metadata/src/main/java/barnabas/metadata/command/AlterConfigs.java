@@ -9,11 +9,13 @@ import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.ConfigType;
+import barnabas.metadata.config.MetricsSubscription;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Cordons;
+import barnabas.metadata.image.Features;
 import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.Requester;
@@ -30,7 +32,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the dynamic configs of topics, brokers and groups, atomically for each resource.
+/// Changes the dynamic configs of topics, brokers, groups and subscriptions to client metrics,
+/// atomically for each resource.
 ///
 /// @param replaceAll whether configs that are not named are removed, as by the legacy AlterConfigs
 ///   API
@@ -40,6 +43,12 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
 
   /// The maximum number of groups with configs; topic configs are bounded by the number of topics.
   static final int GROUPS_MAX = 10_000;
+
+  /// Each client is matched against all of them.
+  static final int SUBSCRIPTIONS_MAX = 100;
+
+  /// Bounds the work of counting the subscriptions that one request creates.
+  private static final int SUBSCRIPTION_EVENTS_MAX = 3 * SUBSCRIPTIONS_MAX;
 
   public AlterConfigs {
     changes = List.copyOf(changes);
@@ -161,7 +170,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
   }
 
   private Verdict alter(Situation situation, Change change, List<Event> events) {
-    Verdict refusal = resource(situation, change.resource());
+    Verdict refusal = resource(situation, change.resource(), events);
     SortedMap<String, String> before = new TreeMap<>(situation.image().configs(change.resource()));
     SortedMap<String, String> after = replaceAll ? new TreeMap<>() : new TreeMap<>(before);
     SortedSet<String> named = new TreeSet<>();
@@ -189,7 +198,9 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     return refusal;
   }
 
-  private static Verdict resource(Situation situation, ConfigResource resource) {
+  /// @param earlier the events of the request's earlier changes
+  private static Verdict resource(
+      Situation situation, ConfigResource resource, List<Event> earlier) {
     ClusterImage image = situation.image();
     if (resource.kind() == ConfigResource.Kind.TOPIC && resource.name().isEmpty()) {
       return Verdict.of(INVALID_REQUEST, "Default topic resources are not allowed.");
@@ -204,7 +215,23 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
                   ConfigRange.shortened(resource.name()));
       case BROKER -> broker(situation, resource.name());
       case GROUP -> group(image, resource);
+      case CLIENT_METRICS -> subscription(image, resource, earlier);
     };
+  }
+
+  private static Verdict subscription(
+      ClusterImage image, ConfigResource resource, List<Event> earlier) {
+    if (resource.name().isEmpty()) {
+      return Verdict.of(INVALID_REQUEST, "Subscription name can't be empty");
+    }
+    if (earlier.size() > SUBSCRIPTION_EVENTS_MAX) {
+      return Verdict.TOO_LARGE;
+    }
+    if (image.configs(resource).isEmpty()
+        && image.with(earlier).metricsSubscriptions().size() >= SUBSCRIPTIONS_MAX) {
+      return Verdict.of(POLICY_VIOLATION, "There are at most %d subscriptions.", SUBSCRIPTIONS_MAX);
+    }
+    return Features.check(image, Features.TELEMETRY_LEVEL, "A subscription to client metrics");
   }
 
   /// A group may have configs before it has members.
@@ -286,6 +313,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
             case TOPIC -> configs.topic(image, after, key.name());
             case BROKER -> configs.find(image, key.name());
             case GROUP -> configs.group(image, resource.name(), key.name());
+            case CLIENT_METRICS -> key.defaultValue();
           };
     }
     List<String> elements = ConfigRange.elements(current == null ? "" : current);
@@ -335,6 +363,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
                 configsOf(situation, resource), situation.image(), resource, after, changed);
       }
       case GROUP -> ConfigRules.group(situation.configs(), situation.image(), changed);
+      case CLIENT_METRICS -> MetricsSubscription.check(situation.configs().catalogue(), after);
     };
   }
 

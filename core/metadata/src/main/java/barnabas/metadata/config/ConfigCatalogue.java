@@ -26,12 +26,15 @@ public final class ConfigCatalogue {
 
   private final SortedMap<String, ConfigKey> topicKeys;
   private final SortedMap<String, ConfigKey> groupKeys;
+  private final SortedMap<String, ConfigKey> subscriptionKeys;
   private final SortedMap<String, String> brokerLines;
 
   private ConfigCatalogue(
       SortedMap<String, ConfigKey> topicKeys,
       SortedMap<String, ConfigKey> groupKeys,
+      SortedMap<String, ConfigKey> subscriptionKeys,
       SortedMap<String, String> brokerLines) {
+    this.subscriptionKeys = Collections.unmodifiableSortedMap(subscriptionKeys);
     this.topicKeys = Collections.unmodifiableSortedMap(topicKeys);
     this.groupKeys = Collections.unmodifiableSortedMap(groupKeys);
     this.brokerLines = Collections.unmodifiableSortedMap(brokerLines);
@@ -41,6 +44,7 @@ public final class ConfigCatalogue {
   public static ConfigCatalogue load() {
     SortedMap<String, ConfigKey> topics = new TreeMap<>();
     SortedMap<String, ConfigKey> groups = new TreeMap<>();
+    SortedMap<String, ConfigKey> subscriptions = new TreeMap<>();
     SortedMap<String, String> brokers = new TreeMap<>();
     for (String line : table().split("\n")) {
       if (line.startsWith("topic|")) {
@@ -49,11 +53,14 @@ public final class ConfigCatalogue {
       } else if (line.startsWith("group|")) {
         ConfigKey key = ConfigKey.parse(line);
         groups.put(key.name(), key);
+      } else if (line.startsWith("client_metrics|")) {
+        ConfigKey key = ConfigKey.parse(line);
+        subscriptions.put(key.name(), key);
       } else if (line.startsWith("broker|")) {
         brokers.put(line.substring(7, line.indexOf('|', 7)), line);
       }
     }
-    return new ConfigCatalogue(topics, groups, brokers);
+    return new ConfigCatalogue(topics, groups, subscriptions, brokers);
   }
 
   private static String table() {
@@ -121,12 +128,18 @@ public final class ConfigCatalogue {
       case TOPIC -> topic(name);
       case BROKER -> broker(name);
       case GROUP -> groupKeys.get(name);
+      case CLIENT_METRICS -> subscriptionKeys.get(name);
     };
   }
 
   /// All keys of groups, by name.
   public SortedMap<String, ConfigKey> groupKeys() {
     return groupKeys;
+  }
+
+  /// All keys of subscriptions to client metrics, by name.
+  public SortedMap<String, ConfigKey> subscriptionKeys() {
+    return subscriptionKeys;
   }
 
   /// All keys of topics, by name.

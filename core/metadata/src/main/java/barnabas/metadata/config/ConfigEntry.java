@@ -26,6 +26,8 @@ public record ConfigEntry(
     FIXED(4),
     /// Nowhere: the default.
     DEFAULT(5),
+    /// Set on the subscription to client metrics.
+    CLIENT_METRICS(7),
     /// Set on the group.
     GROUP(8);
 

@@ -3,10 +3,10 @@ package barnabas.metadata.config;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The topic, broker or group that a config belongs to.
+/// The topic, broker, group or metrics subscription that a config belongs to.
 ///
-/// @param name a topic's name, a broker's id in decimal, empty for the default of all brokers, or a
-///   group's id
+/// @param name a topic's name, a broker's id in decimal, empty for the default of all brokers, a
+///   group's id, or a subscription's name
 public record ConfigResource(Kind kind, String name) implements Comparable<ConfigResource> {
 
   /// The default of all brokers.
@@ -19,7 +19,9 @@ public record ConfigResource(Kind kind, String name) implements Comparable<Confi
     /// A broker, or all of them.
     BROKER(4),
     /// A group.
-    GROUP(32);
+    GROUP(32),
+    /// A subscription to client metrics (KIP-714).
+    CLIENT_METRICS(16);
 
     private final byte code;
 
@@ -53,6 +55,11 @@ public record ConfigResource(Kind kind, String name) implements Comparable<Confi
     return new ConfigResource(Kind.GROUP, id);
   }
 
+  /// The configs of a subscription to client metrics.
+  public static ConfigResource clientMetrics(String name) {
+    return new ConfigResource(Kind.CLIENT_METRICS, name);
+  }
+
   @Override
   public int compareTo(ConfigResource other) {
     int byKind = kind.compareTo(other.kind);
@@ -65,6 +72,7 @@ public record ConfigResource(Kind kind, String name) implements Comparable<Confi
       case TOPIC -> "topic " + name;
       case BROKER -> name.isEmpty() ? "all brokers" : "broker " + name;
       case GROUP -> "group " + name;
+      case CLIENT_METRICS -> "client metrics subscription " + name;
     };
   }
 }

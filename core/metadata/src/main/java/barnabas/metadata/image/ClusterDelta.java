@@ -101,7 +101,7 @@ public record ClusterDelta(
   private static boolean stands(ClusterImage image, ConfigResource resource) {
     return switch (resource.kind()) {
       case TOPIC -> image.topic(resource.name()) != null;
-      case BROKER, GROUP -> true;
+      case BROKER, GROUP, CLIENT_METRICS -> true;
     };
   }
 

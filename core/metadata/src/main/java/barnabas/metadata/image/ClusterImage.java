@@ -132,6 +132,16 @@ public record ClusterImage(
     return configs.getOrDefault(resource, TreePMap.empty());
   }
 
+  /// The configs of all subscriptions to client metrics, which are the last kind of resource.
+  public PSortedMap<ConfigResource, PSortedMap<String, String>> metricsSubscriptions() {
+    return configs.tailMap(ConfigResource.clientMetrics(""));
+  }
+
+  /// Whether there is a subscription to client metrics.
+  public boolean hasMetricsSubscriptions() {
+    return configs.ceilingKey(ConfigResource.clientMetrics("")) != null;
+  }
+
   /// The quotas that an entity has itself, by key; empty if it has none.
   public PSortedMap<String, Double> quotas(QuotaEntity entity) {
     return quotas.getOrDefault(entity, TreePMap.empty());

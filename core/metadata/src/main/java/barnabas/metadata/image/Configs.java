@@ -167,6 +167,11 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return describe(image, catalogue.groupKeys().values(), own, Source.GROUP);
   }
 
+  /// The configs of a subscription to client metrics as they are shown.
+  public List<ConfigEntry> describeSubscription(ClusterImage image, Map<String, String> own) {
+    return describe(image, catalogue.subscriptionKeys().values(), own, Source.CLIENT_METRICS);
+  }
+
   private List<ConfigEntry> describe(
       ClusterImage image, Collection<ConfigKey> keys, Map<String, String> own, Source ownSource) {
     List<ConfigEntry> entries = new ArrayList<>();

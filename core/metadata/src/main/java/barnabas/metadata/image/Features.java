@@ -1,8 +1,10 @@
 package barnabas.metadata.image;
 
+import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.schema.AclSet;
 import barnabas.metadata.schema.BrokerStateSet;
+import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
 import barnabas.metadata.schema.PartitionSet;
@@ -62,6 +64,9 @@ public final class Features {
 
   /// The level of [#BARNABAS_VERSION] from which the metadata has delegation tokens.
   public static final short TOKENS_LEVEL = 4;
+
+  /// The level of [#BARNABAS_VERSION] from which there are subscriptions to client metrics.
+  public static final short TELEMETRY_LEVEL = 4;
 
   /// The level of [#BARNABAS_VERSION] from which topics have the configs of the schema registry.
   public static final short SCHEMAS_LEVEL = 4;
@@ -224,6 +229,10 @@ public final class Features {
     }
     if (event instanceof TokenSet || event instanceof TokenRemoved) {
       return TOKENS_LEVEL;
+    }
+    if (event instanceof ConfigSet set
+        && set.resourceType() == ConfigResource.Kind.CLIENT_METRICS.code()) {
+      return TELEMETRY_LEVEL;
     }
     if (event instanceof AclSet
         || event instanceof ScramCredentialSet

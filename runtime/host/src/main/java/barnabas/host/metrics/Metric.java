@@ -224,6 +224,20 @@ enum Metric {
       "Records that produced no row in a persistent query: unreadable, failed or dropped."),
   SQL_PUSH_QUERIES(METER_GAUGE, "Running push queries."),
   SQL_VIEW_BYTES(METER_GAUGE, "Memory used by the SQL server's table views."),
+  CLIENT(
+      INFO,
+      "user client_id client_instance_id software_name software_version host",
+      "A client that pushes its metrics to this broker."),
+  CLIENT_GAUGE(
+      GAUGE,
+      "user client_id client_instance_id name topic attributes",
+      "The last value that a client has pushed for one of its gauges."),
+  CLIENT_COUNTER(
+      COUNTER,
+      "user client_id client_instance_id name topic attributes",
+      "The last value that a client has pushed for one of its counters."),
+  CLIENT_SERIES_DROPPED(
+      COUNTER, "Values that clients pushed beyond the limits of series and memory."),
   BROKER_BUGS(METER_COUNTER, "Internal errors that failed only a request. Must stay 0.");
 
   private static final String PREFIX = "barnabas_";

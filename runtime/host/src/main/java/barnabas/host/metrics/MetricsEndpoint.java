@@ -3,6 +3,7 @@ package barnabas.host.metrics;
 import barnabas.broker.HttpAccess.RequiredPermission;
 import barnabas.broker.HttpAccess.Verdict;
 import barnabas.broker.measure.NodeMetrics;
+import barnabas.broker.shard.TelemetrySink;
 import barnabas.host.http.HttpGuard;
 import barnabas.host.http.HttpServers;
 import barnabas.host.os.HostMeter;
@@ -62,6 +63,7 @@ public final class MetricsEndpoint implements AutoCloseable {
   private final HttpRules rules;
   private final HostMeter meter;
   private final long pageNanos;
+  private final ClientMetrics clients = new ClientMetrics();
   private final Semaphore turns = new Semaphore(ANSWERS_MAX);
   private final ExpositionFormats formats = ExpositionFormats.init();
   private @Nullable PrometheusRegistry jvm;
@@ -117,6 +119,11 @@ public final class MetricsEndpoint implements AutoCloseable {
     var endpoint = new MetricsEndpoint(server, guard, node, meter, pageNanos);
     HttpServers.serve(server, endpoint::handle);
     return endpoint;
+  }
+
+  /// The receiver of the metrics that clients push.
+  public TelemetrySink telemetrySink() {
+    return clients;
   }
 
   /// Where it listens.
@@ -248,7 +255,7 @@ public final class MetricsEndpoint implements AutoCloseable {
     if (known != null && System.nanoTime() - lastMadeNanos < pageNanos) {
       return known;
     }
-    List<MetricSnapshot> all = new ArrayList<>(MetricsPage.of(await(node), meter));
+    List<MetricSnapshot> all = new ArrayList<>(MetricsPage.of(await(node), meter, clients));
     jvm().scrape().forEach(all::add);
     MetricSnapshots made = new MetricSnapshots(all);
     bodies.clear();

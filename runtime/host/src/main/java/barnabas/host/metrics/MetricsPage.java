@@ -29,7 +29,7 @@ final class MetricsPage {
 
   private MetricsPage() {}
 
-  static List<MetricSnapshot> of(NodeMetrics node, HostMeter meter) {
+  static List<MetricSnapshot> of(NodeMetrics node, HostMeter meter, ClientMetrics clients) {
     MetricsPage page = new MetricsPage();
     page.node(node);
     page.quorum(node);
@@ -38,6 +38,7 @@ final class MetricsPage {
     page.lag(node.lag());
     page.transactions(node.transactions());
     page.meter(meter);
+    clients.addTo(page.families);
     return page.families.snapshots();
   }
 

@@ -48,7 +48,9 @@ class MetricsPageTest {
     var transactions =
         new TransactionReport(TransactionReport.NONE.coordinated(), blocking, 40_000);
     return MetricsPage.of(
-            new NodeMetrics(1, ClusterMetrics.NONE, List.of(), lag, transactions), new HostMeter())
+            new NodeMetrics(1, ClusterMetrics.NONE, List.of(), lag, transactions),
+            new HostMeter(),
+            new ClientMetrics())
         .stream()
         .filter(each -> each.getMetadata().getName().equals(name))
         .flatMap(each -> ((GaugeSnapshot) each).getDataPoints().stream())

@@ -13,6 +13,7 @@ import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Cordons;
+import barnabas.metadata.image.Features;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Disk;
 import java.util.ArrayList;
@@ -64,6 +65,10 @@ final class ConfigChanges {
       refuse(type, name, "Unknown config operation.");
     } else if (fault != null) {
       refuse(type, name, fault);
+    } else if (kind == ConfigResource.Kind.CLIENT_METRICS
+        && !Features.reached(parts.image(), Features.TELEMETRY_LEVEL)) {
+      // An older controller could not decode the command.
+      settle(type, name, Features.check(parts.image(), Features.TELEMETRY_LEVEL, "A subscription"));
     } else if (kind == ConfigResource.Kind.BROKER) {
       addBroker(type, name, operations.stream().map(this::toStore).toList());
     } else {

@@ -25,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// DescribeConfigs, key 32, versions 0 to 4: describes configurations of topics, brokers and
-/// groups.
+/// DescribeConfigs, key 32, versions 0 to 4: describes configurations of topics, brokers, groups
+/// and subscriptions to client metrics.
 ///
 /// - 1 returns each value's source and synonyms, instead of whether it is the default (KIP-226).
 /// - 3 returns types and, if asked, documentation (KIP-569).
@@ -36,9 +36,6 @@ import java.util.Map;
 /// versions there are. A broker answers only for itself, and for the defaults of all brokers (empty
 /// name).
 record DescribeConfigsHandler(AdminContext parts) implements Handler {
-  /// A kind that Kafka has, and that nothing can be set on here.
-  private static final byte CLIENT_METRICS = 16;
-
   private static final String TOO_MUCH =
       "One response holds at most %d MiB of configs: ask for fewer resources at a time, or name the configs that you need."
           .formatted(DescribedConfigs.BYTES_MAX >> 20);
@@ -92,23 +89,16 @@ record DescribeConfigsHandler(AdminContext parts) implements Handler {
     }
     ConfigResource.Kind kind = ConfigResource.Kind.of(resource.resourceType());
     if (kind == null) {
-      if (resource.resourceType() == CLIENT_METRICS && resource.resourceName().isEmpty()) {
-        return refused(
-            resource,
-            ErrorCode.INVALID_REQUEST,
-            "Client metrics subscription name must not be empty");
-      }
-      return resource.resourceType() == CLIENT_METRICS
-          ? DescribedConfigs.answered(resource, List.of())
-          : refused(
-              resource,
-              ErrorCode.INVALID_REQUEST,
-              "There are no resources of type " + resource.resourceType() + ".");
+      return refused(
+          resource,
+          ErrorCode.INVALID_REQUEST,
+          "There are no resources of type " + resource.resourceType() + ".");
     }
     return switch (kind) {
       case TOPIC -> topic(resource, answers);
       case BROKER -> broker(resource, answers);
       case GROUP -> group(resource, answers);
+      case CLIENT_METRICS -> subscription(resource, answers);
     };
   }
 
@@ -166,6 +156,19 @@ record DescribeConfigsHandler(AdminContext parts) implements Handler {
             resource,
             resource,
             () -> parts.configs().describeGroup(image, image.configs(ConfigResource.group(id))));
+  }
+
+  private DescribeConfigsResult subscription(
+      DescribeConfigsResource resource, DescribedConfigs answers) {
+    ClusterImage image = parts.image();
+    Map<String, String> own = image.configs(ConfigResource.clientMetrics(resource.resourceName()));
+    return resource.resourceName().isEmpty()
+        ? refused(
+            resource,
+            ErrorCode.INVALID_REQUEST,
+            "Client metrics subscription name must not be empty")
+        : answers.answered(
+            resource, resource, () -> parts.configs().describeSubscription(image, own));
   }
 
   private static DescribeConfigsResult refused(

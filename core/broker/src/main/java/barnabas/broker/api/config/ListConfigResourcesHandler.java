@@ -20,7 +20,7 @@ import java.util.TreeSet;
 
 /// ListConfigResources, key 74, versions 0 to 1: lists resources with configurations.
 ///
-/// - 0 lists only client metrics subscriptions, which are not supported here (KIP-1000).
+/// - 0 lists only client metrics subscriptions (KIP-1000).
 /// - 1 lists resources of any type (KIP-1142).
 ///
 /// An empty list of types means all types.
@@ -74,6 +74,12 @@ record ListConfigResourcesHandler(AdminContext parts) implements Handler {
       if (wanted.contains(type)) {
         image.brokers().keySet().forEach(id -> resources.add(resource(Integer.toString(id), type)));
       }
+    }
+    if (wanted.contains(CLIENT_METRICS)) {
+      image
+          .metricsSubscriptions()
+          .keySet()
+          .forEach(each -> resources.add(resource(each.name(), CLIENT_METRICS)));
     }
     if (wanted.contains(GROUP)) {
       for (var resource : image.configs().keySet()) {
