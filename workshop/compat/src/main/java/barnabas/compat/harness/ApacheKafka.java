@@ -101,7 +101,7 @@ public final class ApacheKafka implements Broker {
   static List<String> command(String main, String... arguments) {
     Path jars = BuiltBroker.TARGET.resolve("apache-kafka").toAbsolutePath();
     Suites.jars(BuiltBroker.ROOT.resolve("workshop/bench/kafka"), jars).prepare();
-    var command = new ArrayList<>(Suites.jvm(jars + "/*", main));
+    var command = new ArrayList<>(Suites.jvm(jars + "/*:" + Suites.classes(), main));
     command.replaceAll(word -> word.startsWith("-Xmx") ? "-Xmx512m" : word);
     command.addAll(List.of(arguments));
     return command;

@@ -48,6 +48,7 @@ public final class SecuredBroker {
       ssl.client.auth=required
       ssl.principal.mapping.rules=RULE:^CN=(.*?),O=Compat$/$1/L,DEFAULT
       sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
+      delegation.token.secret.key=key-of-the-tokens
       """;
 
   private static final String PASSWORDS =

@@ -69,6 +69,20 @@ public final class Suites {
             Pace.LONG,
             "kafka-tools",
             "security.LoginScenarios"),
+        java(
+            "tokens",
+            "kafka-clients with delegation tokens",
+            "4.4.0",
+            Pace.LONG,
+            "java-4.4.0",
+            "barnabas.compat.security.TokenScenarios"),
+        java(
+            "telemetry",
+            "kafka-clients that push metrics",
+            "4.4.0",
+            Pace.LONG,
+            "java-4.4.0",
+            "barnabas.compat.java.TelemetryScenarios"),
         streamsRights(),
         secured(
             "connect-rights",
@@ -359,7 +373,7 @@ public final class Suites {
   }
 
   /// Where this module's classes are.
-  private static String classes() {
+  static String classes() {
     try {
       return Path.of(Suites.class.getProtectionDomain().getCodeSource().getLocation().toURI())
           .toString();

@@ -11,7 +11,18 @@ final class ClusterQuestions {
         new Script("cluster", ClusterQuestions::cluster),
         new Script("quotas", ClusterQuestions::quotas),
         new Script("features", ClusterQuestions::features),
-        new Script("security", ClusterQuestions::security));
+        new Script("security", ClusterQuestions::security),
+        new Script("delegation tokens", ClusterQuestions::delegationTokens));
+  }
+
+  private static void delegationTokens(Requester broker) {
+    broker.each(
+        """
+        create, anonymous    | CreateDelegationToken maxLifetimeMs: -1
+        renew, anonymous     | RenewDelegationToken hmac: secret, renewPeriodMs: -1
+        expire, anonymous    | ExpireDelegationToken hmac: secret, expiryTimePeriodMs: -1
+        describe, anonymous  | DescribeDelegationToken owners: null
+        """);
   }
 
   private static void versions(Requester broker) {

@@ -5,8 +5,6 @@ package barnabas.compat.answers;
 final class ReasonTable {
   static final String TEXT =
       """
-      Barnabas has no delegation tokens.
-        ApiVersions | * | apiKeys[38] or apiKeys[39] or apiKeys[40] or apiKeys[41] | there | absent
       A node on its own has no controller listener.
         ApiVersions | * | apiKeys[94] | there | absent
         ApiVersions | * | *Features[kraft.version] or *Features[eligible.leader.replicas.version] | there | absent
@@ -17,9 +15,6 @@ final class ReasonTable {
         ApiVersions | * | *Features[share.version] | there | absent
         DescribeConfigs | settings: of a group | results[32 g].configs[s*] or results[32 g].configs[errors.*] | there | absent
         FindCoordinator | coordinators: of a share group | coordinators[-1].errorMessage | | words
-      Barnabas takes no metrics from clients yet (KIP-714).
-        DescribeConfigs | settings: of client metrics | results[16 m].configs[*] | there | absent
-        AlterConfigs or IncrementalAlterConfigs | *: client metrics | responses[*].errorCode | 0 | 42
       Barnabas serves versions that went with Apache Kafka 4: older clients send them without asking.
         ApiVersions | * | apiKeys[8].minVersion or apiKeys[19].minVersion or apiKeys[32].minVersion | * | *
       Barnabas is at one level of metadata, and can't go below it.
