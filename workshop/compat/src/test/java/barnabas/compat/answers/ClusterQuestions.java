@@ -15,13 +15,14 @@ final class ClusterQuestions {
         new Script("delegation tokens", ClusterQuestions::delegationTokens));
   }
 
-  private static void delegationTokens(Requester broker) {
+  /// For a client that may not ask, or a broker without a secret key.
+  static void delegationTokens(Requester broker) {
     broker.each(
         """
-        create, anonymous    | CreateDelegationToken maxLifetimeMs: -1
-        renew, anonymous     | RenewDelegationToken hmac: secret, renewPeriodMs: -1
-        expire, anonymous    | ExpireDelegationToken hmac: secret, expiryTimePeriodMs: -1
-        describe, anonymous  | DescribeDelegationToken owners: null
+        create               | CreateDelegationToken maxLifetimeMs: -1
+        renew                | RenewDelegationToken hmac: secret, renewPeriodMs: -1
+        expire               | ExpireDelegationToken hmac: secret, expiryTimePeriodMs: -1
+        describe             | DescribeDelegationToken owners: null
         """);
   }
 

@@ -10,7 +10,8 @@ final class LoginQuestions {
   static List<Script> all() {
     return List.of(
         new Script("credentials", LoginQuestions::credentials),
-        new Script("logins", LoginQuestions::logins));
+        new Script("logins", LoginQuestions::logins),
+        new Script("tokens without a key", ClusterQuestions::delegationTokens));
   }
 
   private static void credentials(Requester broker) {

@@ -64,6 +64,10 @@ record CreateDelegationTokenHandler(TokenRequests tokens) implements Handler {
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
     return CreateDelegationTokenResponse.DEFAULT
         .withErrorCode(error.code())
+        .withPrincipalType(Principal.ANONYMOUS.type())
+        .withPrincipalName(Principal.ANONYMOUS.name())
+        .withTokenRequesterPrincipalType(Principal.ANONYMOUS.type())
+        .withTokenRequesterPrincipalName(Principal.ANONYMOUS.name())
         .withIssueTimestampMs(-1)
         .withExpiryTimestampMs(-1)
         .withMaxTimestampMs(-1);
