@@ -33,12 +33,6 @@ final class ApiRights {
           LIST_TRANSACTIONS,
           DESCRIBE_CLUSTER ->
           List.of();
-      case CREATE_DELEGATION_TOKEN,
-          RENEW_DELEGATION_TOKEN,
-          EXPIRE_DELEGATION_TOKEN,
-          DESCRIBE_DELEGATION_TOKEN ->
-          List.of();
-      case GET_TELEMETRY_SUBSCRIPTIONS, PUSH_TELEMETRY -> List.of();
       case PRODUCE -> List.of("WRITE TOPIC");
       case FETCH, DESCRIBE_PRODUCERS -> List.of("READ TOPIC");
       case LIST_OFFSETS, METADATA, DESCRIBE_TOPIC_PARTITIONS, OFFSET_FOR_LEADER_EPOCH ->
@@ -101,6 +95,13 @@ final class ApiRights {
       case STREAMS_GROUP_HEARTBEAT, STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE ->
           List.of("READ GROUP");
       case STREAMS_GROUP_DESCRIBE -> List.of("DESCRIBE GROUP");
+      case CREATE_DELEGATION_TOKEN,
+          RENEW_DELEGATION_TOKEN,
+          EXPIRE_DELEGATION_TOKEN,
+          DESCRIBE_DELEGATION_TOKEN,
+          GET_TELEMETRY_SUBSCRIPTIONS,
+          PUSH_TELEMETRY ->
+          List.of();
       default -> throw new AssertionError("Add the rights that " + key + " needs and asks for.");
     };
   }

@@ -203,7 +203,7 @@ class ClusterApisTest {
     caller.send(OneNode.fetch("flights", 0, 0), 4);
 
     assertThat(old.errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());
-    assertThat(versions.apiKeys()).hasSize(23);
+    assertThat(versions.apiKeys()).hasSize(27);
     assertThat(reported.controllerId()).isEqualTo(nodes.controller());
     assertThat(reported.brokers())
         .extracting(each -> each.port())

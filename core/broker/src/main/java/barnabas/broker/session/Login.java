@@ -1,5 +1,6 @@
 package barnabas.broker.session;
 
+import barnabas.auth.Audit;
 import barnabas.auth.ListenerSecurity;
 import barnabas.auth.ListenerSecurity.EnabledMechanism;
 import barnabas.auth.Principal;
@@ -119,7 +120,7 @@ public final class Login {
   }
 
   /// Whether the current authentication is by a delegation token.
-  boolean isByToken() {
+  public boolean isByToken() {
     return grant != null && grant.tokenId != null;
   }
 
@@ -191,7 +192,13 @@ public final class Login {
     endBareTokens();
     session.authenticationContext().leave(session);
     grant = new Grant(offer.mechanism().name(), loop.nanos(), lifetimeMs, accepted.tokenId());
-    session.identify(accepted.principal(), grant.mechanism, clientId, accepted.tokenId());
+    session.identify(accepted.principal());
+    Audit.Actor who = session.who(accepted.principal().toString(), clientId);
+    if (grant.tokenId == null) {
+      session.audit().loggedIn(who, grant.mechanism);
+    } else {
+      session.audit().loggedIn(who, grant.mechanism, grant.tokenId);
+    }
     return lifetimeMs;
   }
 

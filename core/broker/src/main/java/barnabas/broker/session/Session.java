@@ -130,29 +130,15 @@ public final class Session implements ConnectionHandler {
       audit().loginFailed(who(Principal.user(subject).toString(), ""), "SSL", reason);
       close(reason);
     } else {
-      identify(named, "SSL", "", null);
+      identify(named);
+      audit().loggedIn(who(named.toString(), ""), "SSL");
     }
   }
 
   /// The client has proved who it is.
-  ///
-  /// @param tokenId its delegation token, if it used one
-  void identify(Principal proved, String mechanism, String clientId, @Nullable String tokenId) {
+  void identify(Principal proved) {
     principal = proved;
     frames.continueWith(listenerContext.pool(), listenerContext.limits().frameBytesMax());
-    if (tokenId == null) {
-      audit().loggedIn(who(proved.toString(), clientId), mechanism);
-    } else {
-      audit().loggedIn(who(proved.toString(), clientId), mechanism, tokenId);
-    }
-  }
-
-  /// Whether the client has authenticated here with a credential of its own, and not with a
-  /// delegation token or through the console.
-  public boolean hasOwnCredential() {
-    return impersonated == null
-        && !principal.equals(Principal.ANONYMOUS)
-        && (login == null || !login.isByToken());
   }
 
   /// The client's principal; anonymous without SASL or a certificate.

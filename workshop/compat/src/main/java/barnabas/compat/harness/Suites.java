@@ -69,20 +69,8 @@ public final class Suites {
             Pace.LONG,
             "kafka-tools",
             "security.LoginScenarios"),
-        java(
-            "tokens",
-            "kafka-clients with delegation tokens",
-            "4.4.0",
-            Pace.LONG,
-            "java-4.4.0",
-            "barnabas.compat.security.TokenScenarios"),
-        java(
-            "telemetry",
-            "kafka-clients that push metrics",
-            "4.4.0",
-            Pace.LONG,
-            "java-4.4.0",
-            "barnabas.compat.java.TelemetryScenarios"),
+        newest("tokens", "kafka-clients with delegation tokens", "security.TokenScenarios"),
+        newest("telemetry", "kafka-clients that push metrics", "java.TelemetryScenarios"),
         streamsRights(),
         secured(
             "connect-rights",
@@ -95,6 +83,11 @@ public final class Suites {
   /// On a [SecuredBroker] that the program starts.
   private static Suite secured(String name, String client, Pace pace, String folder, String main) {
     return java(name, client, "4.3.1", pace, folder, "barnabas.compat." + main);
+  }
+
+  /// With the newest Java client, on a broker that the program starts.
+  private static Suite newest(String name, String client, String main) {
+    return java(name, client, "4.4.0", Pace.LONG, "java-4.4.0", "barnabas.compat." + main);
   }
 
   private static Suite javaClient(String version, Pace pace) {

@@ -2,8 +2,10 @@ package barnabas.broker.api.access;
 
 import barnabas.auth.Bytes;
 import barnabas.auth.DelegationToken;
+import barnabas.auth.Principal;
 import barnabas.auth.TokenKey;
 import barnabas.broker.api.common.AdminContext;
+import barnabas.broker.session.Login;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.command.SetTokenExpiry;
 import barnabas.metadata.config.Verdict;
@@ -22,7 +24,9 @@ record TokenRequests(AdminContext parts) {
   /// The node's key; null if the request is refused, and thereby answered. A token cannot be used
   /// to get or prolong a token, or it would never expire.
   @Nullable TokenKey admit(RequestContext context) {
-    if (!context.session().hasOwnCredential()) {
+    Login login = context.session().login();
+    if (context.session().principal().equals(Principal.ANONYMOUS)
+        || (login != null && login.isByToken())) {
       context.fail(
           ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
           "The client has no credential of its own.");
