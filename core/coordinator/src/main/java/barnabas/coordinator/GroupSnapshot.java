@@ -1,14 +1,19 @@
 package barnabas.coordinator;
 
+import barnabas.coordinator.assignment.TopicCatalogue.TopicInfo;
 import barnabas.coordinator.classic.ClassicGroups;
 import barnabas.coordinator.classic.LiveGroup;
 import barnabas.coordinator.membership.CoordinatorContext;
+import barnabas.coordinator.schema.ShareProgress;
+import barnabas.coordinator.share.ShareStates;
 import barnabas.coordinator.state.ConsumerGroup;
+import barnabas.coordinator.state.ShareGroup;
 import barnabas.coordinator.state.StoredOffsets;
 import barnabas.coordinator.state.StreamsGroup;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// An immutable snapshot of a group, for metrics and lag checks.
 ///
@@ -22,12 +27,23 @@ public record GroupSnapshot(
   /// A committed offset.
   ///
   /// @param topicId zero if unknown
-  public record Position(String topic, Uuid topicId, int partition, long offset) {}
+  /// @param queue a share group's progress, whose start offset is the position; else null
+  public record Position(
+      String topic, Uuid topicId, int partition, long offset, @Nullable ShareProgress queue) {
+    /// The records after the offset that a share group has finished.
+    public long finished() {
+      return queue == null ? 0 : queue.nextOffset() - offset - ShareStates.unfinished(queue);
+    }
+  }
 
   static List<GroupSnapshot> of(
       CoordinatorContext context, GroupDirectory groups, ClassicGroups classicGroups) {
     List<GroupSnapshot> surveys = new ArrayList<>();
     for (String groupId : groups.groupIds()) {
+      if (context.stored().share(groupId) instanceof ShareGroup share) {
+        surveys.add(of(context, groupId, share));
+        continue;
+      }
       ConsumerGroup consumer = context.stored().consumer(groupId);
       LiveGroup classic = classicGroups.group(groupId);
       int members = consumer.members().size();
@@ -51,6 +67,27 @@ public record GroupSnapshot(
     return surveys;
   }
 
+  private static GroupSnapshot of(CoordinatorContext context, String groupId, ShareGroup group) {
+    List<Position> positions = new ArrayList<>();
+    group
+        .progress()
+        .forEach(
+            (partition, progress) -> {
+              if (context.topics().withId(partition.topicId()) instanceof TopicInfo topic
+                  && progress.startOffset() >= 0) {
+                positions.add(
+                    new Position(
+                        topic.name(),
+                        topic.id(),
+                        partition.index(),
+                        progress.startOffset(),
+                        progress));
+              }
+            });
+    return new GroupSnapshot(
+        groupId, group.state().kafkaName, group.members().size(), group.epoch(), positions);
+  }
+
   private static List<Position> positions(StoredOffsets offsets) {
     List<Position> positions = new ArrayList<>();
     for (String topic : offsets.topics()) {
@@ -59,7 +96,8 @@ public record GroupSnapshot(
           .forEach(
               (partition, committed) ->
                   positions.add(
-                      new Position(topic, committed.topicId(), partition, committed.offset())));
+                      new Position(
+                          topic, committed.topicId(), partition, committed.offset(), null)));
     }
     return positions;
   }

@@ -14,6 +14,7 @@ import barnabas.wire.Uuid;
 ///   no record
 /// @param endangered whether that deletion is near
 /// @param appendedBytes the bytes appended to the partition so far
+/// @param finished the records after the committed offset that a share group has finished
 public record Lag(
     Place place,
     long committed,
@@ -23,7 +24,8 @@ public record Lag(
     long deletedAtMs,
     String reason,
     boolean endangered,
-    long appendedBytes) {
+    long appendedBytes,
+    long finished) {
 
   /// A group and a partition.
   public record Place(String group, String topic, Uuid topicId, int partition) {
@@ -36,7 +38,8 @@ public record Lag(
   /// The number of retained records that the group has not read; negative if its committed offset
   /// is beyond the end.
   public long records() {
-    return highWatermark - oldest.offset();
+    long behind = highWatermark - oldest.offset();
+    return finished == 0 ? behind : Math.max(0, behind - finished);
   }
 
   /// Whether the committed offset is beyond the end, as after a topic was restored or recreated.

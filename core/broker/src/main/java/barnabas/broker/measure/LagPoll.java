@@ -153,9 +153,7 @@ final class LagPoll {
           Lag.Place place =
               new Lag.Place(group.groupId(), topic.name(), topic.id(), position.partition());
           int leader = topic.partitions().get(position.partition()).leader();
-          questions
-              .computeIfAbsent(leader, _ -> new ArrayList<>())
-              .add(question(place, position.offset()));
+          questions.computeIfAbsent(leader, _ -> new ArrayList<>()).add(question(place, position));
         }
       }
     }
@@ -163,7 +161,8 @@ final class LagPoll {
     return questions;
   }
 
-  private Question question(Lag.Place place, long committed) {
+  private Question question(Lag.Place place, Position position) {
+    long committed = position.offset();
     Lag last = before.lags().get(place);
     Known known =
         last == null
@@ -174,7 +173,7 @@ final class LagPoll {
                 last.oldest().timestampMs(),
                 last.oldest().settled(),
                 last.appendedBytes());
-    subjects.add(new Subject(place, committed));
+    subjects.add(new Subject(place, committed, position.finished()));
     return new Question(subjects.size() - 1, place.topicId(), place.partition(), committed, known);
   }
 
@@ -192,7 +191,8 @@ final class LagPoll {
             found.deletedAtMs(),
             found.reason(),
             found.endangered(),
-            found.appendedBytes()));
+            found.appendedBytes(),
+            subject.finished));
   }
 
   private LagReport report() {
@@ -205,5 +205,5 @@ final class LagPoll {
         0);
   }
 
-  private record Subject(Lag.Place place, long committed) {}
+  private record Subject(Lag.Place place, long committed, long finished) {}
 }

@@ -86,11 +86,13 @@ class LagWarningsTest {
   void whatIsLostIsToldAndSummedUp() {
     poll(0, lag(7, 10, 9 * MINUTE_MS, true));
     LagReport report =
-        judge(report(MINUTE_MS, new Lag(PLACE, 7, 10, 10, OldestUnread.at(10), -1, "", false, 0)));
+        judge(
+            report(MINUTE_MS, new Lag(PLACE, 7, 10, 10, OldestUnread.at(10), -1, "", false, 0, 0)));
     LagReport later =
         judge(
             report(
-                2 * MINUTE_MS, new Lag(PLACE, 7, 12, 12, OldestUnread.at(12), -1, "", false, 0)));
+                2 * MINUTE_MS,
+                new Lag(PLACE, 7, 12, 12, OldestUnread.at(12), -1, "", false, 0, 0)));
 
     assertThat(lines.subList(1, 3))
         .containsExactly(
@@ -120,6 +122,7 @@ class LagWarningsTest {
         deletedAtMs,
         "retention.ms=3600000",
         endangered,
+        0,
         0);
   }
 

@@ -142,6 +142,17 @@ enum Metric {
   GROUP_LOST_RECORDS(COUNTER, "Records that retention deleted before a group had read them."),
   GROUP_LAGS_LEFT_OUT(
       GAUGE, "Group partitions beyond the first 20,000, for which no lag is reported."),
+  QUEUE_RECORDS(
+      GAUGE,
+      "group topic state",
+      "Unfinished records that a share group has looked at: ready, delayed, blocked, acquired or archiving."),
+  QUEUE_ACCEPTED(COUNTER, "group topic", "Records that a share group has accepted."),
+  QUEUE_FAILED(
+      COUNTER, "group topic", "Deliveries of a share group that ended in a release or a timeout."),
+  QUEUE_ARCHIVED(
+      COUNTER,
+      "group topic",
+      "Records of a share group that were rejected or had their last attempt."),
   TRANSACTIONAL_IDS(GAUGE, "Transactional ids that the coordinators know."),
   TRANSACTIONS_OPEN(GAUGE, "Transactions that have begun and are not complete."),
   TRANSACTIONS_COMMITTED(COUNTER, "Transactions that were committed."),

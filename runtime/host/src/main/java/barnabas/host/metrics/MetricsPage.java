@@ -10,6 +10,7 @@ import barnabas.broker.measure.PartitionMetrics;
 import barnabas.broker.measure.ShardMetrics;
 import barnabas.broker.measure.TransactionReport;
 import barnabas.coordinator.GroupSnapshot;
+import barnabas.coordinator.schema.ShareProgress;
 import barnabas.coordinator.transaction.TransactionSnapshot;
 import barnabas.host.os.HostMeter;
 import barnabas.quorum.QuorumStatus;
@@ -197,10 +198,25 @@ final class MetricsPage {
       families.add(Metric.GROUP_MEMBERS, group.members(), group.groupId());
       families.add(Metric.GROUP_REBALANCES, group.rebalances(), group.groupId());
       families.add(Metric.GROUP_ENDANGERED, 0, group.groupId());
+      group.positions().forEach(position -> queue(group.groupId(), position));
     }
     report.lags().values().forEach(lag -> lag(lag, report.nowMs()));
     families.add(Metric.GROUP_LOST_RECORDS, report.lostRecords());
     families.add(Metric.GROUP_LAGS_LEFT_OUT, report.leftOut());
+  }
+
+  private void queue(String group, GroupSnapshot.Position position) {
+    if (position.queue() instanceof ShareProgress queue) {
+      String topic = position.topic();
+      families.add(Metric.QUEUE_RECORDS, queue.ready(), group, topic, "ready");
+      families.add(Metric.QUEUE_RECORDS, queue.delayed(), group, topic, "delayed");
+      families.add(Metric.QUEUE_RECORDS, queue.blocked(), group, topic, "blocked");
+      families.add(Metric.QUEUE_RECORDS, queue.acquired(), group, topic, "acquired");
+      families.add(Metric.QUEUE_RECORDS, queue.archiving(), group, topic, "archiving");
+      families.add(Metric.QUEUE_ACCEPTED, queue.acceptedTotal(), group, topic);
+      families.add(Metric.QUEUE_FAILED, queue.failedTotal(), group, topic);
+      families.add(Metric.QUEUE_ARCHIVED, queue.archivedTotal(), group, topic);
+    }
   }
 
   private void lag(Lag lag, long nowMs) {
