@@ -3,10 +3,12 @@ package barnabas.testkit;
 import barnabas.auth.Scram;
 import barnabas.host.LazyRegistry;
 import barnabas.metadata.acl.AclFilter;
+import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.CreateAcls;
 import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.command.DeleteAcls;
 import barnabas.metadata.command.DeleteTopics;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
@@ -205,9 +207,33 @@ public final class Barnabas implements AutoCloseable {
     create(List.of(wanted(name, partitions, configs)));
   }
 
-  /// Resets the broker to its state after the start: deletes topics, groups, transactions, schemas,
-  /// ACLs and faults, and recreates the builder's topics empty. Connections, the clock and the
-  /// broker's own settings are kept. Killed nodes are revived.
+  /// Sets configs of a group, which need not exist yet, until the next [#clear].
+  ///
+  /// @param configs such as `share.retry.backoff`
+  /// @throws IllegalArgumentException if the broker rejects one
+  public void configureGroup(String group, Map<String, String> configs) {
+    List<AlterConfigs.Operation> operations =
+        configs.entrySet().stream()
+            .map(
+                each ->
+                    new AlterConfigs.Operation(
+                        each.getKey(), AlterConfigs.ChangeKind.SET, each.getValue()))
+            .toList();
+    alter(
+        new AlterConfigs.Change(new ConfigResource(ConfigResource.Kind.GROUP, group), operations),
+        false);
+    machines.running().forEach(EmbeddedNode::settle);
+  }
+
+  private void alter(AlterConfigs.Change change, boolean replaceAll) {
+    AlterConfigs.Answer answer =
+        machines.submit(new AlterConfigs(List.of(change), replaceAll, false));
+    check("group " + change.resource().name(), answer.resources().getFirst().refusal());
+  }
+
+  /// Resets the broker to its state after the start: deletes topics, groups with their configs,
+  /// transactions, schemas, ACLs and faults, and recreates the builder's topics empty. Connections,
+  /// the clock and the broker's own settings are kept. Killed nodes are revived.
   ///
   /// Close the previous test's clients first: a consumer that keeps running rejoins its group.
   public void clear() {
@@ -221,6 +247,9 @@ public final class Barnabas implements AutoCloseable {
       DeleteTopics.Answer deleted = machines.submit(new DeleteTopics(all));
       deleted.topics().forEach(topic -> check("topic " + topic.topicId(), topic.refusal()));
     }
+    machines.image().configs().keySet().stream()
+        .filter(each -> each.kind() == ConfigResource.Kind.GROUP)
+        .forEach(group -> alter(new AlterConfigs.Change(group, List.of()), true));
     if (!machines.image().acls().all().isEmpty()) {
       check("ACLs", machines.submit(new DeleteAcls(List.of(AclFilter.ALL))).verdict());
     }
