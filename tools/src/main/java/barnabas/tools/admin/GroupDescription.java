@@ -9,6 +9,7 @@ import barnabas.wire.ConsumerGroupDescribeResponse;
 import barnabas.wire.DescribeGroupsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.GroupRebalances;
+import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.RebalanceTag;
 import barnabas.wire.StreamsGroupDescribeResponse;
@@ -48,6 +49,16 @@ public record GroupDescription(
   public static GroupDescription existing(BlockingAdmin admin, String group) {
     GroupDescription facts = of(admin, group);
     if (facts.state.equals(NO_GROUP)) {
+      List<ListGroupsResponse.ListedGroup> all =
+          admin.ask((one, reply) -> one.groups().list(reply));
+      if (all.stream()
+          .anyMatch(
+              each -> each.groupId().equals(group) && each.groupType().equalsIgnoreCase("share"))) {
+        throw new ToolFailure(
+            ErrorCode.GROUP_ID_NOT_FOUND,
+            "%s is a share group; './barnabas queues describe %s' shows it"
+                .formatted(group, group));
+      }
       throw new ToolFailure(
           ErrorCode.GROUP_ID_NOT_FOUND,
           "there is no group " + group + "; './barnabas groups list' shows them");

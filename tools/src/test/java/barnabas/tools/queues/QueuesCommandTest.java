@@ -1,0 +1,110 @@
+package barnabas.tools.queues;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.tools.Broker;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `queues` and `consume --queue` with a real broker.
+class QueuesCommandTest {
+  @TempDir static Path folder;
+  private static Broker broker;
+
+  @BeforeAll
+  static void start() throws Exception {
+    broker = new Broker(folder);
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  @Test
+  void anAcceptedRecordIsNotDeliveredAgain() {
+    queue("once", "k:a\nk:b\nk:c\n");
+
+    assertThat(work("once", 2)).containsExactly("a", "b");
+    assertThat(work("once", 1)).containsExactly("c");
+
+    assertThat(broker.run("queues", "describe", "once").done())
+        .contains("once  Empty; accepted 3, failed attempts 0, given up 0");
+    assertThat(broker.run("queues", "list").done())
+        .anyMatch(line -> line.matches("once +Empty +once +0 +0 +0 +0 +0"));
+    assertThat(broker.run("groups", "describe", "once").refused()).contains("queues describe once");
+    broker.run("groups", "delete", "once").done();
+    assertThat(broker.run("queues", "describe", "once").refused()).contains("there is no queue");
+  }
+
+  @Test
+  void aReleasedRecordWaitsAndBlocksOnlyItsKey() {
+    queue("ordered", "k:a\nk:b\nother:c\n", "--backoff", "1h", "--order-by-key");
+
+    assertThat(work("ordered", 1, "--release")).containsExactly("a");
+    assertThat(work("ordered", 1)).containsExactly("c");
+
+    assertThat(broker.run("queues", "describe", "ordered", "--json").out())
+        .contains("\"available\":0,\"acquired\":0,\"delayed\":1,\"blocked\":1")
+        .contains("\"offset\":0,\"state\":\"delayed\",\"attempts\":1,\"lastFailure\":\"released\"");
+  }
+
+  @Test
+  void deadLettersAreListedAndSentAgainOnce() {
+    queue("failing", "k1:a\nk2:b\n", "--dead-letters");
+    work("failing", 2, "--reject");
+    broker.run("consume", "dlq.failing", "--follow", "--from", "earliest", "-n", "2").done();
+
+    assertThat(broker.run("queues", "dead", "failing", "--key", "k2").done())
+        .hasSize(2)
+        .anyMatch(line -> line.matches(".* failing +0 +1 +1 +rejected .* k2 +b"));
+    assertThat(broker.run("queues", "resend", "failing", "--all").done())
+        .containsExactly("2 dead letters would be sent again; add --execute to do it");
+    assertThat(broker.run("queues", "resend", "failing", "--key", "k2", "--execute").done())
+        .containsExactly("sent 1 dead letter again");
+    assertThat(broker.run("queues", "resend", "failing", "--all", "--execute").done())
+        .containsExactly("sent 1 dead letter again");
+    assertThat(work("failing", 2)).containsExactly("b", "a");
+  }
+
+  @Test
+  void aResetDeliversFinishedRecordsAgain() {
+    queue("again", "k:a\n");
+    work("again", 1);
+
+    broker.run("queues", "reset", "again", "--topic", "again", "--to-earliest", "--execute").done();
+
+    assertThat(work("again", 1)).containsExactly("a");
+  }
+
+  @Test
+  void mistakesAreNamed() {
+    assertThat(broker.run("queues", "describe", "absent").refused())
+        .contains("there is no queue absent");
+    assertThat(broker.run("queues", "set", "q", "--backoff", "soon").refused())
+        .contains("share.retry.backoff");
+    assertThat(broker.run("consume", "t", "--release").misused()).contains("with --queue");
+  }
+
+  /// Creates a topic and a queue with this name.
+  private static void queue(String name, String lines, String... options) {
+    broker.run("topics", "create", name, "--partitions", "1").done();
+    broker.input(lines, "produce", name, "--fields", "key,value", "--separator", ":").done();
+    run(List.of("queues", "set", name, "--from", "earliest"), options);
+  }
+
+  private static List<String> work(String name, int count, String... options) {
+    return run(List.of("consume", name, "--queue", name, "--follow", "-n", "" + count), options);
+  }
+
+  private static List<String> run(List<String> command, String... options) {
+    return broker
+        .run(Stream.concat(command.stream(), Stream.of(options)).toArray(String[]::new))
+        .done();
+  }
+}
