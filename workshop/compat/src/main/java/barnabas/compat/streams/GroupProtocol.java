@@ -24,7 +24,6 @@ final class GroupProtocol {
   private static final String BROKER_SETTINGS =
       """
       group.streams.min.session.timeout.ms=6000
-      group.streams.session.timeout.ms=6000
       group.streams.min.heartbeat.interval.ms=500
       group.streams.heartbeat.interval.ms=500
       group.streams.initial.rebalance.delay.ms=0
@@ -48,7 +47,12 @@ final class GroupProtocol {
 
   /// Starts a broker with short sessions for streams groups, which ends with this process.
   static Broker startBroker() throws IOException, InterruptedException {
-    String settings = BROKER_SETTINGS + (Broker.isKafka() ? KAFKA_SETTINGS : "");
+    return startBroker(6_000);
+  }
+
+  static Broker startBroker(int sessionTimeoutMs) throws IOException, InterruptedException {
+    String session = "group.streams.session.timeout.ms=" + sessionTimeoutMs + "\n";
+    String settings = BROKER_SETTINGS + session + (Broker.isKafka() ? KAFKA_SETTINGS : "");
     Broker broker = Broker.startAnother(Setup.of(List.of(), settings, List.of()));
     JavaProcess.atTheEnd(broker::close);
     return broker;

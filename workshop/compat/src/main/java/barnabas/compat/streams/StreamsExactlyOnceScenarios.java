@@ -32,7 +32,8 @@ public final class StreamsExactlyOnceScenarios {
 
   /// Arguments: an address, which is not used, and a prefix for the names of topics.
   public static void main(String[] args) throws Exception {
-    Broker broker = GroupProtocol.startBroker();
+    // Long enough for the application to find a restarted broker before its session ends.
+    Broker broker = GroupProtocol.startBroker(15_000);
     var streams = new StreamsExactlyOnceScenarios(broker, args[1]);
     var all = new Scenarios();
     all.add("sums hold when the application is killed in a transaction", streams::applicationDies);

@@ -141,8 +141,9 @@ public final class StreamsGroupScenarios {
   }
 
   private void missingSource() throws Exception {
-    try (var application =
-        StreamsProcess.start(Kind.WORDS, "absent", "nowhere", withPort("absent", 1))) {
+    Map<String, String> settings = StreamsProcess.settings(cluster, "absent");
+    GroupProtocol.useStreams(settings);
+    try (var application = StreamsProcess.start(Kind.WORDS, "absent", "nowhere", settings)) {
       application.awaitWord("ERROR org.apache.kafka.streams.errors.MissingSourceTopicException");
     }
   }
