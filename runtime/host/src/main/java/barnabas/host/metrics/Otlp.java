@@ -22,7 +22,7 @@ final class Otlp {
   /// One value of a metric.
   ///
   /// @param counter whether it is a monotonic sum since the client's start
-  /// @param attributes those that are text
+  /// @param attributes those that are text or integers
   record Point(String name, boolean counter, SortedMap<String, String> attributes, double value) {}
 
   /// @return false if the message is malformed, possibly after some points
@@ -97,11 +97,18 @@ final class Otlp {
         pair,
         2,
         any -> {
-          String value = text(any, 1);
+          String value = textOrInteger(any);
           if (key != null && value != null) {
             attributes.put(key, value);
           }
         });
+  }
+
+  /// The content of an AnyValue; null if it has another type. librdkafka sends node ids as
+  /// integers.
+  private static @Nullable String textOrInteger(ByteBuffer any) throws IOException {
+    CodedInputStream in = open(any);
+    return in.readTag() == tag(3, VARINT) ? Long.toString(in.readInt64()) : text(any, 1);
   }
 
   /// A field of text; null if the message does not have it.

@@ -65,6 +65,16 @@ class ClientMetricsTest {
   }
 
   @Test
+  void anIntegerIsAnAttributeToo() throws IOException {
+    ByteString node = text("node.id").concat(field(2, field(3, Field.newBuilder().addVarint(2))));
+    ByteString point = field(6, Field.newBuilder().addFixed64(1)).concat(field(7, node));
+
+    push("alice", text("a.latency").concat(field(5, field(1, point))));
+
+    assertThat(page()).anyMatch(line -> line.contains("attributes=\"node.id=2\""));
+  }
+
+  @Test
   void aClientsTextStaysInItsLabel() throws IOException {
     push(
         "alice",
