@@ -10,6 +10,9 @@ final class SecurityReasonTable {
         ListPartitionReassignments | logins: a handshake alone, * or logins: half of SCRAM, * or logins: an escaped name, * or logins: an extension, * | outcome | absent | closes the connection
       Barnabas refuses credentials without a salt, and those that no password fits.
         AlterUserScramCredentials | credentials: no salt or credentials: a short password | *.errorCode | 0 | 93
+      Barnabas fills every refusal of a token request alike; Apache Kafka's fields depend on the error.
+        CreateDelegationToken or RenewDelegationToken or ExpireDelegationToken | tokens without a key: * | *TimestampMs | 0 | -1
+        CreateDelegationToken | tokens without a key: * | *rincipalName | admin | ANONYMOUS
       Barnabas has topic configs for schemas.
         CreateTopics | * | *.configs[confluent.*] or *.configs[schema.*] | absent | there
       Barnabas takes both mechanisms of a user in one request (KIP-554).
