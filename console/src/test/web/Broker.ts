@@ -1,7 +1,8 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 
 /** The tests run from console/target/web-tests. */
 const LAUNCHER = fileURLToPath(new URL("../../../barnabas", import.meta.url));
@@ -43,6 +44,12 @@ export class Broker {
     const response = await fetch(`${this.consoleUrl}api/v1/${path}`, { method, headers, body: JSON.stringify(body) });
     if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
     return response.json();
+  }
+
+  /** Runs a command of the command line against this cluster. */
+  async run(...command: string[]) {
+    const { nodes } = (await this.call("GET", "overview")) as { nodes: { address: string }[] };
+    await promisify(execFile)(LAUNCHER, [...command, "-b", nodes.map((node) => node.address).join(",")]);
   }
 
   async stop() {

@@ -190,6 +190,29 @@ describe("the console of three nodes", () => {
     await tab.sees("Deleted reports.");
   });
 
+  test("a queue shows its retries, and sends a dead letter again", async () => {
+    await demo.call("POST", "topics", { name: "mails", partitions: 1 });
+    const records = ["bounced", "<b>invalid</b>"].map((text) => ({ value: { text } }));
+    await demo.call("POST", "topics/mails/records", { records });
+    await demo.run("queues", "set", "mailers", "--backoff", "1h", "--dead-letters", "--from", "earliest");
+    await demo.run("consume", "mails", "--queue", "mailers", "--follow", "-n", "1", "--release");
+    await demo.run("consume", "mails", "--queue", "mailers", "--follow", "-n", "1", "--reject");
+
+    await tab.go("queues");
+    await tab.sees(/mailers\s+Empty\s+mails\s+0\s+0\s+1/);
+    await tab.inspect("queues");
+    await tab.click("mailers");
+    await tab.sees("backoff 1h", /mails-0@0\s+Delayed\s+1\s+Released/);
+    await tab.inspect("queue");
+    await tab.click("Dead letters");
+    await tab.sees("<b>invalid</b>", "Rejected");
+    await tab.inspect("dead-letters");
+    await tab.click("Resend all");
+    await tab.fill("Type “mailers” to confirm", "mailers");
+    await tab.click("Send again");
+    await tab.sees("Sent 1 dead letter again.", "No dead letters");
+  });
+
   test("trimming and deleting a topic need its name", async () => {
     await tab.go("topics/notes?dialog=trim");
     await tab.choose("Delete", "LATEST");

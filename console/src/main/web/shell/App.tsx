@@ -13,6 +13,8 @@ import { Group } from "../views/groups/Group";
 import { Groups } from "../views/groups/Groups";
 import { Moves } from "../views/Moves";
 import { Overview } from "../views/Overview";
+import { Queue } from "../views/queues/Queue";
+import { Queues } from "../views/queues/Queues";
 import { Subject } from "../views/schemas/Subject";
 import { Subjects } from "../views/schemas/Subjects";
 import { Security } from "../views/security/Security";
@@ -71,6 +73,8 @@ function view(section: string, name?: string, tab?: string) {
       return name ? <Topic name={name} tab={tab} /> : <Topics />;
     case "groups":
       return name ? <Group id={name} /> : <Groups />;
+    case "queues":
+      return name ? <Queue id={name} tab={tab} /> : <Queues />;
     case "schemas":
       return name ? <Subject name={name} /> : <Subjects />;
     case "sql":

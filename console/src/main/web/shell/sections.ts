@@ -14,6 +14,7 @@ export const SECTIONS: { title: string; sections: Section[] }[] = [
     sections: [
       { path: "topics", title: "Topics", icon: "topic" },
       { path: "groups", title: "Groups", icon: "group" },
+      { path: "queues", title: "Queues", icon: "queue" },
       { path: "schemas", title: "Schemas", icon: "schema" },
     ],
   },

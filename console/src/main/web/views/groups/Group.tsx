@@ -9,6 +9,7 @@ import { Action } from "../../ui/controls";
 import { Card, Page } from "../../ui/Page";
 import { Await, Empty, Notice, SilentBrokers } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
+import { Queue } from "../queues/Queue";
 import { DeleteGroup, ResetOffsets } from "./dialogs";
 import { type Lag, lagColumns, lagText, totalOf } from "./lag";
 
@@ -17,6 +18,9 @@ const REBALANCES_MAX = 100;
 export function Group({ id }: { id: string }) {
   const loaded = useApi("GET /groups/{group}", { group: id, minutes: useMinutes() }, { keep: true });
   const group = loaded.data;
+  // Lists of groups include share groups.
+  const queues = useApi("GET /queues", {}, { enabled: hasStatus(loaded.error, 404), refreshMs: 0 });
+  if (queues.data?.queues.some((queue) => queue.id === id)) return <Queue id={id} />;
   const actions = group && (
     <>
       <Action opens={{ dialog: "reset" }} needs="READ" permissions={group.permissions}>

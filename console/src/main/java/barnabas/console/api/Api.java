@@ -81,6 +81,7 @@ public final class Api {
     TopicRoutes.addTo(routes);
     new RecordRoutes(context.registry()).addTo(routes);
     GroupRoutes.addTo(routes);
+    QueueRoutes.addTo(routes);
     TransactionRoutes.addTo(routes);
     SecurityRoutes.addTo(routes);
     new SchemaRoutes(context.registry()).addTo(routes);

@@ -30,7 +30,7 @@ public record QueueReport(
     String state,
     @Nullable QueueSettings settings,
     QueueCounts total,
-    List<PartitionCounts> partitions,
+    List<QueuePartitionCounts> partitions,
     List<Worker> workers,
     List<WaitingRecord> records,
     List<String> advice) {
@@ -83,7 +83,7 @@ public record QueueReport(
   /// One partition.
   ///
   /// @param startOffset the first offset that is not finished
-  public record PartitionCounts(
+  public record QueuePartitionCounts(
       String topic, int partition, long startOffset, QueueCounts counts) {}
 
   /// A member, or a former one whose locks have not run out.
@@ -152,7 +152,7 @@ public record QueueReport(
         partitions.stream()
             .map(
                 each ->
-                    new PartitionCounts(
+                    new QueuePartitionCounts(
                         each.topic(),
                         each.partition(),
                         each.startOffset(),

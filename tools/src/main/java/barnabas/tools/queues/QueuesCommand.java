@@ -59,18 +59,19 @@ public record QueuesCommand(Terminal terminal) {
               "BLOCKED",
               "GIVEN UP");
       for (QueueReport.QueueSummary queue : QueueReport.list(admin)) {
+        Object topics = json ? queue.topics() : String.join(",", queue.topics());
         if (queue.counts() instanceof QueueCounts counts) {
           table.add(
               queue.id(),
               queue.state(),
-              queue.topics(),
+              topics,
               available(counts),
               counts.acquired(),
               counts.delayed(),
               counts.blocked(),
               counts.archivedTotal());
         } else {
-          table.add(queue.id(), queue.state(), queue.topics(), null, null, null, null, null);
+          table.add(queue.id(), queue.state(), topics, null, null, null, null, null);
         }
       }
       table.print(
@@ -194,7 +195,7 @@ public record QueuesCommand(Terminal terminal) {
             "BLOCKED",
             "ARCHIVING",
             "NEXT DUE");
-    for (QueueReport.PartitionCounts each : queue.partitions()) {
+    for (QueueReport.QueuePartitionCounts each : queue.partitions()) {
       QueueCounts counts = each.counts();
       table.add(
           each.topic(),

@@ -1,0 +1,82 @@
+package barnabas.console.api;
+
+import barnabas.console.http.Call;
+import barnabas.console.http.Routes;
+import barnabas.console.user.ApiError;
+import barnabas.tools.connection.RecordSender;
+import barnabas.tools.queues.DeadLetter;
+import barnabas.tools.queues.DeadLetterFilter;
+import barnabas.tools.queues.DeadLetters;
+import barnabas.tools.queues.QueueReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The routes for share groups and their dead letters.
+final class QueueRoutes {
+  private static final int RECORDS_MAX = 100;
+
+  record QueueList(List<QueueReport.QueueSummary> queues) {}
+
+  /// Selects dead letters that were not sent again. All conditions must hold.
+  record LetterQuery(@Nullable String key, @Nullable String text, @Nullable String reason) {
+    DeadLetterFilter filter(Set<String> ids) {
+      return new DeadLetterFilter(null, key, text, reason, Long.MIN_VALUE, ids, false);
+    }
+  }
+
+  /// @param more whether further letters match
+  record LetterList(List<DeadLetter> letters, boolean more) {}
+
+  /// @param ids of single letters; absent for all that match
+  /// @param confirm the group's id
+  record Resend(LetterQuery filter, @Nullable List<String> ids, String confirm) {}
+
+  private QueueRoutes() {}
+
+  static void addTo(Routes routes) {
+    routes.reads(
+        "GET queues",
+        "Lists the share groups.",
+        QueueList.class,
+        call -> new QueueList(QueueReport.list(call.admin())));
+    routes.reads(
+        "GET queues/{group}",
+        "Describes a share group's workers and waiting records.",
+        QueueReport.class,
+        call -> QueueReport.of(call.admin(), call.path("group"), RECORDS_MAX));
+    routes.reads(
+        "GET queues/{group}/dead-letters",
+        "Lists the first dead letters that were not sent again.",
+        LetterQuery.class,
+        LetterList.class,
+        QueueRoutes::letters);
+    routes.changes(
+        "POST queues/{group}/resend",
+        "Appends dead letters to their partitions again.",
+        Resend.class,
+        DeadLetters.Resent.class,
+        QueueRoutes::resend);
+  }
+
+  private static LetterList letters(Call call, LetterQuery query) {
+    List<DeadLetter> letters = new ArrayList<>();
+    new DeadLetters(call.admin(), call.path("group"))
+        .list(
+            query.filter(Set.of()), letter -> letters.add(letter) && letters.size() <= RECORDS_MAX);
+    return new LetterList(
+        letters.subList(0, Math.min(RECORDS_MAX, letters.size())), letters.size() > RECORDS_MAX);
+  }
+
+  private static DeadLetters.Resent resend(Call call, Resend resend) {
+    String group = call.confirmed("group", resend.confirm);
+    if (resend.ids != null && resend.ids.isEmpty()) {
+      throw ApiError.invalid("Give at least one id, or leave out 'ids' for all letters.");
+    }
+    return new DeadLetters(call.admin(), group)
+        .resend(
+            resend.filter.filter(resend.ids == null ? Set.of() : Set.copyOf(resend.ids)),
+            records -> call.user().send(records).stream().map(RecordSender.Sent::failure).toList());
+  }
+}
