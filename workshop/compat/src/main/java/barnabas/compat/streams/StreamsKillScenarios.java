@@ -121,7 +121,7 @@ public final class StreamsKillScenarios {
         GroupProtocol.awaitStable(cluster, "two", 2);
       }
       produce(orders, all.subList(0, ORDERS / 2));
-      cluster.awaitRecords(seen, ORDERS / 4);
+      cluster.awaitRecords(seen, ORDERS / 2);
       one.kill();
       produce(orders, all.subList(ORDERS / 2, all.size()));
       awaitDistinct(seen, StreamsOrders.distinct(all));
