@@ -8,6 +8,7 @@ import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.ConfigType;
+import barnabas.metadata.config.GroupBounds;
 import barnabas.metadata.config.NameSuggestion;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
@@ -101,7 +102,6 @@ final class ConfigRules {
     return Verdict.NONE;
   }
 
-  /// The bounds of `TYPE.KEY` are `group.TYPE.min.KEY` and `group.TYPE.max.KEY`, if these exist.
   private static Verdict groupRange(
       Configs configs, ClusterImage image, String name, String value) {
     if (name.equals("streams.rack.aware.assignment.tags")) {
@@ -116,12 +116,12 @@ final class ConfigRules {
           ? Verdict.NONE
           : Verdict.of(INVALID_CONFIG, "%s must be at most %d.", name, most);
     }
-    String minKey = "group." + name.replaceFirst("\\.", ".min.");
-    if (configs.catalogue().broker(minKey) == null) {
+    GroupBounds bounds = GroupBounds.of(name);
+    if (bounds == null) {
       return Verdict.NONE;
     }
-    long min = configs.brokerNumber(image, minKey);
-    long max = configs.brokerNumber(image, "group." + name.replaceFirst("\\.", ".max."));
+    long min = configs.brokerNumber(image, bounds.minKey());
+    long max = configs.brokerNumber(image, bounds.maxKey());
     long number = Long.parseLong(value.trim());
     return number >= min && number <= max
         ? Verdict.NONE

@@ -6,6 +6,7 @@ import barnabas.metadata.config.ConfigEntry.Source;
 import barnabas.metadata.config.ConfigEntry.Synonym;
 import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.GroupBounds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -104,10 +105,9 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
 
   /// A group's number within the broker's bounds, which may be newer than the group's own value.
   public int groupNumber(ClusterImage image, String groupId, String name) {
-    int dot = name.indexOf('.');
-    String type = "group." + name.substring(0, dot);
-    long most = brokerNumber(image, type + ".max" + name.substring(dot));
-    long least = brokerNumber(image, type + ".min" + name.substring(dot));
+    GroupBounds bounds = Objects.requireNonNull(GroupBounds.of(name), name);
+    long most = brokerNumber(image, bounds.maxKey());
+    long least = brokerNumber(image, bounds.minKey());
     return (int) Math.max(least, Math.min(most, Long.parseLong(group(image, groupId, name))));
   }
 
@@ -184,6 +184,9 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
       }
       synonyms.addAll(inherited(image, key));
       String inherited = key.normalized(inherited(dynamic(image), key));
+      if (ownSource == Source.GROUP && inherited(image, key).isEmpty()) {
+        synonyms.add(new Synonym(key.name(), inherited, Source.DEFAULT));
+      }
       Source source =
           value != null
               ? ownSource
