@@ -10,10 +10,14 @@ final class ReasonTable {
         ApiVersions | * | *Features[kraft.version] or *Features[eligible.leader.replicas.version] | there | absent
         DescribeQuorum | * | nodes[1].listeners[CONTROLLER] | there | absent
         DescribeQuorum | * | nodes[1].listeners[PLAINTEXT] | absent | there
-      Barnabas has no share groups yet.
-        ApiVersions | * | apiKeys[76] or apiKeys[77] or apiKeys[78] or apiKeys[79] or apiKeys[83] or apiKeys[84] or apiKeys[85] or apiKeys[86] or apiKeys[87] or apiKeys[90] or apiKeys[91] or apiKeys[92] | there | absent
-        ApiVersions | * | *Features[share.version] | there | absent
-        DescribeConfigs | settings: of a group | results[32 g].configs[s*] or results[32 g].configs[errors.*] | there | absent
+      Barnabas has group configs for retry delays and for order per key.
+        DescribeConfigs | * | *.configs[share.retry.backoff] or *.configs[share.key.ordering.enable] | absent | there
+      Barnabas stores the descriptions of topologies; Apache Kafka needs a plugin for that.
+        StreamsGroupTopologyDescriptionUpdate | * | errorCode | 35 | 69
+      Barnabas reports a share group's start offset as of the last acknowledgement; Apache Kafka's lags.
+        DescribeShareGroupOffsets | a queue: in use | *.startOffset | 0 | 1
+      Barnabas has no share coordinator: a share group's state is stored with the group.
+        ApiVersions | * | apiKeys[83] or apiKeys[84] or apiKeys[85] or apiKeys[86] or apiKeys[87] | there | absent
         FindCoordinator | coordinators: of a share group | coordinators[-1].errorMessage | | words
       Barnabas serves versions that went with Apache Kafka 4: older clients send them without asking.
         ApiVersions | * | apiKeys[8].minVersion or apiKeys[19].minVersion or apiKeys[32].minVersion | * | *
@@ -60,6 +64,7 @@ final class ReasonTable {
         AlterPartitionReassignments | moves: no move | errorMessage | | null
       Barnabas says in words what is wrong where Apache Kafka gives the code alone.
         CreatePartitions or Produce or DeleteGroups or DescribeProducers or AlterPartitionReassignments | * | *.errorMessage | null | words
+        ShareGroupHeartbeat or ShareFetch or ShareAcknowledge | * | *errorMessage | null | words
         DescribeConfigs | * | *.errorMessage | | words
       Apache Kafka answers an unexpected error, or gives no answer, to what can't be; Barnabas says what is wrong.
         IncrementalAlterConfigs | settings changed: an unknown operation | *.errorCode | -1 | 42

@@ -73,6 +73,16 @@ final class RightsQuestions {
       @            | Heartbeat groupId: $id, memberId: nope
       @            | LeaveGroup groupId: $id, memberId: nope, members: [{memberId: nope}]
       @            | ConsumerGroupHeartbeat groupId: absent, memberId: nope, memberEpoch: 5, subscribedTopicNames: [$id]
+      @            | ShareGroupHeartbeat groupId: absent, memberId: nope, memberEpoch: 5, subscribedTopicNames: [$id]
+      @            | ShareGroupDescribe groupIds: [$id]
+      @            | ShareFetch groupId: $id, memberId: AAAAAAAAAAcAAAAAAAAABw, shareSessionEpoch: 5, maxRecords: 1
+      @            | ShareAcknowledge groupId: $id, memberId: AAAAAAAAAAcAAAAAAAAABw, shareSessionEpoch: 5
+      @            | DescribeShareGroupOffsets groups: [{groupId: $id, topics: null}]
+      @            | AlterShareGroupOffsets groupId: modern, topics: [{topicName: $id, partitions: [{startOffset: 0}]}]
+      @            | DeleteShareGroupOffsets groupId: modern, topics: [{topicName: $id}]
+      @            | StreamsGroupHeartbeat groupId: $id, memberId: nope, memberEpoch: 5
+      @            | StreamsGroupDescribe groupIds: [$id]
+      @            | StreamsGroupTopologyDescriptionUpdate groupId: $id, memberId: nope
       @            | DescribeGroups groups: [$id], includeAuthorizedOperations: true
       @            | ConsumerGroupDescribe groupIds: [$id], includeAuthorizedOperations: true
       @            | OffsetFetch groupId: there, topics: [{name: $id, partitionIndexes: [0]}], groups: [{groupId: there, topics: [{name: $id, topicId: $topic, partitionIndexes: [0]}]}]

@@ -40,6 +40,7 @@ class SameAnswersTest {
               RebalanceQuestions.all(),
               HeartbeatQuestions.all(),
               TransactionQuestions.all(),
+              ShareQuestions.all(),
               LastQuestions.all())
           .flatMap(List::stream)
           .toList();

@@ -13,6 +13,10 @@ final class SecurityReasonTable {
       Barnabas fills every refusal of a token request alike; Apache Kafka's fields depend on the error.
         CreateDelegationToken or RenewDelegationToken or ExpireDelegationToken | tokens without a key: * | *TimestampMs | 0 | -1
         CreateDelegationToken | tokens without a key: * | *rincipalName | admin | ANONYMOUS
+      Barnabas stores the descriptions of topologies; Apache Kafka needs a plugin for that.
+        StreamsGroupTopologyDescriptionUpdate | * | errorCode | 35 | 69
+      If no topic is permitted and exists, Barnabas refuses the topics; Apache Kafka refuses the group first.
+        AlterShareGroupOffsets or DeleteShareGroupOffsets | * | errorCode | 69 | 0
       Barnabas has topic configs for schemas.
         CreateTopics | * | *.configs[confluent.*] or *.configs[schema.*] | absent | there
       Barnabas takes both mechanisms of a user in one request (KIP-554).
