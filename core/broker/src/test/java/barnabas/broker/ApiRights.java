@@ -49,12 +49,6 @@ final class ApiRights {
       case OFFSET_COMMIT -> List.of("READ GROUP", "READ TOPIC");
       case OFFSET_FETCH -> List.of("DESCRIBE GROUP", "DESCRIBE TOPIC");
       case OFFSET_DELETE -> List.of("DELETE GROUP", "READ TOPIC");
-      case SHARE_GROUP_HEARTBEAT -> List.of("READ GROUP", "DESCRIBE TOPIC");
-      case SHARE_GROUP_DESCRIBE, DESCRIBE_QUEUE -> List.of("DESCRIBE GROUP");
-      case SHARE_FETCH, ALTER_SHARE_GROUP_OFFSETS -> List.of("READ GROUP", "READ TOPIC");
-      case SHARE_ACKNOWLEDGE -> List.of("READ GROUP");
-      case DESCRIBE_SHARE_GROUP_OFFSETS -> List.of("DESCRIBE GROUP", "DESCRIBE TOPIC");
-      case DELETE_SHARE_GROUP_OFFSETS -> List.of("DELETE GROUP", "READ TOPIC");
       case INIT_PRODUCER_ID, END_TXN -> List.of("WRITE TRANSACTIONAL_ID");
       case ADD_PARTITIONS_TO_TXN ->
           version < 4
@@ -92,6 +86,12 @@ final class ApiRights {
 
   private static List<String> needsOfNewerApis(ApiKey key) {
     return switch (key) {
+      case SHARE_GROUP_HEARTBEAT -> List.of("READ GROUP", "DESCRIBE TOPIC");
+      case SHARE_GROUP_DESCRIBE, DESCRIBE_QUEUE -> List.of("DESCRIBE GROUP");
+      case SHARE_FETCH, ALTER_SHARE_GROUP_OFFSETS -> List.of("READ GROUP", "READ TOPIC");
+      case SHARE_ACKNOWLEDGE -> List.of("READ GROUP");
+      case DESCRIBE_SHARE_GROUP_OFFSETS -> List.of("DESCRIBE GROUP", "DESCRIBE TOPIC");
+      case DELETE_SHARE_GROUP_OFFSETS -> List.of("DELETE GROUP", "READ TOPIC");
       case STREAMS_GROUP_HEARTBEAT, STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE ->
           List.of("READ GROUP");
       case STREAMS_GROUP_DESCRIBE -> List.of("DESCRIBE GROUP");

@@ -8,5 +8,5 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Retention(RetentionPolicy.RUNTIME)
 @EnumSource(
     mode = EnumSource.Mode.EXCLUDE,
-    names = {"DESCRIBE_NODE", "RESTART_NODE", "DESCRIBE_ACTIVITY"})
+    names = {"DESCRIBE_NODE", "RESTART_NODE", "DESCRIBE_ACTIVITY", "DESCRIBE_QUEUE"})
 @interface KafkaApis {}

@@ -59,7 +59,9 @@ final class KafkaSpecimens {
 
   private void fillField(Message message, Field field, short version)
       throws ReflectiveOperationException {
-    if (random.nextInt(6) == 0) {
+    // The default of records is null, even where they are not nullable.
+    boolean required = field.type == Type.COMPACT_RECORDS;
+    if (!required && random.nextInt(6) == 0) {
       return;
     }
     Method setter = setter(message.getClass(), camel(field.name));

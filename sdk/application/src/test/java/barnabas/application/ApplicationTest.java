@@ -70,30 +70,6 @@ class ApplicationTest {
   }
 
   @Test
-  void aQueueRetriesAReleasedTaskAndHoldsBackAScheduledOne() {
-    cluster.admin().createTopic("tasks", 1).join();
-    cluster.admin().alterGroup("workers", Map.of("share.auto.offset.reset", "earliest")).join();
-    try (Producer producer = cluster.producer()) {
-      var later = List.of(Task.deliverAt(Instant.parse("2999-01-01T00:00:00Z")));
-      producer.send(new ProducerRecord("tasks", 0, ProducerRecord.NOW, null, null, later)).join();
-      producer.send("tasks", "now").join();
-    }
-
-    try (QueueConsumer worker = cluster.queueConsumer(Map.of("group.id", "workers"))) {
-      worker.subscribe("tasks");
-      List<Task> first = worker.poll(SOON);
-      assertThat(first).extracting(task -> task.record().text()).containsExactly("now");
-      first.getFirst().renew().join();
-      first.getFirst().release().join();
-
-      Task second = worker.poll(SOON).getFirst();
-      assertThat(second.attempt()).isEqualTo(2);
-      second.accept().join();
-      assertThat(worker.poll(Duration.ofMillis(50))).isEmpty();
-    }
-  }
-
-  @Test
   void whatIsSentIsReceived() {
     cluster.admin().createTopic("greetings", 1).join();
 

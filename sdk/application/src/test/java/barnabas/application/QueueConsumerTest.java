@@ -1,0 +1,53 @@
+package barnabas.application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.client.ProducerRecord;
+import barnabas.host.Server;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the queue consumer against a real broker.
+class QueueConsumerTest {
+  private static final Duration SOON = Duration.ofSeconds(20);
+
+  @Test
+  void aQueueRetriesAReleasedTaskAndHoldsBackAScheduledOne(@TempDir Path folder) throws Exception {
+    var keys = Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", folder.toString());
+    Server server = Server.start(new TreeMap<>(keys), _ -> {});
+    try (Cluster cluster = Cluster.at(server.listeners().getFirst())) {
+      work(cluster);
+    } finally {
+      server.stop();
+    }
+  }
+
+  private static void work(Cluster cluster) {
+    cluster.admin().createTopic("tasks", 1).join();
+    cluster.admin().alterGroup("workers", Map.of("share.auto.offset.reset", "earliest")).join();
+    try (Producer producer = cluster.producer()) {
+      var later = List.of(Task.deliverAt(Instant.parse("2999-01-01T00:00:00Z")));
+      producer.send(new ProducerRecord("tasks", 0, ProducerRecord.NOW, null, null, later)).join();
+      producer.send("tasks", "now").join();
+    }
+
+    try (QueueConsumer worker = cluster.queueConsumer(Map.of("group.id", "workers"))) {
+      worker.subscribe("tasks");
+      List<Task> first = worker.poll(SOON);
+      assertThat(first).extracting(task -> task.record().text()).containsExactly("now");
+      first.getFirst().renew().join();
+      first.getFirst().release().join();
+
+      Task second = worker.poll(SOON).getFirst();
+      assertThat(second.attempt()).isEqualTo(2);
+      second.accept().join();
+      assertThat(worker.poll(Duration.ofMillis(50))).isEmpty();
+    }
+  }
+}
