@@ -214,6 +214,28 @@ class ShareGroupTest {
   }
 
   @Test
+  void aBatchOfDeadLettersFitsIntoASegment() {
+    node.createTopic("dlq.jobs", 1);
+    node.configure("dlq.jobs", "errors.deadletterqueue.group.enable", "true");
+    node.configure("dlq.jobs", "max.message.bytes", "4000000");
+    node.configure("dlq.jobs", "segment.bytes", "1048576");
+    configure("errors.deadletterqueue.topic.name", "dlq.jobs");
+    configure("errors.deadletterqueue.copy.record.enable", "true");
+    for (String key : List.of("a", "b", "c")) {
+      var batch = new BatchBuilder();
+      batch.append(node.machine.wallMs(), bytes(key), ByteBuffer.allocate(400_000));
+      produce(batch);
+    }
+    ShareCaller worker = member();
+    assertThat(Stream.generate(() -> worker.fetch(1)).limit(3)).allMatch(got -> got.size() == 1);
+
+    worker.must(REJECT, 0, 2);
+    node.world.runFor(10_000);
+
+    assertThat(offsets().startOffset()).isEqualTo(3);
+  }
+
+  @Test
   void readCommittedSkipsAbortedRecordsAndStopsAtOpenOnes() {
     configure("share.isolation.level", "read_committed");
     Uuid id = node.createTopic("flights", 1);

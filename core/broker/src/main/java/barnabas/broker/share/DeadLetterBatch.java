@@ -23,7 +23,7 @@ final class DeadLetterBatch {
   private final List<DeadLetter> letters = new ArrayList<>();
   private final int bytesMax;
 
-  /// @param bytesMax the dead-letter topic's `max.message.bytes`
+  /// @param bytesMax the largest batch that the dead-letter topic accepts
   DeadLetterBatch(ShareScope scope, int bytesMax) {
     this.scope = scope;
     this.bytesMax = bytesMax;
@@ -63,7 +63,7 @@ final class DeadLetterBatch {
           header(
               DeadLetterHeaders.OMITTED,
               omitted == null
-                  ? "the record is larger than this topic's max.message.bytes"
+                  ? "the record is larger than this topic's max.message.bytes or segment.bytes"
                   : omitted));
     }
     builder.append(

@@ -47,8 +47,11 @@ record DeadLetterTopics(Shard shard, Configs configs, ControllerClient controlle
     }
   }
 
+  /// A log also refuses a batch that is larger than a segment.
   int batchBytesMax(Topic topic) {
-    return Integer.parseInt(config(topic, "max.message.bytes"));
+    return Math.min(
+        Integer.parseInt(config(topic, "max.message.bytes")),
+        Integer.parseInt(config(topic, "segment.bytes")));
   }
 
   private String config(Topic topic, String name) {
