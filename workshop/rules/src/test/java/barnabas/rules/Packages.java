@@ -78,6 +78,7 @@ final class Packages {
           "barnabas.broker",
           "barnabas.client",
           "barnabas.sim.check",
+          "barnabas.sim.queue",
           "barnabas.sim.stock",
           "barnabas.sim.scenario",
           "barnabas.sim.history",

@@ -46,6 +46,8 @@ public final class Main {
              barnabas sim --security COUNT [SEED]
                                           the same with clusters that have authentication and
                                           ACLs: from 5000000000
+             barnabas sim --queues COUNT [SEED]
+                                          the same with a queue: from 6000000000
              barnabas sim --told SEED     run a seed and print every event and log line
              barnabas sim --mutants [WORDS [STARTS]]
                                           remove each safeguard in turn, or those whose name
@@ -81,6 +83,7 @@ public final class Main {
             case "--hours" -> spread(rest, Seeds.HOURS::spread);
             case "--operations" -> spread(rest, Seeds.OPERATIONS::spread);
             case "--security" -> spread(rest, Seeds.SECURITY::spread);
+            case "--queues" -> spread(rest, Seeds.QUEUES::spread);
             default -> from(Long.parseLong(arguments.getFirst()), rest);
           };
     } catch (NumberFormatException notANumber) {

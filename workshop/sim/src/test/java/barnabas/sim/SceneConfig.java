@@ -77,6 +77,7 @@ public final class SceneConfig {
         List.of(new Scenario.Repeater(0, Scene.TOPIC)),
         transactors,
         List.of(),
+        null,
         List.of(),
         0,
         List.of());

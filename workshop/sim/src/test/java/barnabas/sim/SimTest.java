@@ -32,6 +32,7 @@ final class SimTest {
   private static final int CLUSTERS = 40;
   private static final int SECURED = 3;
   private static final int OPERATIONS = 8;
+  private static final int QUEUES = 8;
 
   @Test
   void everyPromiseHoldsAndEveryFaultIsMet() {
@@ -79,6 +80,14 @@ final class SimTest {
         play(LongStream.range(0, SECURED).map(index -> Seeds.SECURITY.first() + index));
 
     assertThat(tally.unmet(Seeds.SECURITY)).isEmpty();
+  }
+
+  @Test
+  void queuesKeepEveryPromiseOnSingleNodesAndInClusters() {
+    RunStatistics tally =
+        play(LongStream.range(0, QUEUES).map(index -> Seeds.QUEUES.first() + index));
+
+    assertThat(tally.unmet(Seeds.QUEUES)).isEmpty();
   }
 
   @Test

@@ -62,6 +62,7 @@ public final class ScenarioGenerator {
       case HOURS -> new ClusterGenerator(draw.random, draw).hours();
       case SECURITY -> new ClusterGenerator(draw.random, draw).secured();
       case OPERATIONS -> OperationsGenerator.generateScenario(draw.random, draw);
+      case QUEUES -> new QueueGenerator(draw.random, draw.generateShort()).generate();
     };
   }
 
@@ -78,6 +79,22 @@ public final class ScenarioGenerator {
     new CoincidenceGenerator(random, this, safetyMs).generate();
     new ScriptGenerator(new SimRandomness(seed ^ 0x504c_4f54L), this, safetyMs).generate();
     new SequenceGenerator(new SimRandomness(seed ^ 0x5345_5155L), this, safetyMs).generate();
+    return build(safetyMs);
+  }
+
+  /// A cluster or one node, with or without transactions, for a minute or two.
+  private Scenario generateShort() {
+    if (random.chance(55)) {
+      return new ClusterGenerator(random, this).minutes();
+    } else if (random.chance(40)) {
+      return generateTransactional();
+    }
+    long safetyMs = TRANSACTIONS_MS + random.upTo(TRANSACTIONS_MS);
+    brokers.add(broker(0));
+    topics(0);
+    clients(0);
+    new WorkloadGenerator(random, this, safetyMs).generate();
+    new FaultGenerator(random, this, safetyMs).generate();
     return build(safetyMs);
   }
 
@@ -105,6 +122,7 @@ public final class ScenarioGenerator {
         List.copyOf(repeaters),
         List.copyOf(transactors),
         List.copyOf(pipelines),
+        null,
         List.copyOf(events),
         safetyMs,
         outages);

@@ -51,11 +51,18 @@ public final class RecordingNetwork implements Network {
           ApiKey.LEAVE_GROUP,
           ApiKey.CONSUMER_GROUP_HEARTBEAT,
           ApiKey.OFFSET_COMMIT,
-          ApiKey.OFFSET_FETCH);
+          ApiKey.OFFSET_FETCH,
+          ApiKey.SHARE_FETCH,
+          ApiKey.SHARE_ACKNOWLEDGE);
 
   /// The APIs that clients poll. They are logged only in a full trace.
   private static final Set<ApiKey> POLLED =
-      EnumSet.of(ApiKey.FETCH, ApiKey.METADATA, ApiKey.HEARTBEAT, ApiKey.CONSUMER_GROUP_HEARTBEAT);
+      EnumSet.of(
+          ApiKey.FETCH,
+          ApiKey.METADATA,
+          ApiKey.HEARTBEAT,
+          ApiKey.CONSUMER_GROUP_HEARTBEAT,
+          ApiKey.SHARE_GROUP_HEARTBEAT);
 
   private final SimWorld world;
   private final String client;

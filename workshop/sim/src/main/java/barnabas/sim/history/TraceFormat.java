@@ -20,6 +20,10 @@ import barnabas.wire.OffsetFetchResponse;
 import barnabas.wire.Payload;
 import barnabas.wire.ProduceRequest;
 import barnabas.wire.ProduceResponse;
+import barnabas.wire.ShareAcknowledgeRequest;
+import barnabas.wire.ShareAcknowledgeResponse;
+import barnabas.wire.ShareFetchRequest;
+import barnabas.wire.ShareFetchResponse;
 import barnabas.wire.SyncGroupRequest;
 import barnabas.wire.SyncGroupResponse;
 import barnabas.wire.TxnOffsetCommitRequest;
@@ -72,8 +76,28 @@ public final class TraceFormat {
       case OffsetCommitRequest request -> of(request);
       case OffsetCommitResponse response -> of(response);
       case OffsetFetchResponse response -> of(response);
+      case ShareFetchRequest r -> "epoch %d %s".formatted(r.shareSessionEpoch(), r.topics());
+      case ShareFetchResponse response -> of(response);
+      case ShareAcknowledgeRequest r -> "epoch %d %s".formatted(r.shareSessionEpoch(), r.topics());
+      case ShareAcknowledgeResponse r -> code(r.errorCode()) + " " + r.responses();
       default -> "";
     };
+  }
+
+  private static String of(ShareFetchResponse response) {
+    StringJoiner words = new StringJoiner(", ").add(code(response.errorCode()));
+    for (var topic : response.responses()) {
+      for (var each : topic.partitions()) {
+        words.add(
+            "%d: %s, acknowledged %s, %s"
+                .formatted(
+                    each.partitionIndex(),
+                    code(each.errorCode()),
+                    code(each.acknowledgeErrorCode()),
+                    each.acquiredRecords()));
+      }
+    }
+    return words.toString();
   }
 
   private static String of(ProduceRequest request) {

@@ -194,7 +194,8 @@ public final class Safeguards {
             TransactionSafeguards.all(),
             ClusterSafeguards.all(),
             OperationsSafeguards.all(),
-            SecuritySafeguards.all())
+            SecuritySafeguards.all(),
+            QueueSafeguards.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -1,6 +1,7 @@
 package barnabas.sim.run;
 
 import barnabas.client.TopicPartition;
+import barnabas.sim.check.Checker;
 import barnabas.sim.check.ClusterSnapshot;
 import barnabas.sim.check.Topics;
 import barnabas.sim.check.Violation;
@@ -17,6 +18,7 @@ import barnabas.sim.operation.PlannedChanges;
 import barnabas.sim.ports.SimFailure;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
+import barnabas.sim.queue.QueueHistory;
 import barnabas.sim.scenario.Build;
 import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.EventLog;
@@ -24,11 +26,13 @@ import barnabas.sim.scenario.Operation;
 import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.TaskScheduler;
 import barnabas.sim.workload.GroupMembers;
+import barnabas.sim.workload.QueueWorkload;
 import barnabas.sim.workload.SecurityWorkload;
 import barnabas.sim.workload.SnapshotReader;
 import barnabas.sim.workload.TransformerInstances;
 import barnabas.sim.workload.Workload;
 import barnabas.sim.workload.WorkloadContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -60,19 +64,26 @@ public final class Run {
   private final Workload cast;
   private final Convergence convergence;
   private final @Nullable Operations operations;
+  private final @Nullable QueueWorkload queue;
 
   private Run(Scenario scenario, Build build, int linesMax) {
     this.script = scenario;
     this.world = new SimWorld(scenario.seed(), scenario.tuning());
     this.chronicle = new EventLog(world, linesMax);
     Topics topics = new Topics();
-    this.history = new History(topics, Checkers.all(topics));
+    List<Checker> checkers = new ArrayList<>(Checkers.all(topics));
+    QueueHistory deliveries = scenario.queue() == null ? null : new QueueHistory(scenario.queue());
+    if (deliveries != null) {
+      checkers.add(deliveries);
+    }
+    this.history = new History(topics, checkers);
     this.cluster = new Cluster(world, scenario, build, chronicle, history);
     this.lines = new RecordingNetwork.Lines(history, chronicle);
     this.stage = new WorkloadContext(world, cluster, history, chronicle, lines);
     this.cast = new Workload(stage, scenario);
     this.convergence = new Convergence(world, cluster.insight());
     this.operations = scenario.operated() ? new Operations(stage) : null;
+    this.queue = deliveries == null ? null : new QueueWorkload(stage, deliveries);
   }
 
   /// Runs a scenario.
@@ -108,6 +119,9 @@ public final class Run {
     cast.prepare(script);
     world.runFor(POLL_MS);
     await(START_MS, cast::adminsIdle, () -> "the first topics");
+    if (queue != null) {
+      queue.prepare(script.topics().getFirst());
+    }
     cast.enter(script);
     TaskScheduler director = new TaskScheduler(world);
     if (script.brokers().getFirst().isSecured()) {
@@ -119,6 +133,7 @@ public final class Run {
     world.runFor(script.safetyMs());
     cluster.heal();
     settle();
+    drainQueue();
     cast.closeReaders();
     world.runFor(REST_MS);
     if (script.clustered()) {
@@ -133,6 +148,7 @@ public final class Run {
     if (script.transactional()) {
       awaitStable();
     }
+    drainQueue();
     history.ended(inventory());
     cast.closeWriters();
     world.runFor(REST_MS);
@@ -199,6 +215,7 @@ public final class Run {
       case Event.Aimed aimed -> cluster.aiming().arm(aimed);
       case Event.Operate(Operation operation) ->
           Objects.requireNonNull(operations).perform(operation);
+      case Event.OfWorker action -> Objects.requireNonNull(queue).perform(action);
       case Event.ClientAction action -> cast.perform(action);
     }
   }
@@ -223,6 +240,12 @@ public final class Run {
     var overdue = lines.overdue(world.nanos(), ANSWER_NANOS_MAX);
     if (!overdue.isEmpty()) {
       throw new Violation(LIVENESS, "unanswered requests: " + overdue);
+    }
+  }
+
+  private void drainQueue() {
+    if (queue != null) {
+      queue.drain(ends());
     }
   }
 

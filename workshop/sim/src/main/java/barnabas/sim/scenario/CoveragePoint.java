@@ -113,7 +113,11 @@ public enum CoveragePoint {
   USER_IS_NO_NODE("a user is denied a node's connection"),
   ACL_DELETED("an ACL is deleted"),
   ACL_ALLOWS("an ACL allows a topic"),
-  ACL_LACKS("a topic is refused for lack of an ACL");
+  ACL_LACKS("a topic is refused for lack of an ACL"),
+
+  QUEUE_DELIVERED("a worker gets a record"),
+  QUEUE_LAST_ATTEMPT("a worker gets a record's last attempt"),
+  QUEUE_DEAD_LETTER("a dead letter is read");
 
   private final String description;
 
@@ -126,6 +130,9 @@ public enum CoveragePoint {
   }
 
   private Seeds range() {
+    if (compareTo(QUEUE_DELIVERED) >= 0) {
+      return Seeds.QUEUES;
+    }
     if (compareTo(LOGIN_REFUSED) >= 0) {
       return Seeds.SECURITY;
     }

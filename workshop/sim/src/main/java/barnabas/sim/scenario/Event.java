@@ -262,6 +262,16 @@ public sealed interface Event {
   record Write(int writer, String topic, int count, int valueBytes, boolean keyed)
       implements ClientAction {}
 
+  /// A writer sends records that a queue must not deliver before a delay has passed.
+  record Schedule(Write write, long delayMs) implements ClientAction {}
+
+  /// A worker joins the queue, leaves it, or is killed.
+  enum OfWorker implements Event {
+    JOIN,
+    LEAVE,
+    DIE
+  }
+
   /// A writer's process is killed, and restarts as a new producer.
   record RestartWriter(int writer) implements ClientAction {}
 

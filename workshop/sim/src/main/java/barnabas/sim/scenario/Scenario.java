@@ -7,6 +7,7 @@ import barnabas.metadata.image.Features;
 import barnabas.quorum.QuorumSettings;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimTuning;
+import barnabas.sim.queue.Queue;
 import barnabas.sim.stock.Library;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// faults.
 ///
 /// @param seed the seed of the simulated world, which determines all delays
+/// @param queue null if there is none; a scenario with one has no consumer groups
 /// @param safetyMs the duration of the phase with faults
 /// @param outages faults that the recovered cluster must tolerate one at a time, while writes
 ///   continue
@@ -31,6 +33,7 @@ public record Scenario(
     List<Repeater> repeaters,
     List<Transactor> transactors,
     List<Pipeline> pipelines,
+    @Nullable Queue queue,
     List<Timed> events,
     long safetyMs,
     List<Event.Aimed> outages) {
@@ -232,6 +235,7 @@ public record Scenario(
         repeaters,
         transactors,
         pipelines,
+        queue,
         List.copyOf(others),
         safetyMs,
         outages);
@@ -270,7 +274,7 @@ public record Scenario(
     for (int i = 0; i < readers.size(); i++) {
       names.add("r" + i);
     }
-    for (int i = 0; i < groups.size(); i++) {
+    for (int i = 0; i < (queue == null ? groups.size() : 1); i++) {
       for (int member = 0; member < MEMBERS_NAMED; member++) {
         names.add("g" + i + "m" + member);
       }
@@ -300,6 +304,9 @@ public record Scenario(
     repeaters.forEach(each -> lines.add(each.toString()));
     transactors.forEach(each -> lines.add(each.toString()));
     pipelines.forEach(each -> lines.add(each.toString()));
+    if (queue != null) {
+      lines.add(queue.toString());
+    }
     events.forEach(each -> lines.add("at %.3f s %s".formatted(each.atMs() / 1000.0, each.act())));
     outages.forEach(each -> lines.add("afterwards " + each));
     return lines;

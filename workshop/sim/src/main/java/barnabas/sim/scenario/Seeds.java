@@ -17,7 +17,9 @@ public enum Seeds {
 
   /// A cluster with authentication and changing ACLs, which unauthorized clients try to use during
   /// faults.
-  SECURITY(5_000_000_000L);
+  SECURITY(5_000_000_000L),
+  /// One node or a cluster with a queue (a share group).
+  QUEUES(6_000_000_000L);
 
   public static final long RANGE = 1_000_000_000;
 

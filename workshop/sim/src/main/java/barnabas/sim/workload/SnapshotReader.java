@@ -13,6 +13,7 @@ import barnabas.sim.cluster.Routes;
 import barnabas.sim.history.Values;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
+import barnabas.sim.queue.Queue;
 import barnabas.wire.DescribeConfigsRequest;
 import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.ErrorCode;
@@ -141,12 +142,12 @@ public final class SnapshotReader {
     return ask(MetadataRequest.DEFAULT.withTopics(null), 12, MetadataResponse.class);
   }
 
-  /// All of it that `read_committed` shows.
+  /// All of it that `read_committed` shows, without dead letters, which no client has sent.
   public ClusterSnapshot take() {
     SortedMap<String, ClusterSnapshot.Topic> topics = new TreeMap<>();
     for (MetadataResponse.MetadataResponseTopic topic : metadata().topics()) {
       String name = String.valueOf(topic.name());
-      if (!topic.isInternal()) {
+      if (!topic.isInternal() && !name.equals(Queue.DEAD_LETTER_TOPIC)) {
         topics.put(name, topic(name, topic));
       }
     }
@@ -159,6 +160,16 @@ public final class SnapshotReader {
       }
     }
     return new ClusterSnapshot(topics, groups);
+  }
+
+  /// What `read_committed` shows of one topic, which must exist.
+  ClusterSnapshot.Topic take(String name) {
+    return topic(
+        name,
+        metadata().topics().stream()
+            .filter(topic -> name.equals(topic.name()))
+            .findFirst()
+            .orElseThrow(() -> new Violation(PROMISE, name + " is missing")));
   }
 
   private Stream<ListGroupsResponse.ListedGroup> groups(Network.Address broker) {

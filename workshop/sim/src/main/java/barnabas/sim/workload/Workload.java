@@ -68,6 +68,8 @@ public final class Workload {
     stage.chronicle().log(() -> "ACTION " + action);
     switch (action) {
       case Event.Write write -> writers.get(write.writer()).write(write);
+      case Event.Schedule(Event.Write write, long delayMs) ->
+          writers.get(write.writer()).schedule(write, delayMs);
       case Event.RestartWriter(int writer) -> writers.get(writer).restart();
       case Event.Join(int group) -> groups.get(group).join();
       case Event.Leave(int group) -> groups.get(group).leave();

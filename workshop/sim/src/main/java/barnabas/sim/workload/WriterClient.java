@@ -4,6 +4,8 @@ import barnabas.client.Delivery;
 import barnabas.client.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
+import barnabas.record.DueTime;
+import barnabas.record.Header;
 import barnabas.sim.check.SentRecord;
 import barnabas.sim.history.Values;
 import barnabas.sim.scenario.CoveragePoint;
@@ -12,6 +14,7 @@ import barnabas.sim.scenario.Scenario;
 import barnabas.sim.stock.Library;
 import barnabas.sim.stock.StockProducer;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,11 +59,20 @@ public final class WriterClient extends Client {
   }
 
   public void write(Event.Write action) {
+    write(action, List.of());
+  }
+
+  void schedule(Event.Write action, long delayMs) {
+    write(action, List.of(DueTime.header(node.wallMs() + delayMs)));
+  }
+
+  /// @param headers if there are any, they replace those of a tombstone
+  private void write(Event.Write action, List<Header> headers) {
     loop()
         .post(
             () -> {
               for (int i = 0; i < action.count(); i++) {
-                send(action);
+                send(action, headers);
               }
             });
   }
@@ -77,7 +89,7 @@ public final class WriterClient extends Client {
         || !"1".equals(shape.settings().get("acks"));
   }
 
-  private void send(Event.Write action) {
+  private void send(Event.Write action, List<Header> headers) {
     if (!isPromised() && stage.history().topics().of(action.topic()).compacted()) {
       // Its tombstones would leave every key in doubt.
       return;
@@ -91,7 +103,7 @@ public final class WriterClient extends Client {
             ProducerRecord.NOW,
             key(record, action.keyed()),
             Values.of(record, action.valueBytes()),
-            Values.headers(record));
+            headers.isEmpty() ? Values.headers(record) : headers);
     undelivered++;
     boolean taken =
         producer.send.test(

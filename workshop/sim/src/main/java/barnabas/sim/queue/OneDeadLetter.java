@@ -1,0 +1,53 @@
+package barnabas.sim.queue;
+
+import barnabas.client.AcquiredRecord.Verdict;
+import barnabas.record.DeadLetterHeaders;
+import barnabas.record.Record;
+import barnabas.sim.check.Violation;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+
+/// Checks that each record that the queue gave up has exactly one dead letter, and no other record
+/// has one.
+final class OneDeadLetter implements QueueChecker {
+  private static final String PROMISE = "a given-up record has one dead letter";
+
+  @Override
+  public void check(QueueHistory history, QueueContents contents) {
+    if (!history.queue().hasDeadLetters()) {
+      return;
+    }
+    for (RecordHistory record : history.records()) {
+      List<Record> letters = contents.lettersOf(record.place);
+      Record stored = contents.records().get(record.place);
+      boolean needed = record.isConfirmed(Verdict.REJECT) || !record.isAttempted(Verdict.ACCEPT);
+      if (letters.size() > 1 || (letters.isEmpty() && stored != null && needed)) {
+        throw new Violation(PROMISE, "%d letters for %s".formatted(letters.size(), record));
+      }
+      for (Record letter : letters) {
+        if (record.isConfirmed(Verdict.ACCEPT)
+            || !(record.isAttempted(Verdict.REJECT) || history.mayBeExhausted(record))) {
+          throw new Violation(PROMISE, "a letter for a record that was not given up: " + record);
+        }
+        if (history.queue().copies()
+            && stored != null
+            && !isCopy(letter, stored)
+            && !isTooLarge(history.queue(), letter, stored)) {
+          throw new Violation(PROMISE, "the letter is no copy of " + record);
+        }
+      }
+    }
+  }
+
+  private static boolean isTooLarge(Queue queue, Record letter, Record stored) {
+    return stored.value() instanceof ByteBuffer value
+        && value.remaining() > queue.copiedBytesMax()
+        && letter.headers().stream().anyMatch(each -> each.key().equals(DeadLetterHeaders.OMITTED));
+  }
+
+  private static boolean isCopy(Record letter, Record stored) {
+    return Objects.equals(letter.key(), stored.key())
+        && Objects.equals(letter.value(), stored.value());
+  }
+}

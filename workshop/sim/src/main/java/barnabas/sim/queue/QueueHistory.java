@@ -1,0 +1,167 @@
+package barnabas.sim.queue;
+
+import barnabas.client.AcquiredRecord.Verdict;
+import barnabas.sim.check.Checker;
+import barnabas.sim.check.Exchange;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ShareAcknowledgeRequest;
+import barnabas.wire.ShareAcknowledgeResponse;
+import barnabas.wire.ShareFetchRequest;
+import barnabas.wire.ShareFetchResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Records the requests and responses of a queue's workers by record, for the [QueueChecker]s.
+/// Owned by the simulation.
+public final class QueueHistory implements Checker {
+  private static final int OPENS = 0;
+  private static final int CLOSES = -1;
+  private static final List<Verdict> VERDICTS = List.of(Verdict.values());
+
+  private final Queue queue;
+  private final SortedMap<Place, RecordHistory> records = new TreeMap<>();
+  private final List<ShareCall> fetches = new ArrayList<>();
+  private final Map<CallId, ShareCall> unanswered = new HashMap<>();
+  private final Map<Long, ShareCall.Session> sessions = new HashMap<>();
+  private int calls;
+
+  public QueueHistory(Queue queue) {
+    this.queue = queue;
+  }
+
+  public Queue queue() {
+    return queue;
+  }
+
+  @Override
+  public void exchanged(Exchange exchange) {
+    if (exchange.response() instanceof ShareFetchResponse response) {
+      fetched(answered(exchange, response.errorCode()), response);
+    } else if (exchange.response() instanceof ShareAcknowledgeResponse response) {
+      ShareCall call = answered(exchange, response.errorCode());
+      for (var topic : response.responses()) {
+        topic.partitions().forEach(each -> settle(call, each.partitionIndex(), each.errorCode()));
+      }
+    } else if (exchange.request() instanceof ShareFetchRequest request) {
+      ShareCall call = sent(exchange, request.shareSessionEpoch());
+      fetches.add(call);
+      for (var each : request.topics().stream().flatMap(t -> t.partitions().stream()).toList()) {
+        for (var range : each.acknowledgementBatches()) {
+          Place first = new Place(each.partitionIndex(), range.firstOffset());
+          acknowledged(call, first, range.lastOffset(), range.acknowledgeTypes());
+        }
+      }
+    } else if (exchange.request() instanceof ShareAcknowledgeRequest request) {
+      ShareCall call = sent(exchange, request.shareSessionEpoch());
+      for (var each : request.topics().stream().flatMap(t -> t.partitions().stream()).toList()) {
+        for (var range : each.acknowledgementBatches()) {
+          Place first = new Place(each.partitionIndex(), range.firstOffset());
+          acknowledged(call, first, range.lastOffset(), range.acknowledgeTypes());
+        }
+      }
+    }
+  }
+
+  /// Runs all checkers.
+  public void check(QueueContents contents) {
+    contents.records().keySet().forEach(this::of);
+    contents.letters().keySet().forEach(this::of);
+    QueueChecker.all().forEach(checker -> checker.check(this, contents));
+  }
+
+  /// The history of one record, in words.
+  public String describe(Place place) {
+    return of(place).toString();
+  }
+
+  Collection<RecordHistory> records() {
+    return records.values();
+  }
+
+  RecordHistory of(Place place) {
+    return records.computeIfAbsent(place, _ -> new RecordHistory(queue, place));
+  }
+
+  /// Whether a worker got the record's last attempt.
+  boolean hadLastAttempt(RecordHistory record) {
+    return !record.deliveries().isEmpty()
+        && record.deliveries().getLast().count() >= queue.attempts();
+  }
+
+  /// Whether the record may have used up its attempts. Each attempt that no worker saw needs a
+  /// fetch that failed.
+  boolean mayBeExhausted(RecordHistory record) {
+    RecordHistory.Delivery last =
+        record.deliveries().isEmpty() ? null : record.deliveries().getLast();
+    int unseen = queue.attempts() - (last == null ? 0 : last.count());
+    return unseen <= 0
+        || fetches.stream()
+                .filter(fetch -> fetch.mayHaveLost(record.place.partition()))
+                .filter(fetch -> last == null || fetch.mayFollow(last.fetch()))
+                .count()
+            >= unseen;
+  }
+
+  private ShareCall sent(Exchange exchange, int epoch) {
+    if (epoch == OPENS) {
+      sessions.remove(exchange.connection());
+    }
+    var session = sessions.computeIfAbsent(exchange.connection(), _ -> new ShareCall.Session());
+    if (epoch == CLOSES) {
+      session.closedNanos = Math.min(session.closedNanos, exchange.sentNanos());
+    }
+    ShareCall call = new ShareCall(calls++, exchange, session);
+    unanswered.put(new CallId(exchange.connection(), exchange.correlationId()), call);
+    return call;
+  }
+
+  private ShareCall answered(Exchange exchange, short errorCode) {
+    ShareCall call =
+        Objects.requireNonNull(
+            unanswered.remove(new CallId(exchange.connection(), exchange.correlationId())));
+    call.answeredNanos = exchange.nowNanos();
+    call.failed = errorCode != ErrorCode.NONE.code();
+    if (!call.failed) {
+      call.session.aliveNanos = call.sentNanos;
+    }
+    return call;
+  }
+
+  private void fetched(ShareCall call, ShareFetchResponse response) {
+    for (var each : response.responses().stream().flatMap(t -> t.partitions().stream()).toList()) {
+      settle(call, each.partitionIndex(), each.acknowledgeErrorCode());
+      if (each.errorCode() != ErrorCode.NONE.code()) {
+        call.unfetched.add(each.partitionIndex());
+      }
+      for (var range : each.acquiredRecords()) {
+        for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
+          of(new Place(each.partitionIndex(), offset)).delivered(call, range.deliveryCount());
+        }
+      }
+    }
+  }
+
+  private static void settle(ShareCall call, int partition, short errorCode) {
+    if (errorCode == ErrorCode.NONE.code()) {
+      call.stored.add(partition);
+    } else if (errorCode == ErrorCode.INVALID_RECORD_STATE.code()) {
+      call.refused.add(partition);
+    }
+  }
+
+  /// @param types one for all offsets, or one for each
+  private void acknowledged(ShareCall call, Place first, long lastOffset, List<Byte> types) {
+    for (int i = 0; first.offset() + i <= lastOffset; i++) {
+      Verdict verdict = VERDICTS.get(types.get(types.size() == 1 ? 0 : i) - 1);
+      of(new Place(first.partition(), first.offset() + i)).acknowledged(call, verdict);
+    }
+  }
+
+  private record CallId(long connection, int correlationId) {}
+}

@@ -1,0 +1,217 @@
+package barnabas.sim.workload;
+
+import barnabas.client.Admin;
+import barnabas.client.ClientSettings;
+import barnabas.client.ConfigAdmin;
+import barnabas.client.Reply;
+import barnabas.client.ShareAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.record.DeadLetterHeaders;
+import barnabas.record.Header;
+import barnabas.record.Record;
+import barnabas.sim.check.Violation;
+import barnabas.sim.queue.Place;
+import barnabas.sim.queue.Queue;
+import barnabas.sim.queue.QueueContents;
+import barnabas.sim.queue.QueueHistory;
+import barnabas.sim.scenario.CoveragePoint;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
+import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
+import barnabas.wire.DescribeQueueResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The operator and the changing set of workers of a scenario's queue. Owned by the simulation.
+public final class QueueWorkload extends Client {
+  private static final String LIVENESS = "a recovered queue finishes its records";
+  private static final int WORKERS_MAX = 5;
+  private static final long DRAIN_MS = 240_000;
+  private static final long PAUSE_MS = 1_000;
+  private static final short DEFAULT_REPLICAS = -1;
+
+  private final QueueHistory history;
+  private final Queue queue;
+  private final Admin admin;
+  private final List<QueueWorker> workers = new ArrayList<>();
+  private int joined;
+
+  public QueueWorkload(WorkloadContext stage, QueueHistory history) {
+    super(stage, "queue", 0);
+    this.history = history;
+    this.queue = history.queue();
+    this.admin = new Admin(loop(), network(), ClientSettings.of(settings(new TreeMap<>())));
+  }
+
+  /// Configures the group and creates its dead-letter topic, before the faults.
+  ///
+  /// @param source the queue's topic, whose replication the dead letters get too
+  public void prepare(Scenario.Topic source) {
+    SortedMap<String, String> configs = new TreeMap<>(source.configs());
+    configs.keySet().retainAll(List.of("min.insync.replicas"));
+    configs.put("errors.deadletterqueue.group.enable", "true");
+    int partitions = 1 + stage.world().random().nextInt(2);
+    ask(
+        (Reply<CreatableTopicResult> reply) ->
+            admin.createTopic(
+                Queue.DEAD_LETTER_TOPIC, partitions, DEFAULT_REPLICAS, configs, reply));
+    SortedMap<String, @Nullable String> changes = new TreeMap<>(queue.configs());
+    ask(
+        (Reply<AlterConfigsResourceResponse> reply) ->
+            admin.configs().alter(ConfigAdmin.Resource.group(Queue.GROUP), changes, reply));
+    stage.world().runFor(PAUSE_MS);
+  }
+
+  public void perform(Event.OfWorker action) {
+    stage.chronicle().log(() -> "ACTION " + action);
+    if (action == Event.OfWorker.JOIN) {
+      join();
+    } else if (!workers.isEmpty()) {
+      QueueWorker worker = workers.remove(stage.world().random().nextInt(workers.size()));
+      if (action == Event.OfWorker.LEAVE) {
+        worker.close();
+      } else {
+        worker.kill();
+      }
+    }
+  }
+
+  /// Lets workers finish all records before these offsets, ends the workers, and runs the checkers.
+  public void drain(SortedMap<TopicPartition, Long> ends) {
+    join();
+    workers.forEach(QueueWorker::becomeReliable);
+    long deadlineNanos = stage.world().nanos() + DRAIN_MS * 1_000_000;
+    for (Place first; (first = firstUnfinished(ends)) != null; ) {
+      if (stage.world().nanos() > deadlineNanos) {
+        throw new Violation(LIVENESS, "it still waits at " + history.describe(first));
+      }
+    }
+    workers.forEach(QueueWorker::close);
+    workers.clear();
+    stage.world().runFor(PAUSE_MS);
+    history.check(contents(ends));
+  }
+
+  private void join() {
+    if (workers.size() < WORKERS_MAX) {
+      workers.add(new QueueWorker(stage, Queue.GROUP + "m" + joined++, queue));
+    }
+  }
+
+  private @Nullable Place firstUnfinished(SortedMap<TopicPartition, Long> ends) {
+    stage.world().runFor(PAUSE_MS);
+    Map<TopicPartition, Long> starts = starts();
+    for (var end : ends.entrySet()) {
+      long start = Math.max(0, starts.getOrDefault(end.getKey(), 0L));
+      if (end.getKey().topic().equals(queue.topic()) && start < end.getValue()) {
+        return new Place(end.getKey().partition(), start);
+      }
+    }
+    return null;
+  }
+
+  /// The first unfinished offsets. There are none before the first worker has joined.
+  private Map<TopicPartition, Long> starts() {
+    DescribeQueueResponse described =
+        ask(
+            reply ->
+                new ShareAdmin(admin)
+                    .describeQueue(
+                        Queue.GROUP,
+                        0,
+                        Reply.of(
+                            reply::answered,
+                            (code, message) -> {
+                              if (code == ErrorCode.GROUP_ID_NOT_FOUND) {
+                                reply.answered(DescribeQueueResponse.DEFAULT);
+                              } else {
+                                reply.failed(code, message);
+                              }
+                            })));
+    Map<TopicPartition, Long> starts = new TreeMap<>();
+    for (var each : described.partitions()) {
+      starts.put(new TopicPartition(each.topic(), each.partition()), each.startOffset());
+    }
+    return starts;
+  }
+
+  private QueueContents contents(SortedMap<TopicPartition, Long> ends) {
+    SortedMap<Place, List<Record>> letters = new TreeMap<>();
+    for (Record letter : read(Queue.DEAD_LETTER_TOPIC).values()) {
+      var origin =
+          new Place(
+              (int) number(letter, DeadLetterHeaders.PARTITION),
+              number(letter, DeadLetterHeaders.OFFSET));
+      letters.computeIfAbsent(origin, _ -> new ArrayList<>()).add(letter);
+      stage.world().count(CoveragePoint.QUEUE_DEAD_LETTER.description());
+    }
+    SortedMap<Place, Record> records = new TreeMap<>();
+    SortedMap<Place, Record> later = new TreeMap<>();
+    read(queue.topic())
+        .forEach(
+            (place, record) -> {
+              long end =
+                  ends.getOrDefault(new TopicPartition(queue.topic(), place.partition()), 0L);
+              (place.offset() < end ? records : later).put(place, record);
+            });
+    return new QueueContents(records, later, letters);
+  }
+
+  private SortedMap<Place, Record> read(String topic) {
+    List<Record> found = new ArrayList<>();
+    SnapshotReader.RecordIds index =
+        (record, _) -> {
+          found.add(record);
+          return found.size() - 1;
+        };
+    var reader =
+        new SnapshotReader(
+            stage.world(),
+            stage.cluster().routes(0),
+            stage.history().topics(),
+            SnapshotReader.BYTES_MAX,
+            index);
+    SortedMap<Place, Record> records = new TreeMap<>();
+    for (var partition : reader.take(topic).partitions().entrySet()) {
+      for (var value : partition.getValue().values().entrySet()) {
+        records.put(
+            new Place(partition.getKey(), value.getKey()), found.get(value.getValue().intValue()));
+      }
+    }
+    return records;
+  }
+
+  private static long number(Record letter, String name) {
+    for (Header header : letter.headers()) {
+      if (header.key().equals(name) && header.value() instanceof ByteBuffer value) {
+        return Long.parseLong(StandardCharsets.UTF_8.decode(value.duplicate()).toString());
+      }
+    }
+    throw new Violation("a dead letter names its record", letter + " lacks " + name);
+  }
+
+  /// Runs the simulation until an operation of the admin client has succeeded.
+  private <R> R ask(Consumer<Reply<R>> operation) {
+    List<R> answers = new ArrayList<>();
+    Reply<R> reply =
+        Reply.of(
+            answers::add,
+            (code, message) -> {
+              throw new Violation(LIVENESS, "its operator gets " + code + ": " + message);
+            });
+    loop().post(() -> operation.accept(reply));
+    if (!stage.world().runUntil(() -> !answers.isEmpty(), DRAIN_MS)) {
+      throw new Violation(LIVENESS, "its operator gets no response");
+    }
+    return answers.getFirst();
+  }
+}
