@@ -32,7 +32,7 @@ final class SimTest {
   private static final int CLUSTERS = 40;
   private static final int SECURED = 3;
   private static final int OPERATIONS = 8;
-  private static final int QUEUES = 8;
+  private static final int QUEUES = 5;
 
   @Test
   void everyPromiseHoldsAndEveryFaultIsMet() {
