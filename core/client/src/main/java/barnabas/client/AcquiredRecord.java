@@ -9,7 +9,7 @@ import barnabas.wire.Uuid;
 /// @param source the share session that it came by
 public record AcquiredRecord(
     TopicPartition partition, Record record, int deliveryCount, Source source) {
-  /// What to do with a record.
+  /// The type of an acknowledgement.
   public enum Verdict {
     /// It is done.
     ACCEPT,

@@ -31,7 +31,7 @@ final class ShareSession {
   private static final byte RECORD_LIMIT = 1;
   private static final int RENEWAL_SINCE = 2;
 
-  /// How long acknowledgements wait for a fetch to go with.
+  /// The time that acknowledgements wait to be sent with a fetch.
   private static final long LINGER_MS = 1;
 
   private final Cluster cluster;

@@ -36,7 +36,7 @@ public final class Delivery {
   private long rangeLast;
   private int rangeDeliveries;
 
-  /// What a member asks for.
+  /// A member's request for records.
   ///
   /// @param strict whether `recordsMax` may not be exceeded up to a batch's end
   /// @param first whether the response has no records yet, so that `bytesMax` may be exceeded

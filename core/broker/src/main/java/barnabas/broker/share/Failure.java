@@ -2,7 +2,7 @@ package barnabas.broker.share;
 
 import java.util.Locale;
 
-/// How a record's last delivery has ended. The ordinals are stored.
+/// The outcome of a record's last delivery. The ordinals are stored.
 public enum Failure {
   NONE,
   RELEASED,

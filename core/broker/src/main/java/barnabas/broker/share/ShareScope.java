@@ -7,8 +7,8 @@ import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;
 import java.util.function.Consumer;
 
-/// What the parts of one share partition have in common: its identity, its settings and its
-/// lifetime. Owned by the partition's loop.
+/// The context of one share partition: its identity, its settings and its lifetime. Owned by the
+/// partition's loop.
 ///
 /// Every callback goes through [#run]. So none runs after the end, and a bug ends only this share
 /// partition, which the next request loads again.

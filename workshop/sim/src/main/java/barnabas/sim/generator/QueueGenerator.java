@@ -17,7 +17,7 @@ import java.util.TreeMap;
 ///
 /// Clocks are right and the topic keeps its records: the checkers need both to know what is due.
 final class QueueGenerator {
-  /// What a broker reserves for a dead letter besides its value.
+  /// The bytes that a broker reserves for a dead letter besides its value.
   private static final int LETTER_BYTES = 1_200;
 
   private final SimRandomness random;

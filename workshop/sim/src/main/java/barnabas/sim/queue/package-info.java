@@ -1,4 +1,4 @@
-/// The checkers of queues (share groups). Start at [QueueHistory], which records what workers send
-/// and receive, and at [QueueChecker].
+/// The checkers of queues (share groups). Start with [QueueHistory], which records what workers
+/// send and receive, and with [QueueChecker].
 @org.jspecify.annotations.NullMarked
 package barnabas.sim.queue;

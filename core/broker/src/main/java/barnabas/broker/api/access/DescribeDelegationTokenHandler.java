@@ -82,7 +82,7 @@ record DescribeDelegationTokenHandler(TokenRequests tokens) implements Handler {
             || token.renewers().stream().anyMatch(isNamed);
   }
 
-  /// Whoever sees a token can authenticate as its owner.
+  /// A described token includes its HMAC, which authenticates as the owner.
   private static boolean maySee(RequestContext context, DelegationToken token) {
     Authorizer acls = context.authorizer();
     return token.involves(context.session().principal())

@@ -39,7 +39,7 @@ final class ShareResults {
   private final SortedMap<PartitionId, List<Acknowledgement>> acknowledgements = new TreeMap<>();
   private @Nullable LeaderHints hints;
 
-  /// What the response says about one partition.
+  /// The response's fields for one partition.
   static final class Result {
     ErrorCode fetchError = ErrorCode.NONE;
     ErrorCode acknowledgeError = ErrorCode.NONE;
