@@ -24,9 +24,18 @@ final class ByTopic {
       Collection<TopicPartition> partitions,
       Function<TopicPartition, P> entry,
       BiFunction<String, List<P>, T> topic) {
-    SortedMap<String, List<P>> grouped = new TreeMap<>();
-    for (TopicPartition one : partitions) {
-      grouped.computeIfAbsent(one.topic(), _ -> new ArrayList<>()).add(entry.apply(one));
+    return of(partitions, TopicPartition::topic, entry, topic);
+  }
+
+  /// The same for topics that are identified and sorted by another key, such as their id.
+  static <E, K extends Comparable<K>, P, T> List<T> of(
+      Collection<E> partitions,
+      Function<E, K> key,
+      Function<E, P> entry,
+      BiFunction<K, List<P>, T> topic) {
+    SortedMap<K, List<P>> grouped = new TreeMap<>();
+    for (E one : partitions) {
+      grouped.computeIfAbsent(key.apply(one), _ -> new ArrayList<>()).add(entry.apply(one));
     }
     List<T> topics = new ArrayList<>(grouped.size());
     grouped.forEach((name, entries) -> topics.add(topic.apply(name, entries)));

@@ -117,7 +117,7 @@ final class ShareMember {
     unsure = true;
     epoch = expelled ? JOINS : epoch;
     beatIn(expelled ? 0 : cluster.settings().retryBackoffMs(++failures));
-    if (!expelled && !left && !code.retriable() && code != ErrorCode.BROKER_NOT_AVAILABLE) {
+    if (!expelled && !left && !Retrying.isRetriable(code)) {
       failed.accept(code, message);
     }
   }

@@ -9,12 +9,9 @@ import barnabas.wire.ShareFetchRequest;
 import barnabas.wire.ShareFetchResponse;
 import barnabas.wire.Uuid;
 import barnabas.world.Loop;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -254,8 +251,7 @@ final class ShareSession {
   }
 
   private void report(ErrorCode code, String message) {
-    if (code == ErrorCode.CORRUPT_MESSAGE
-        || (!code.retriable() && code != ErrorCode.BROKER_NOT_AVAILABLE)) {
+    if (code == ErrorCode.CORRUPT_MESSAGE || !Retrying.isRetriable(code)) {
       listener.failed(code, message);
     }
   }
@@ -275,12 +271,14 @@ final class ShareSession {
   }
 
   private void end(ErrorCode code, String message, PendingAcknowledgements sent, int began) {
-    PendingAcknowledgements lost = began == number ? takeUnsent() : new PendingAcknowledgements();
-    if (began == number) {
-      number++;
-      epoch = OPENS;
-      partitions.clear();
+    if (began != number) {
+      sent.fail(code, message);
+      return;
     }
+    PendingAcknowledgements lost = takeUnsent();
+    number++;
+    epoch = OPENS;
+    partitions.clear();
     sent.fail(code, message);
     lost.fail(code, message);
   }
@@ -303,12 +301,6 @@ final class ShareSession {
 
   private static <P, T> List<T> byTopic(
       Collection<Key> keys, Function<Key, P> partition, BiFunction<Uuid, List<P>, T> topic) {
-    SortedMap<Uuid, List<P>> grouped = new TreeMap<>();
-    keys.forEach(
-        key ->
-            grouped.computeIfAbsent(key.topicId, _ -> new ArrayList<>()).add(partition.apply(key)));
-    List<T> topics = new ArrayList<>();
-    grouped.forEach((id, partitions) -> topics.add(topic.apply(id, partitions)));
-    return topics;
+    return ByTopic.of(keys, Key::topicId, partition, topic);
   }
 }
