@@ -16,7 +16,7 @@ import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,8 +31,7 @@ final class ShareSession implements Attachment {
   final String groupId;
   final Holder holder;
 
-  private final List<PartitionId> partitions = new ArrayList<>();
-  private final Set<PartitionId> known = new HashSet<>();
+  private final Set<PartitionId> partitions = new LinkedHashSet<>();
 
   /// The partitions that have delivered records, including those that it has forgotten since.
   private final Set<PartitionId> delivering = new TreeSet<>();
@@ -91,20 +90,18 @@ final class ShareSession implements Attachment {
 
   /// @return whether the partition is new in it
   boolean add(PartitionId partition) {
-    boolean added = known.add(partition);
+    boolean added = partitions.add(partition);
     if (added) {
-      partitions.add(partition);
       home.shard().fetchLimits().grows(1);
     }
     return added;
   }
 
   void forget(Collection<PartitionId> gone) {
-    int before = known.size();
-    gone.forEach(known::remove);
-    if (known.size() < before) {
-      partitions.retainAll(known);
-      home.shard().fetchLimits().grows(known.size() - before);
+    int before = partitions.size();
+    gone.forEach(partitions::remove);
+    if (partitions.size() < before) {
+      home.shard().fetchLimits().grows(partitions.size() - before);
     }
   }
 
@@ -167,14 +164,14 @@ final class ShareSession implements Attachment {
   @Override
   public void leave() {
     home.countSessions(-1);
-    home.shard().fetchLimits().grows(-known.size());
+    home.shard().fetchLimits().grows(-partitions.size());
   }
 
   @Override
   public boolean arrive(int loop) {
     home = home.of(home.shard().shards().get(loop));
     home.countSessions(1);
-    home.shard().fetchLimits().grows(known.size());
+    home.shard().fetchLimits().grows(partitions.size());
     return true;
   }
 }
