@@ -33,10 +33,12 @@ final class ShareAssignment {
       if (topic != null) {
         assigned.put(
             topic,
-            range(
-                topic.partitions(),
-                subscribers(members.headMap(memberId), name),
-                subscribers(members, name)));
+            topic.partitions() <= PARTITIONS_MIN
+                ? range(topic.partitions(), 0, 1)
+                : range(
+                    topic.partitions(),
+                    subscribers(members.headMap(memberId), name),
+                    subscribers(members, name)));
       }
     }
     return assigned;
