@@ -182,9 +182,10 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
       if (value != null) {
         synonyms.add(new Synonym(key.name(), value, ownSource));
       }
-      synonyms.addAll(inherited(image, key));
+      List<Synonym> fromBroker = inherited(image, key);
+      synonyms.addAll(fromBroker);
       String inherited = key.normalized(inherited(dynamic(image), key));
-      if (ownSource == Source.GROUP && inherited(image, key).isEmpty()) {
+      if (ownSource == Source.GROUP && fromBroker.isEmpty()) {
         synonyms.add(new Synonym(key.name(), inherited, Source.DEFAULT));
       }
       Source source =
