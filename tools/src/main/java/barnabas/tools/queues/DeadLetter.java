@@ -10,6 +10,7 @@ import barnabas.tools.output.Utf8;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A record of a dead-letter topic.
@@ -31,6 +32,8 @@ public record DeadLetter(
     @Nullable String key,
     @Nullable String value,
     boolean resent) {
+  private static final Pattern INT = Pattern.compile("\\d{1,9}");
+  private static final Pattern LONG = Pattern.compile("\\d{1,18}");
   private static final int SHOWN_BYTES_MAX = 1_000;
 
   /// Null if the record is not one of this group's dead letters.
@@ -41,8 +44,8 @@ public record DeadLetter(
     String offset = header(record, DeadLetterHeaders.OFFSET);
     String attempts = header(record, DeadLetterHeaders.DELIVERY_COUNT);
     if (!header(record, DeadLetterHeaders.GROUP).equals(group)
-        || !partition.matches("\\d{1,9}")
-        || !offset.matches("\\d{1,18}")) {
+        || !INT.matcher(partition).matches()
+        || !LONG.matcher(offset).matches()) {
       return null;
     }
     String failure = header(record, DeadLetterHeaders.LAST_FAILURE);
@@ -52,7 +55,7 @@ public record DeadLetter(
         header(record, DeadLetterHeaders.TOPIC),
         Integer.parseInt(partition),
         Long.parseLong(offset),
-        attempts.matches("\\d{1,9}") ? Integer.parseInt(attempts) : 0,
+        INT.matcher(attempts).matches() ? Integer.parseInt(attempts) : 0,
         failure.isEmpty() ? header(record, DeadLetterHeaders.MESSAGE) : failure,
         shown(record.key()),
         shown(record.value()),
