@@ -108,7 +108,7 @@ public final class StreamsGroup {
         && assigned(member).equals(member.target());
   }
 
-  /// The tasks that a member is told to run: those that it holds and is not revoking.
+  /// A member's assignment: its tasks that are not being revoked.
   public static List<Task> assigned(StreamsMemberValue member) {
     return member.held().stream().filter(held -> !held.revoking()).map(HeldTask::task).toList();
   }

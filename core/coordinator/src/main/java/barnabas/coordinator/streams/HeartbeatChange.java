@@ -35,7 +35,7 @@ final class HeartbeatChange {
   final long nowNanos;
   final boolean joins;
 
-  /// Whether the member begins the group anew, with its own topology.
+  /// Whether this join initializes the group with the member's topology.
   final boolean founds;
 
   final Topology topology;
@@ -108,7 +108,7 @@ final class HeartbeatChange {
     return events();
   }
 
-  /// Whether the member is told to run other tasks than before.
+  /// Whether the member's assignment changes.
   boolean changesTasks() {
     return !before.held().equals(member.held())
         && !StreamsGroup.assigned(before).equals(StreamsGroup.assigned(member));

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class StreamsHeartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(StreamsHeartbeats.class);
 
-  /// How long a member has to send the topology's description before another one is asked.
+  /// The timeout for a member's topology description, after which another member is asked.
   private static final long DESCRIPTION_RETRY_NANOS = 30_000 * NANOS_PER_MS;
 
   private final CoordinatorContext context;

@@ -75,7 +75,7 @@ public final class QueueHistory implements Checker {
     QueueChecker.all().forEach(checker -> checker.check(this, contents));
   }
 
-  /// The history of one record, in words.
+  /// Describes a record's history for a failure message.
   public String describe(Place place) {
     return of(place).toString();
   }

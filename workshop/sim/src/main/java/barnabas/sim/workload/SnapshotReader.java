@@ -162,7 +162,7 @@ public final class SnapshotReader {
     return new ClusterSnapshot(topics, groups);
   }
 
-  /// What `read_committed` shows of one topic, which must exist.
+  /// Reads the committed records of a topic, which must exist.
   ClusterSnapshot.Topic take(String name) {
     return topic(
         name,
