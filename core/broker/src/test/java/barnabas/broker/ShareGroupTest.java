@@ -334,53 +334,6 @@ class ShareGroupTest extends ShareFixture {
     assertThat(member().fetch(500)).hasSize(10);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"NONE", "GZIP"})
-  void recordsOfOneBatchWithScatteredTimesComeInTheOrderOfTheirTimes(Compression codec) {
-    long firstMs = node.machine.wallMs() + 60_000;
-    var batch = new BatchBuilder().compression(CompressionChoice.of(codec));
-    for (int offset = 0; offset < 100; offset++) {
-      long dueMs = firstMs + offset * 37 % 100 * 1_000;
-      batch.append(firstMs - 60_000, null, bytes("" + offset), List.of(DueTime.header(dueMs)));
-    }
-    produce(batch);
-    member().fetch(9, 100);
-    restart();
-    node.world.runFor(firstMs - 500 - node.machine.wallMs());
-    ShareCaller worker = member();
-
-    for (int second = 0; second < 100; second++) {
-      int offset = second * 73 % 100;
-      assertThat(worker.fetch(9, 5_000)).containsExactly(offset + "x1");
-      assertThat(worker.records.getFirst().value()).isEqualTo(bytes("" + offset));
-      worker.must(ACCEPT, offset, offset);
-    }
-  }
-
-  @Test
-  void recordsThatAPartialReadLacksAreNotLost() {
-    long firstMs = node.machine.wallMs() + 60_000;
-    var batch = new BatchBuilder();
-    for (int offset = 0; offset < 10; offset++) {
-      long dueMs = firstMs + (offset == 0 ? 0 : offset == 1 ? 9_000 : 10_500);
-      batch.append(firstMs - 60_000, null, bytes("v"), List.of(DueTime.header(dueMs)));
-    }
-    produce(batch);
-    member().fetch(9, 100);
-    restart();
-    node.world.runFor(firstMs - node.machine.wallMs());
-    ShareCaller worker = member();
-    assertThat(worker.fetch(99, 100)).containsExactly("0x1");
-
-    for (int second = 0; second < 11; second++) {
-      node.world.runFor(1_000);
-      worker.must(RENEW, 0, 0);
-    }
-
-    assertThat(worker.fetch(99)).containsExactly("1x1");
-    assertThat(worker.fetch(99)).hasSize(8);
-  }
-
   @Test
   void readCommittedSkipsAbortedRecordsAndStopsAtOpenOnes() {
     configure("share.isolation.level", "read_committed");

@@ -9,7 +9,6 @@ import barnabas.record.RecordBatches;
 import barnabas.record.UnusableCodecException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +34,7 @@ record Chunk(
     AHEAD,
     /// Records that have waited.
     AGAIN,
-    /// The same, with only those that will be needed soon.
+    /// Copies of the records of one batch that are due soon.
     PARTIAL
   }
 
@@ -94,32 +93,16 @@ record Chunk(
     return false;
   }
 
-  /// A chunk with only these records, or this one if they are most of its records.
-  ///
-  /// @param offsets ascending
-  Chunk only(long[] offsets) {
-    if (offsets.length > batches.stream().mapToInt(IndexedBatch::count).sum() / 2) {
-      return this;
-    }
-    List<IndexedBatch> parts = new ArrayList<>();
-    int next = 0;
-    for (IndexedBatch batch : batches) {
-      var indexes = new BitSet();
-      for (; next < offsets.length && offsets[next] < batch.endOffset(); next++) {
-        if (batch.has(offsets[next])) {
-          indexes.set(batch.indexOf(offsets[next]));
-        }
-      }
-      if (!indexes.isEmpty()) {
-        IndexedBatch part = batch.only(indexes);
-        if (part == null) {
-          return this;
-        }
-        parts.add(part);
-      }
-    }
-    long partBytes = parts.stream().mapToLong(IndexedBatch::heapBytes).sum();
-    return new Chunk(firstOffset, endOffset, parts, Kind.PARTIAL, committed, keyed, partBytes);
+  /// A chunk with only a part of a batch.
+  static Chunk partial(IndexedBatch whole, IndexedBatch part, long heapBytes) {
+    return new Chunk(
+        whole.firstOffset(),
+        whole.endOffset(),
+        List.of(part),
+        Kind.PARTIAL,
+        false,
+        false,
+        heapBytes);
   }
 
   /// The first batch that ends after an offset; null if there is none.

@@ -7,14 +7,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads a share partition's log in [Chunk]s, and keeps the recently used ones. Owned by that
-/// partition.
+/// Reads a share partition's log in [Chunk]s, and keeps the recently used ones and the
+/// [DueRecords]. Owned by that partition.
 final class ChunkCache {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkCache.class);
   private static final int AHEAD_BYTES = 256 << 10;
@@ -24,12 +25,8 @@ final class ChunkCache {
 
   private static final int CHUNKS_MAX = 256;
 
-  /// A read for a waiting record also keeps those that are due within this time, and no others. So
-  /// a large batch with scattered due times is not read for each of its records.
-  private static final long SOON_MS = 10_000;
-
   private final ShareScope scope;
-  private final PendingRecords pending;
+  private final DueRecords due;
 
   /// The most recently used one last.
   private final List<Chunk> chunks = new ArrayList<>();
@@ -38,63 +35,65 @@ final class ChunkCache {
 
   ChunkCache(ShareScope scope, PendingRecords pending) {
     this.scope = scope;
-    this.pending = pending;
+    due = new DueRecords(scope.all.memory(), pending);
   }
 
-  /// @param ahead whether its records are looked at for the first time, which needs the group's
-  ///   present isolation level and key hashes
-  @Nullable Chunk at(long offset, boolean ahead) {
-    for (int i = chunks.size() - 1; i >= 0; i--) {
-      Chunk chunk = chunks.get(i);
-      if (chunk.firstOffset() <= offset
-          && offset < chunk.endOffset()
-          && suits(chunk, offset, ahead)) {
-        chunks.addLast(chunks.remove(i));
-        scope.all.memory().used(this);
-        return chunk;
-      }
-    }
-    return null;
+  /// The chunk for the records from an offset on that are looked at for the first time. They need
+  /// the group's present isolation level and key hashes.
+  @Nullable Chunk forAdmission(long offset) {
+    return use(
+        indexOf(
+            offset,
+            chunk ->
+                chunk.kind() == Chunk.Kind.AHEAD
+                    && chunk.committed() == scope.settings.readsCommitted()
+                    && chunk.keyed() == scope.settings.ordersKeys()));
+  }
+
+  /// The chunk that has an unfinished record, or that shows that the log lacks it.
+  @Nullable Chunk forRecord(long offset) {
+    Chunk chunk = use(indexOfRecord(offset));
+    return chunk == null ? due.with(offset) : chunk;
+  }
+
+  /// Whether [#forRecord] has a result. It does not count as a use.
+  boolean has(long offset) {
+    return due.with(offset) != null || indexOfRecord(offset) >= 0;
   }
 
   /// Reads the chunk at an offset into the cache.
   ///
   /// @param done gets NONE or the reason why not, possibly before this call returns
-  void read(long offset, boolean ahead, Consumer<ErrorCode> done) {
-    Chunk.Kind kind = ahead ? Chunk.Kind.AHEAD : Chunk.Kind.AGAIN;
-    boolean committed = ahead && scope.settings.readsCommitted();
-    boolean keyed = ahead && scope.settings.ordersKeys();
-    scope.partition.read(
-        new ReadRequest(offset, -1, -1, ahead ? aheadBytes() : AGAIN_BYTES, committed),
-        answer -> {
-          if (answer.error() != ErrorCode.NONE || answer.records().size() == 0) {
-            answer.withoutRecords();
-            scope.run(
-                () ->
-                    done.accept(
-                        answer.error() == ErrorCode.NONE
-                            ? ErrorCode.OFFSET_NOT_AVAILABLE
-                            : answer.error()));
-            return;
-          }
-          Consumer<ByteBuffer> loaded =
-              bytes ->
-                  index(
-                      bytes,
-                      () -> Chunk.of(bytes, offset, answer.aborted(), kind, committed, keyed),
-                      offset,
-                      done);
-          scope
-              .all
-              .shard()
-              .logs()
-              .load(
-                  scope.partition.id(),
-                  answer.records(),
-                  Outcome.of(
-                      scope.guard(loaded),
-                      scope.guard(_ -> done.accept(ErrorCode.KAFKA_STORAGE_ERROR))));
-        });
+  void read(long offset, Chunk.Kind kind, Consumer<ErrorCode> done) {
+    load(
+        offset,
+        kind,
+        chunk -> {
+          keep(chunk);
+          done.accept(ErrorCode.NONE);
+        },
+        done);
+  }
+
+  /// Reads the chunk at an offset, and keeps only its records that are due soon.
+  ///
+  /// @param done gets the offset after the chunk; -1 if the read failed or the memory is full
+  void prefetch(long offset, LongConsumer done) {
+    load(
+        offset,
+        Chunk.Kind.AGAIN,
+        chunk ->
+            done.accept(due.copyFrom(chunk, scope.loop.wallMs(), false) ? chunk.endOffset() : -1),
+        _ -> done.accept(-1));
+  }
+
+  void dropUnneededCopies() {
+    due.dropUnneeded(scope.loop.wallMs());
+  }
+
+  void clear() {
+    dropBefore(Long.MAX_VALUE);
+    due.clear();
   }
 
   /// Drops the chunks that end at an offset or before.
@@ -119,30 +118,70 @@ final class ChunkCache {
     drop(0);
   }
 
-  /// A chunk that was read for a waiting record must also tell that the log lacks it.
-  private boolean suits(Chunk chunk, long offset, boolean ahead) {
-    if (ahead) {
-      return chunk.kind() == Chunk.Kind.AHEAD
-          && chunk.committed() == scope.settings.readsCommitted()
-          && chunk.keyed() == scope.settings.ordersKeys();
-    }
-    boolean isComplete = !chunk.committed() && chunk.kind() != Chunk.Kind.PARTIAL;
-    return isComplete || chunk.batchOf(offset) != null;
+  private int indexOfRecord(long offset) {
+    return indexOf(offset, chunk -> !chunk.committed() || chunk.batchOf(offset) != null);
   }
 
-  /// The unfinished records of a chunk that are not due later than soon, with the one at `offset`.
-  private long[] neededSoon(Chunk chunk, long offset) {
-    long untilMs = scope.loop.wallMs() + SOON_MS;
-    LongStream.Builder needed = LongStream.builder();
-    pending.visit(
-        chunk.firstOffset(),
-        (each, entry) -> {
-          if (each < chunk.endOffset() && each != offset && Entry.timeMs(entry) <= untilMs) {
-            needed.add(each);
+  private int indexOf(long offset, Predicate<Chunk> suits) {
+    for (int i = chunks.size() - 1; i >= 0; i--) {
+      Chunk chunk = chunks.get(i);
+      if (chunk.firstOffset() <= offset && offset < chunk.endOffset() && suits.test(chunk)) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  private @Nullable Chunk use(int index) {
+    if (index < 0) {
+      return null;
+    }
+    chunks.addLast(chunks.remove(index));
+    scope.all.memory().used(this);
+    return chunks.getLast();
+  }
+
+  private void load(
+      long offset, Chunk.Kind kind, Consumer<Chunk> loaded, Consumer<ErrorCode> failed) {
+    boolean ahead = kind == Chunk.Kind.AHEAD;
+    boolean committed = ahead && scope.settings.readsCommitted();
+    boolean keyed = ahead && scope.settings.ordersKeys();
+    Consumer<Chunk.Indexed> indexed =
+        result -> {
+          if (result.chunk() instanceof Chunk chunk) {
+            loaded.accept(chunk);
+          } else {
+            warnOfDamage(offset, result);
+            failed.accept(ErrorCode.CORRUPT_MESSAGE);
           }
-          return each < chunk.endOffset();
+        };
+    scope.partition.read(
+        new ReadRequest(offset, -1, -1, ahead ? aheadBytes() : AGAIN_BYTES, committed),
+        answer -> {
+          if (answer.error() != ErrorCode.NONE || answer.records().size() == 0) {
+            answer.withoutRecords();
+            ErrorCode error =
+                answer.error() == ErrorCode.NONE ? ErrorCode.OFFSET_NOT_AVAILABLE : answer.error();
+            scope.run(() -> failed.accept(error));
+            return;
+          }
+          Consumer<ByteBuffer> read =
+              bytes ->
+                  index(
+                      bytes,
+                      () -> Chunk.of(bytes, offset, answer.aborted(), kind, committed, keyed),
+                      indexed);
+          scope
+              .all
+              .shard()
+              .logs()
+              .load(
+                  scope.partition.id(),
+                  answer.records(),
+                  Outcome.of(
+                      scope.guard(read),
+                      scope.guard(_ -> failed.accept(ErrorCode.KAFKA_STORAGE_ERROR))));
         });
-    return needed.add(offset).build().sorted().toArray();
   }
 
   private int aheadBytes() {
@@ -150,33 +189,31 @@ final class ChunkCache {
   }
 
   private void index(
-      ByteBuffer bytes, Supplier<Chunk.Indexed> indexing, long offset, Consumer<ErrorCode> done) {
-    Consumer<Chunk.Indexed> then = indexed -> done.accept(keep(indexed, offset));
+      ByteBuffer bytes, Supplier<Chunk.Indexed> indexing, Consumer<Chunk.Indexed> done) {
     if (Chunk.hasCompressed(bytes)) {
-      scope.all.work().run(scope.loop, indexing, scope.guard(then));
+      scope.all.work().run(scope.loop, indexing, scope.guard(done));
     } else {
-      then.accept(indexing.get());
+      done.accept(indexing.get());
     }
   }
 
-  private ErrorCode keep(Chunk.Indexed indexed, long offset) {
-    Chunk chunk = indexed.chunk();
-    if (chunk == null) {
-      if (warnedOffset != offset) {
-        warnedOffset = offset;
-        LOG.warn("{}: the batch at offset {} can't be read: {}", scope, offset, indexed.fault());
-      }
-      return ErrorCode.CORRUPT_MESSAGE;
+  private void warnOfDamage(long offset, Chunk.Indexed indexed) {
+    if (warnedOffset != offset) {
+      warnedOffset = offset;
+      LOG.warn("{}: the batch at offset {} can't be read: {}", scope, offset, indexed.fault());
     }
-    if (chunk.kind() == Chunk.Kind.AGAIN && chunk.batchOf(offset) != null) {
-      chunk = chunk.only(neededSoon(chunk, offset));
+  }
+
+  private void keep(Chunk chunk) {
+    if (chunk.kind() == Chunk.Kind.AGAIN) {
+      // Copies may evict chunks, so they go first.
+      due.copyFrom(chunk, scope.loop.wallMs(), true);
     }
     chunks.add(chunk);
     scope.all.memory().cached(this, chunk.heapBytes());
     if (chunks.size() > CHUNKS_MAX) {
       dropOldest();
     }
-    return ErrorCode.NONE;
   }
 
   private void drop(int index) {

@@ -154,11 +154,11 @@ final class DeadLetters {
     for (DeadLetter letter : letters.subList(batch.letters().size(), letters.size())) {
       PartitionLog log = scope.partition.log();
       boolean copies = scope.settings.copiesDeadLetters();
-      Chunk chunk = copies ? cache.at(letter.offset(), false) : null;
+      Chunk chunk = copies ? cache.forRecord(letter.offset()) : null;
       if (copies && chunk == null && (log == null || letter.offset() >= log.startOffset())) {
         cache.read(
             letter.offset(),
-            false,
+            Chunk.Kind.AGAIN,
             error -> {
               if (error == ErrorCode.NONE) {
                 collect(letters, all, batch, done);

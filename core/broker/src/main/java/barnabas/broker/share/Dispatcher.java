@@ -129,9 +129,9 @@ final class Dispatcher {
         && mayAdmit()
         && pending.count(RecordState.READY) == 0
         && cache.hasSpace()
-        && cache.at(nextOffset, true) == null) {
+        && cache.forAdmission(nextOffset) == null) {
       // The next acknowledgement and acquisition can then share one write.
-      read(nextOffset, true, null);
+      read(nextOffset, Chunk.Kind.AHEAD, null);
     }
   }
 
@@ -148,14 +148,14 @@ final class Dispatcher {
       if (offset < delivery.endOffset) {
         return true;
       }
-      Chunk chunk = cache.at(offset, admits);
+      Chunk chunk = admits ? cache.forAdmission(offset) : cache.forRecord(offset);
       if (chunk == null && offset < logStartOffset()) {
         listener.deleted(logStartOffset());
       } else if (chunk == null) {
         if (delivery.reads++ == READS_MAX) {
           return true;
         }
-        read(offset, admits, delivery);
+        read(offset, admits ? Chunk.Kind.AHEAD : Chunk.Kind.AGAIN, delivery);
         return false;
       } else if (admits) {
         delivery.admitted += admit(chunk);
@@ -167,11 +167,11 @@ final class Dispatcher {
   }
 
   /// @param waiting null if it only reads ahead
-  private void read(long offset, boolean ahead, @Nullable Delivery waiting) {
+  private void read(long offset, Chunk.Kind kind, @Nullable Delivery waiting) {
     reading = true;
     cache.read(
         offset,
-        ahead,
+        kind,
         error -> {
           reading = false;
           if (error != ErrorCode.NONE && waiting != null && offset >= logStartOffset()) {
@@ -283,7 +283,7 @@ final class Dispatcher {
     long entry = pending.entry(offset);
     int index = batch.indexOf(offset);
     int deliveries = Entry.deliveries(entry);
-    if (!batch.has(offset)) {
+    if (index == batch.count() || batch.offset(index) != offset) {
       dropCompacted(offset);
       return true;
     } else if (deliveries >= scope.settings.deliveriesMax()) {

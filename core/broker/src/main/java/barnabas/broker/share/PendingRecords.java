@@ -14,6 +14,7 @@ import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -190,6 +191,32 @@ final class PendingRecords {
     }
     expect(page, nextMs);
     return true;
+  }
+
+  /// The lowest wanted offset from `fromOffset` to its page's end whose record is delayed until
+  /// `untilMs` at most; -1 if there is none.
+  long firstDueInPage(long fromOffset, long untilMs, LongPredicate wanted) {
+    Map.Entry<Long, Page> floor = pages.floorEntry(fromOffset);
+    if (floor == null || floor.getValue().dueMs > untilMs) {
+      return -1;
+    }
+    Page page = floor.getValue();
+    for (int i = 0; i < page.size; i++) {
+      long entry = page.entries[i];
+      if (Entry.is(entry, RecordState.DELAYED)
+          && Entry.timeMs(entry) <= untilMs
+          && page.offset(i) >= fromOffset
+          && wanted.test(page.offset(i))) {
+        return page.offset(i);
+      }
+    }
+    return -1;
+  }
+
+  /// Where the first page after an offset begins; -1 if there is none.
+  long nextPageOffset(long offset) {
+    Long base = pages.higherKey(offset);
+    return base == null ? -1 : base;
   }
 
   /// Visits the records from an offset on. The visitor may change the record that it is given.

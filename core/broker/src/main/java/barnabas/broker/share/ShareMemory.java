@@ -19,7 +19,10 @@ final class ShareMemory {
   /// The caches with chunks, the most recently used one last.
   private final SequencedSet<ChunkCache> caches = new LinkedHashSet<>();
 
+  /// Of chunks and copies.
   private long cacheBytes;
+
+  private long copyBytes;
   private long pendingBytes;
 
   ShareMemory(long bytesMax) {
@@ -32,9 +35,21 @@ final class ShareMemory {
   void cached(ChunkCache cache, long bytes) {
     used(cache);
     cacheBytes += bytes;
-    while (cacheBytes > cacheBytesMax && (caches.size() > 1 || cache.size() > 1)) {
-      caches.getFirst().dropOldest();
-    }
+    evict();
+  }
+
+  /// Whether a further copy of [DueRecords] fits. Copies may take half of the cache.
+  boolean fitsCopy(long bytes) {
+    return copyBytes + bytes <= cacheBytesMax / 2;
+  }
+
+  /// Counts a copy, and evicts chunks beyond the limit.
+  ///
+  /// @param more negative if it is freed
+  void copied(long more) {
+    copyBytes += more;
+    cacheBytes += more;
+    evict();
   }
 
   void used(ChunkCache cache) {
@@ -67,5 +82,13 @@ final class ShareMemory {
   /// @param partitions the number of loaded share partitions
   boolean isPendingFull(long ownBytes, int partitions) {
     return pendingBytes > commonBytes && ownBytes >= reserveBytes / partitions;
+  }
+
+  /// The chunk that was used last stays.
+  private void evict() {
+    while (cacheBytes > cacheBytesMax
+        && (caches.size() > 1 || (!caches.isEmpty() && caches.getFirst().size() > 1))) {
+      caches.getFirst().dropOldest();
+    }
   }
 }

@@ -41,6 +41,7 @@ public final class SharePartition {
   private final ShareScope scope;
   private final PendingRecords pending = new PendingRecords();
   private final ChunkCache cache;
+  private final Prefetcher prefetcher;
   private final Locks locks;
   private final StateWriter state;
   private final Dispatcher dispatcher;
@@ -62,6 +63,7 @@ public final class SharePartition {
   SharePartition(SharePartitions all, String groupId, PartitionId id, Partition partition) {
     scope = new ShareScope(all, groupId, id, partition, this::ended);
     cache = new ChunkCache(scope, pending);
+    prefetcher = new Prefetcher(scope, pending, cache);
     locks = new Locks(scope, pending, this::changed);
     state = new StateWriter(scope, pending, this::present);
     dispatcher = new Dispatcher(scope, pending, locks, cache, new DispatcherEvents());
@@ -334,8 +336,8 @@ public final class SharePartition {
       scope.end();
       return;
     }
-    if (idleNanos > CACHED_NANOS || pending.size() == 0) {
-      cache.dropBefore(idleNanos > CACHED_NANOS ? Long.MAX_VALUE : dispatcher.nextOffset());
+    if (pending.size() == 0) {
+      cache.dropBefore(dispatcher.nextOffset());
     }
     long startOffset = requireNonNull(scope.partition.log()).startOffset();
     if (startOffset > checkedStartOffset) {
@@ -344,6 +346,11 @@ public final class SharePartition {
     if (state.isCoordinatorFull() && waiters.count() > 0) {
       // Only the answer to a write says that the coordinator has memory again.
       state.changed();
+    }
+    if (idleNanos > CACHED_NANOS && waiters.count() == 0) {
+      cache.clear();
+    } else {
+      prefetcher.check();
     }
     promote();
     count();
@@ -412,7 +419,7 @@ public final class SharePartition {
     scope.all.forget(scope.groupId, scope.id);
     timer.cancel();
     locks.cancelTimers();
-    cache.dropBefore(Long.MAX_VALUE);
+    cache.clear();
     scope.all.memory().pend(-countedBytes);
     releaseDeferred(error);
     dispatcher.refuseAll(error);
