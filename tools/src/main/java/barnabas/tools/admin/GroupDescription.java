@@ -3,6 +3,7 @@ package barnabas.tools.admin;
 import barnabas.client.GroupAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.Lookups;
 import barnabas.tools.output.Counts;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ConsumerGroupDescribeResponse;
@@ -51,9 +52,7 @@ public record GroupDescription(
     if (facts.state.equals(NO_GROUP)) {
       List<ListGroupsResponse.ListedGroup> all =
           admin.ask((one, reply) -> one.groups().list(reply));
-      if (all.stream()
-          .anyMatch(
-              each -> each.groupId().equals(group) && each.groupType().equalsIgnoreCase("share"))) {
+      if (all.stream().anyMatch(each -> each.groupId().equals(group) && Lookups.isQueue(each))) {
         throw new ToolFailure(
             ErrorCode.GROUP_ID_NOT_FOUND,
             "%s is a share group; './barnabas queues describe %s' shows it"

@@ -84,7 +84,7 @@ public final class Lookups {
         admin.ask((one, reply) -> one.groups().list(reply));
     for (ListGroupsResponse.ListedGroup group : groups) {
       if (group.groupId().equals(id)) {
-        if (!group.groupType().equalsIgnoreCase("share")) {
+        if (!isQueue(group)) {
           throw new ToolFailure(
               ErrorCode.GROUP_ID_NOT_FOUND,
               "%s is a %s group, not a queue; give the queue another name"
@@ -97,4 +97,9 @@ public final class Lookups {
   }
 
   private Lookups() {}
+
+  /// Whether a group is a share group.
+  public static boolean isQueue(ListGroupsResponse.ListedGroup group) {
+    return group.groupType().equalsIgnoreCase("share");
+  }
 }

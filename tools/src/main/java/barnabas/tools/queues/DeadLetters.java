@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.ProducerRecord;
-import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.record.BatchBuilder;
@@ -121,13 +120,7 @@ public final class DeadLetters {
   }
 
   private Set<String> topicsOfQueue() {
-    return admin
-        .askUnless(
-            List.of(ErrorCode.GROUP_ID_NOT_FOUND),
-            DescribeQueueResponse.DEFAULT,
-            (one, reply) -> new ShareAdmin(one).describeQueue(group, 0, reply))
-        .partitions()
-        .stream()
+    return QueueReport.partitionsOf(admin, group).stream()
         .map(DescribeQueueResponse.QueuePartition::topic)
         .collect(Collectors.toSet());
   }

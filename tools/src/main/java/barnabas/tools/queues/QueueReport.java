@@ -3,6 +3,7 @@ package barnabas.tools.queues;
 import barnabas.client.ShareAdmin;
 import barnabas.host.config.LauncherName;
 import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.Lookups;
 import barnabas.tools.output.Counts;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.ToolFailure;
@@ -34,7 +35,6 @@ public record QueueReport(
     List<Worker> workers,
     List<WaitingRecord> records,
     List<String> advice) {
-  public static final String TYPE = "share";
 
   /// Numbers of records. The totals count since the group's last reset.
   ///
@@ -123,10 +123,20 @@ public record QueueReport(
     List<ListGroupsResponse.ListedGroup> groups =
         admin.ask((one, reply) -> one.groups().list(reply));
     return groups.stream()
-        .filter(group -> group.groupType().equalsIgnoreCase(TYPE))
+        .filter(Lookups::isQueue)
         .sorted(Comparator.comparing(ListGroupsResponse.ListedGroup::groupId))
         .map(group -> summary(admin, group))
         .toList();
+  }
+
+  /// A queue's partitions without their records; none if there is no such queue.
+  static List<QueuePartition> partitionsOf(BlockingAdmin admin, String group) {
+    return admin
+        .askUnless(
+            List.of(ErrorCode.GROUP_ID_NOT_FOUND),
+            DescribeQueueResponse.DEFAULT,
+            (one, reply) -> new ShareAdmin(one).describeQueue(group, 0, reply))
+        .partitions();
   }
 
   /// @throws ToolFailure if there is no such share group

@@ -13,10 +13,7 @@ import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import barnabas.tools.queues.QueueReport.QueueCounts;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
-import barnabas.wire.DescribeQueueResponse;
-import barnabas.wire.ErrorCode;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -140,12 +137,7 @@ public record QueuesCommand(Terminal terminal) {
     long timeMs = target.timeMs();
     try (var admin = new BlockingAdmin(here)) {
       SortedMap<TopicPartition, Long> before = new TreeMap<>();
-      admin
-          .askUnless(
-              List.of(ErrorCode.GROUP_ID_NOT_FOUND),
-              DescribeQueueResponse.DEFAULT,
-              (one, reply) -> new ShareAdmin(one).describeQueue(group, 0, reply))
-          .partitions()
+      QueueReport.partitionsOf(admin, group)
           .forEach(
               each ->
                   before.put(

@@ -26,6 +26,9 @@ record QueueRun(
   /// attempt.
   private static final int PRINTED_PER_FETCHED = 10;
 
+  /// The lowest `share.partition.max.record.locks` that brokers allow by default.
+  private static final int LOCKS_MIN = 100;
+
   /// @param follow whether to wait for more when no record is available
   void run(
       List<String> topics, AcquiredRecord.AcknowledgeType verdict, long count, boolean follow) {
@@ -58,6 +61,7 @@ record QueueRun(
       List<AcquiredRecord> records = poll(consumer, (int) Math.min(wanted, Integer.MAX_VALUE));
       if (records.isEmpty() && !follow) {
         if (assigned) {
+          warnOfLockLimit(printed.size());
           break;
         } else if (System.nanoTime() - beganNanos > settings.client().apiTimeoutMs() * 1_000_000L) {
           throw new ToolFailure(
@@ -79,6 +83,13 @@ record QueueRun(
       }
     }
     acknowledge(consumer, printed, verdict);
+  }
+
+  private void warnOfLockLimit(int held) {
+    if (held >= LOCKS_MIN) {
+      terminal.message(
+          "consume: the queue may have more records: --release holds those it prints until it ends, and share.partition.max.record.locks limits them");
+    }
   }
 
   private List<AcquiredRecord> poll(ShareConsumer consumer, int recordsMax) {

@@ -162,6 +162,16 @@ class QueuesCommandTest {
   }
 
   @Test
+  void aRunThatReleasesSaysThatTheLockLimitMayHaveEndedIt() {
+    queue("many", "k:a\n".repeat(2_001));
+
+    var run = broker.run("consume", "many", "--queue", "many", "--release");
+
+    assertThat(run.out().lines()).hasSize(2_000);
+    assertThat(run.err()).contains("may have more records");
+  }
+
+  @Test
   void aResetDeliversFinishedRecordsAgain() {
     queue("again", "k:a\n");
     work("again", 1);
