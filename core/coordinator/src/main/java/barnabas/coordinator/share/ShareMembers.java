@@ -145,8 +145,7 @@ public final class ShareMembers {
   private static @Nullable Refusal malformed(ShareGroupHeartbeatRequest request) {
     List<String> topics = request.subscribedTopicNames();
     String fault = null;
-    if (request.memberId().isBlank()
-        || request.memberId().length() > GroupIds.MEMBER_ID_CHARACTERS_MAX) {
+    if (!GroupIds.isValidMemberId(request.memberId())) {
       fault =
           "MemberId can't be empty, or longer than "
               + GroupIds.MEMBER_ID_CHARACTERS_MAX

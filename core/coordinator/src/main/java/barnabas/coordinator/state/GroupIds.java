@@ -19,6 +19,11 @@ public final class GroupIds {
     return !groupId.isEmpty() && isValidOrEmpty(groupId);
   }
 
+  /// Whether a client may choose this member id in a share or streams group.
+  public static boolean isValidMemberId(String memberId) {
+    return !memberId.isBlank() && memberId.length() <= MEMBER_ID_CHARACTERS_MAX;
+  }
+
   /// Whether offsets can be kept under that name. Old clients keep them under the empty one.
   public static boolean isValidOrEmpty(String groupId) {
     return groupId.length() <= BYTES_MAX / UTF8_BYTES_MAX

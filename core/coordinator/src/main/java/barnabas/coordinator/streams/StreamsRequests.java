@@ -34,8 +34,7 @@ final class StreamsRequests {
 
   private static @Nullable String fault(StreamsGroupHeartbeatRequest request) {
     Set<Task> owned = Tasks.owned(request);
-    if (request.memberId().isBlank()
-        || request.memberId().length() > GroupIds.MEMBER_ID_CHARACTERS_MAX) {
+    if (!GroupIds.isValidMemberId(request.memberId())) {
       return "MemberId can't be empty, or longer than "
           + GroupIds.MEMBER_ID_CHARACTERS_MAX
           + " characters.";

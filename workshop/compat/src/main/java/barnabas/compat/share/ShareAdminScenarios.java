@@ -31,7 +31,7 @@ record ShareAdminScenarios(ClusterView cluster) {
     all.add("a group with members is neither reset nor deleted", this::inUse);
     all.add("offsets are altered and deleted", this::offsets);
     all.add("a partition that was added before a reset is read from its start", this::grown);
-    all.add("a deleted group begins anew", this::deletes);
+    all.add("a deleted group loses its offsets", this::deletes);
     all.add("a consumer group's id is not a share group's", this::otherType);
   }
 

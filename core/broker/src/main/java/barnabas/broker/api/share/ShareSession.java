@@ -88,8 +88,7 @@ final class ShareSession implements Attachment {
         groupId == null
             || groupId.isEmpty()
             || memberId == null
-            || memberId.isEmpty()
-            || memberId.length() > GroupIds.MEMBER_ID_CHARACTERS_MAX;
+            || !GroupIds.isValidMemberId(memberId);
     if (invalid) {
       context.fail(
           ErrorCode.INVALID_REQUEST, "The group id or the member id is missing or too long.");
