@@ -190,7 +190,7 @@ record Options(
     double wanted = isThroughput ? throughputSeconds : seconds;
     boolean isSustained =
         isThroughput && round > 0 && wanted >= SUSTAINED_SECONDS_MIN && !turns.alternate();
-    return new Timing(warmSeconds, wanted, isSustained);
+    return new Timing(warmSeconds, wanted, isSustained, round == 0);
   }
 
   private static Turns turns(Map<String, String> given) {

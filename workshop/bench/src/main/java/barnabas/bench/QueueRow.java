@@ -32,6 +32,11 @@ record QueueRow(int workers, boolean isLimited) implements Row {
           "16384");
 
   private static final int STEADY_TASKS_PER_SECOND = 1_000;
+
+  /// At the steady rate, the JVMs compile for about this long, and their compiler threads decide
+  /// the p99 on two cores.
+  private static final int COMPILE_SECONDS = 30;
+
   private static final int BATCH_TASKS = 100;
   private static final int TASK_BYTES = 100;
 
@@ -88,7 +93,7 @@ record QueueRow(int workers, boolean isLimited) implements Row {
         Map.of("bootstrap.servers", stage.bootstrapServers(), "linger.ms", "0");
     try (var producer = new SteadyProducer(settings, topic, STEADY_TASKS_PER_SECOND, 0)) {
       group.await(1);
-      MeasurementContext.pause(stage.warmSeconds());
+      MeasurementContext.pause(stage.timing().isWarmUp() ? COMPILE_SECONDS : stage.warmSeconds());
       group.beginMeasuring(task -> System.nanoTime() - SteadyProducer.dueNanos(task.value()));
       MeasurementContext.pause(stage.seconds());
       group.await(producer.finish());
