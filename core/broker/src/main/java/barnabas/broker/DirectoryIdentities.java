@@ -3,6 +3,7 @@ package barnabas.broker;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
 import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.RecoveredImage;
 import barnabas.quorum.Identity;
 import barnabas.quorum.IncarnationMarker;
 import barnabas.wire.Uuid;
@@ -116,6 +117,15 @@ final class DirectoryIdentities {
     return lastLifeWith(Objects.requireNonNull(found.get(number)).id()) != null;
   }
 
+  /// Whether the cluster was recovered from a lost quorum, and no registration since then is known
+  /// to have had a directory. The directory may then be newer than the metadata.
+  boolean predatesRecovery(int number) {
+    return RecoveredImage.recoveries(node.image()) > 0
+        && (known == null
+            || RecoveredImage.predatesRecovery(node.image(), known)
+            || !known.directories().contains(Objects.requireNonNull(found.get(number)).id()));
+  }
+
   /// The epoch of the registration that they were last compared with, -1 if there was none.
   long comparedEpoch() {
     return known == null ? -1 : known.epoch();
@@ -140,10 +150,11 @@ final class DirectoryIdentities {
       IncarnationMarker its = each.getValue().mark();
       Uuid expected = lastLifeWith(each.getValue().id());
       if (its != null && !its.follows(expected) && !its.follows(before.incarnationId())) {
-        if (its.epoch() >= before.epoch()) {
+        boolean newer = its.epoch() >= before.epoch();
+        if (newer && !predatesRecovery(number)) {
           return olderMetadata(number);
         }
-        if (expected != null) {
+        if (!newer && expected != null) {
           outdated.put(number, metadata());
         }
       }
@@ -188,6 +199,7 @@ final class DirectoryIdentities {
     for (var each : found.entrySet()) {
       List<LogId> logs = node.directories().get(each.getKey()).logs();
       if (each.getValue().mark() != null
+          && !predatesRecovery(each.getKey())
           && logs.stream().anyMatch(log -> node.image().topic(log.topicId()) == null)) {
         return olderMetadata(each.getKey());
       }

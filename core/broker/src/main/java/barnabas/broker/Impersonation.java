@@ -9,6 +9,7 @@ import barnabas.link.Service;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.RecoveredImage;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Disconnect;
@@ -132,6 +133,7 @@ public final class Impersonation {
       client.closed("no broker of this cluster has that address");
     } else {
       links.join(image.clusterId());
+      links.announceRecoveries(RecoveredImage.recoveries(image), false);
       links.dial(
           links.peer(broker.id(), endpoint.listener(), endpoint.address()),
           Service.IMPERSONATION,

@@ -29,7 +29,11 @@ record LogLosses(
 
   /// Compares what recovery found with the metadata, and logs what is missing.
   static LogLosses of(
-      ClusterImage image, int node, List<LogDirectory> directories, DirectoryIdentities own) {
+      ClusterImage image,
+      int node,
+      List<LogDirectory> directories,
+      DirectoryIdentities own,
+      Set<LogId> setAside) {
     Set<LogId> current = new HashSet<>();
     Set<LogId> shortened = new LinkedHashSet<>();
     for (int number = 0; number < directories.size(); number++) {
@@ -38,6 +42,7 @@ record LogLosses(
         shortened.addAll(directories.get(number).shortened());
       }
     }
+    current.removeAll(setAside);
     // Where a log has moved since, the older copy may be the one that is kept.
     own.outdated().forEach(number -> directories.get(number).logs().forEach(current::remove));
     Set<LogId> stale = stale(image, directories, own);

@@ -22,6 +22,7 @@ final class Registration {
 
   private final Node node;
   private final DirectoryIdentities own;
+  private final UnknownLogs unknown;
   private final Outcome<Long> outcome;
   private final Uuid incarnation;
   private @Nullable Long duplicateSinceNanos;
@@ -32,6 +33,7 @@ final class Registration {
   Registration(Node node, Outcome<Long> outcome) {
     this.node = node;
     this.own = new DirectoryIdentities(node);
+    this.unknown = new UnknownLogs(node, own);
     this.outcome = outcome;
     this.incarnation = Identity.drawId(node.random());
   }
@@ -46,10 +48,17 @@ final class Registration {
   }
 
   private void checked() {
+    if (!stopped) {
+      unknown.setAside(this::reportLosses, outcome::failed);
+    }
+  }
+
+  private void reportLosses() {
     if (stopped) {
       return;
     }
-    LogLosses losses = LogLosses.of(node.image(), node.id(), node.directories(), own);
+    LogLosses losses =
+        LogLosses.of(node.image(), node.id(), node.directories(), own, unknown.gone());
     node.logs().keepOffline(losses.offline());
     own.begin(incarnation, Outcome.of(_ -> submit(losses), outcome::failed));
   }

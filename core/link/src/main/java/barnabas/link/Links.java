@@ -38,6 +38,8 @@ public final class Links {
   private String clusterId = "";
   private short level = Hello.DEFAULT.level();
   private short levelMin;
+  private int recoveries;
+  private int recoveriesMin;
   private @Nullable Long warnedNanos;
   private boolean sweeping;
   private boolean closed;
@@ -79,6 +81,14 @@ public final class Links {
   /// link.
   public void announceLevel(short highest) {
     level = highest;
+  }
+
+  /// Sets how often this node's cluster was recovered from a lost quorum (ADR 29).
+  ///
+  /// @param required whether to reject the nodes that announce fewer recoveries
+  public void announceRecoveries(int count, boolean required) {
+    recoveries = count;
+    recoveriesMin = required ? count : 0;
   }
 
   /// Rejects nodes that do not support the cluster's level, since they would misread messages.
@@ -164,7 +174,7 @@ public final class Links {
   }
 
   private Hello hello(Peer peer, Service service) {
-    return new Hello(clusterId, nodeId, peer.nodeId(), service.id(), level);
+    return new Hello(clusterId, nodeId, peer.nodeId(), service.id(), level, recoveries);
   }
 
   private Link add(@Nullable Hello hello, long timeoutMs, LinkHandler handler) {
@@ -201,6 +211,10 @@ public final class Links {
     if (hello.expectedNodeId() != Peer.ANY && hello.expectedNodeId() != nodeId) {
       return "node %d expects node %d at the address of node %d"
           .formatted(hello.nodeId(), hello.expectedNodeId(), nodeId);
+    }
+    if (hello.recoveries() < recoveriesMin) {
+      return "the metadata of node %d is from before the cluster's recovery. Stop that node, and run 'barnabas cluster rejoin' on it"
+          .formatted(hello.nodeId());
     }
     Service service = Service.of(hello.service());
     return service != null && services.containsKey(service)

@@ -22,7 +22,8 @@ import java.util.TreeSet;
 ///
 /// @param clusterId the configured or stored cluster id; otherwise empty
 /// @param blank whether this node's disk has never been part of a cluster
-record Formation(Discovery discovery, Voter self, String clusterId, boolean blank) {
+/// @param fence the node joins only a cluster with at least this many recoveries
+record Formation(Discovery discovery, Voter self, String clusterId, boolean blank, int fence) {
 
   /// The node's next action.
   sealed interface Step {}
@@ -43,10 +44,21 @@ record Formation(Discovery discovery, Voter self, String clusterId, boolean blan
   /// @param retryOver whether unreachable nodes have been retried for long enough
   Step decide(
       Map<Network.Address, PeerInfo> answers, List<Channels.Missing> missing, boolean retryOver) {
+    PeerInfo member = null;
     for (PeerInfo other : answers.values()) {
-      if (other.hasJoined()) {
-        return join(other);
+      if (other.hasJoined()
+          && other.lineage().recoveries() >= fence
+          && (member == null || other.lineage().supersedes(member.lineage()))) {
+        member = other;
       }
+    }
+    if (member != null) {
+      return join(member);
+    }
+    if (fence > 0) {
+      return new Wait(
+          "a node of the recovered cluster, which its controller.quorum.voters or"
+              + " controller.quorum.bootstrap.servers must name");
     }
     if (!blank) {
       return new Wait("a voter from which to fetch the metadata that its log directory has lost");

@@ -72,6 +72,11 @@ public record Identity(String clusterId, int nodeId, Uuid directoryId) {
     return clusterId.matches("\\P{Cntrl}{1,200}") && clusterId.strip().equals(clusterId);
   }
 
+  /// Reads the identity of any node's directory; null if it has none. For use inside a disk task.
+  public static @Nullable Identity read(Folder folder) throws IOException {
+    return folder.exists(FILE) ? parse(readText(folder)) : null;
+  }
+
   /// Reads and checks the identity of a directory; returns null if it has none yet. For use inside
   /// a disk task.
   ///
@@ -121,13 +126,7 @@ public record Identity(String clusterId, int nodeId, Uuid directoryId) {
     }
     String clusterId = wanted.clusterId() == null ? fresh.clusterId() : wanted.clusterId();
     Identity made = new Identity(clusterId, wanted.nodeId(), fresh.directoryId());
-    DiskFile file = folder.open(FILE + StoredFiles.TEMPORARY);
-    file.resize(0);
-    file.write(0, ByteBuffer.wrap(made.text().getBytes(StandardCharsets.UTF_8)));
-    file.sync();
-    file.close();
-    folder.rename(FILE + StoredFiles.TEMPORARY, FILE);
-    folder.sync("");
+    StoredFiles.replace(folder, FILE, made.text());
     return made;
   }
 

@@ -27,11 +27,22 @@ record MetadataOpen(
   /// The recovered metadata.
   ///
   /// @param identity null until the node has joined a cluster
-  record Opened(@Nullable Identity identity, NodeKey self, RaftLogRecovery recovery) {}
+  /// @param fence see [RecoveryFence]
+  record Opened(@Nullable Identity identity, NodeKey self, RaftLogRecovery recovery, int fence) {
+
+    /// Whether the metadata is from before a recovery that the node has learnt of.
+    boolean isFenced() {
+      VoterSet founders = recovery.state().founders();
+      return fence > 0 && !founders.isEmpty() && Lineage.of(founders).recoveries() < fence;
+    }
+  }
 
   @Override
   public Opened run(Folder folder) throws IOException {
     Identity identity = Identity.read(folder, wanted);
+    if (folder.exists(Survivor.STAGED)) {
+      throw new DamagedException("'barnabas cluster recover' was interrupted; run it again");
+    }
     NodeKey key =
         identity == null ? self.key() : new NodeKey(identity.nodeId(), identity.directoryId());
     RaftLogRecovery recovery = recover(folder, key, identity != null);
@@ -49,7 +60,7 @@ record MetadataOpen(
       identity =
           Identity.claim(folder, wanted, new Identity.Fresh(freshClusterId, key.directoryId()));
     }
-    return new Opened(identity, key, recovery);
+    return new Opened(identity, key, recovery, RecoveryFence.read(folder));
   }
 
   /// A directory of a cluster that has lost only its metadata keeps its id, and so its partitions.

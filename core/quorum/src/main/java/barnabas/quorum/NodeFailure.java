@@ -13,6 +13,8 @@ public final class NodeFailure extends IOException {
     FAULT,
     /// The node's data needs a role that `process.roles` lacks. A restart does not help.
     ROLE_MISSING,
+    /// The cluster was recovered from a lost quorum without this node. A restart does not help.
+    FENCED,
     /// An operator removed the broker from the cluster. This is not an error.
     UNREGISTERED
   }

@@ -21,7 +21,10 @@ record PeerInfo(Greeting greeting, Voter sender, VoterSet founders, VoterSet vot
         founders.isEmpty()
             ? named || greeting.clusterId().isEmpty()
             : named && founders.areFounders();
-    if (!possible || sender.nodeId() != nodeId || sender.seat() != Voter.Seat.VOTING) {
+    if (!possible
+        || Lineage.of(founders).recoveries() < 0
+        || sender.nodeId() != nodeId
+        || sender.seat() != Voter.Seat.VOTING) {
       throw new MalformedMessageException("inconsistent greeting");
     }
     return new PeerInfo(
@@ -34,6 +37,10 @@ record PeerInfo(Greeting greeting, Voter sender, VoterSet founders, VoterSet vot
 
   long life() {
     return greeting.life();
+  }
+
+  Lineage lineage() {
+    return Lineage.of(founders);
   }
 
   boolean hasJoined() {

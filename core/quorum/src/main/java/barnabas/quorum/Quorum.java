@@ -242,6 +242,10 @@ public final class Quorum implements Consensus {
 
   private void opened(MetadataOpen.Opened found) {
     RaftLogRecovery recovery = found.recovery();
+    if (found.isFenced()) {
+      halt(RecoveryFence.failure(self.nodeId(), disk.path()));
+      return;
+    }
     if (recovery.cutBytes() > 0) {
       LOG.info(
           "truncated {} bytes of an incomplete write from the metadata log of {}",
@@ -254,7 +258,7 @@ public final class Quorum implements Consensus {
     store = new WriteAheadLog(loop, disk, randomness, recovery, this::fail);
     if (phase == Phase.RUNNING && store.state().founders().isEmpty()) {
       String clusterId = identity == null ? wanted.clusterId() : identity.clusterId();
-      transport().seek(self, clusterId == null ? "" : clusterId, store);
+      transport().seek(self, clusterId == null ? "" : clusterId, found.fence(), store);
       tickLater();
     } else {
       run(store, recovered);
@@ -267,6 +271,7 @@ public final class Quorum implements Consensus {
       return;
     }
     links.join(identity().clusterId());
+    links.announceRecoveries(Lineage.of(open.state().founders()).recoveries(), false);
     Raft raft =
         new Raft(
             new RaftSettings(self, discovery.voterIds(), MESSAGE_BYTES), recovered, randomness);
@@ -460,6 +465,19 @@ public final class Quorum implements Consensus {
     @Override
     public void refuse(String reason) {
       fail(reason);
+    }
+
+    /// The node stops even if the fence can't be stored.
+    @Override
+    public void superseded(int recoveries) {
+      disk.runSoon(
+          loop,
+          WriteAheadLog.LANE,
+          folder -> {
+            RecoveryFence.write(folder, recoveries);
+            return RecoveryFence.failure(wanted.nodeId(), disk.path());
+          },
+          Outcome.of(Quorum.this::halt, Quorum.this::fail));
     }
 
     @Override

@@ -34,18 +34,36 @@ record RaftLogRecovery(
     removeTemporary(folder);
     long snapshotIndex = newest(folder, StoredFiles.SNAPSHOT);
     long baseIndex = newest(folder, StoredFiles.LOG);
-    LogSnapshot snapshot =
-        snapshotIndex < 0 ? null : SnapshotFile.read(folder, StoredFiles.snapshot(snapshotIndex));
-    long covered = snapshot == null ? 0 : snapshot.index();
+    LogSnapshot snapshot = snapshotAt(folder, snapshotIndex);
     if (baseIndex < 0) {
       return fresh(folder, salt, snapshot == null ? first : null);
     }
+    return begin(folder, snapshot, scan(folder, snapshot, baseIndex), salt);
+  }
+
+  /// Reads a folder that has a log file, and changes nothing. The result's file is closed.
+  static RaftLogRecovery inspect(Folder folder) throws IOException {
+    LogSnapshot snapshot = snapshotAt(folder, newest(folder, StoredFiles.SNAPSHOT));
+    LogFile.Scan scan = scan(folder, snapshot, newest(folder, StoredFiles.LOG));
+    scan.log().file().close();
+    VoterState state = VoterState.of(scan);
+    dropCovered(state, snapshot, scan);
+    return new RaftLogRecovery(snapshot, state, scan.log(), scan.cutBytes());
+  }
+
+  private static @Nullable LogSnapshot snapshotAt(Folder folder, long index) throws IOException {
+    return index < 0 ? null : SnapshotFile.read(folder, StoredFiles.snapshot(index));
+  }
+
+  private static LogFile.Scan scan(Folder folder, @Nullable LogSnapshot snapshot, long baseIndex)
+      throws IOException {
+    long covered = snapshot == null ? 0 : snapshot.index();
     if (baseIndex > covered + 1) {
       throw new DamagedException(
           "%s: entries %d to %d are missing before it"
               .formatted(StoredFiles.log(baseIndex), covered + 1, baseIndex - 1));
     }
-    return begin(folder, snapshot, LogFile.scan(folder, StoredFiles.log(baseIndex)), salt);
+    return LogFile.scan(folder, StoredFiles.log(baseIndex));
   }
 
   /// Appends and syncs more records, and returns the updated result.
@@ -87,15 +105,7 @@ record RaftLogRecovery(
     VoterState state = VoterState.of(scan);
     long covered = snapshot == null ? 0 : snapshot.index();
     boolean inPlace = scan.log().baseIndex() > covered;
-    boolean whole = inPlace || snapshot == null || state.holds(covered, snapshot.term());
-    // If the log lacks the last entry of a leader's snapshot, its later entries are from another
-    // leader.
-    state.dropUpTo(whole ? covered : Long.MAX_VALUE);
-    if (!state.entries().isEmpty() && state.entries().getFirst().index() != covered + 1) {
-      throw new DamagedException(
-          "%s: it begins with entry %d, but the snapshot ends with entry %d"
-              .formatted(scan.log().file().path(), state.entries().getFirst().index(), covered));
-    }
+    boolean whole = dropCovered(state, snapshot, scan);
     makeEndDurable(scan);
     LogFile log = scan.log();
 
@@ -113,6 +123,23 @@ record RaftLogRecovery(
     folder.sync(StoredFiles.FOLDER);
     removeOlder(folder, log.baseIndex());
     return new RaftLogRecovery(snapshot, state, log, scan.cutBytes());
+  }
+
+  /// Leaves only the entries that follow the snapshot, and returns whether the log continues it.
+  private static boolean dropCovered(
+      VoterState state, @Nullable LogSnapshot snapshot, LogFile.Scan scan) throws DamagedException {
+    long covered = snapshot == null ? 0 : snapshot.index();
+    boolean inPlace = scan.log().baseIndex() > covered;
+    boolean whole = inPlace || snapshot == null || state.holds(covered, snapshot.term());
+    // If the log lacks the last entry of a leader's snapshot, its later entries are from another
+    // leader.
+    state.dropUpTo(whole ? covered : Long.MAX_VALUE);
+    if (!state.entries().isEmpty() && state.entries().getFirst().index() != covered + 1) {
+      throw new DamagedException(
+          "%s: it begins with entry %d, but the snapshot ends with entry %d"
+              .formatted(scan.log().file().path(), state.entries().getFirst().index(), covered));
+    }
+    return whole;
   }
 
   /// Prepares a log file for a snapshot that has none, or none of the current version. Returns null

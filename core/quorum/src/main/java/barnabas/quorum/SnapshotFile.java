@@ -40,13 +40,18 @@ final class SnapshotFile {
 
   /// Writes and syncs a snapshot under a temporary name. It takes effect only with [#commit].
   static void prepare(Folder folder, LogSnapshot snapshot) throws IOException {
+    write(folder, StoredFiles.snapshot(snapshot.index()) + StoredFiles.TEMPORARY, snapshot);
+  }
+
+  /// Writes and syncs a snapshot at any path.
+  static void write(Folder folder, String path, LogSnapshot snapshot) throws IOException {
     List<ByteBuffer> pieces = new ArrayList<>();
     pieces.add(EntryCodec.encode(snapshot.voters()));
     pieces.add(ByteBuffer.allocate(Integer.BYTES).putInt(0, snapshot.term()));
     pieces.addAll(snapshot.pieces());
-    DiskFile file = folder.open(StoredFiles.snapshot(snapshot.index()) + StoredFiles.TEMPORARY);
+    DiskFile file = folder.open(path);
     try {
-      write(file, snapshot.index(), snapshot.term(), pieces);
+      writePieces(file, snapshot.index(), snapshot.term(), pieces);
     } finally {
       file.close();
     }
@@ -59,7 +64,7 @@ final class SnapshotFile {
     folder.sync(StoredFiles.FOLDER);
   }
 
-  private static void write(DiskFile file, long index, long term, List<ByteBuffer> pieces)
+  private static void writePieces(DiskFile file, long index, long term, List<ByteBuffer> pieces)
       throws IOException {
     file.resize(0);
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);

@@ -1,10 +1,12 @@
 package barnabas.quorum;
 
 import barnabas.world.DiskFile;
+import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
-/// File names in the metadata folder, and reading of whole files.
+/// File names in the metadata folder, and reading and writing of whole files.
 final class StoredFiles {
   /// The folder, relative to the log directory.
   static final String FOLDER = "metadata";
@@ -40,6 +42,17 @@ final class StoredFiles {
     boolean ours =
         digits.length() == INDEX_DIGITS && digits.chars().allMatch(c -> c >= '0' && c <= '9');
     return ours ? Long.parseLong(digits) : -1;
+  }
+
+  /// Atomically and durably writes a small file at the root of the log directory.
+  static void replace(Folder folder, String name, String text) throws IOException {
+    DiskFile file = folder.open(name + TEMPORARY);
+    file.resize(0);
+    file.write(0, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+    file.sync();
+    file.close();
+    folder.rename(name + TEMPORARY, name);
+    folder.sync("");
   }
 
   static ByteBuffer readAll(DiskFile file) throws IOException {

@@ -53,6 +53,8 @@ final class Transport implements Channel.Listener {
   private String awaited = "its disk";
   private boolean joining;
   private boolean admitting;
+  private boolean superseded;
+  private int fence;
   private long ticks;
 
   /// The transport's callbacks to the node.
@@ -61,6 +63,9 @@ final class Transport implements Channel.Listener {
     void join(Formation.Join cluster);
 
     void refuse(String reason);
+
+    /// Reports that a peer belongs to a later recovery of this node's cluster.
+    void superseded(int recoveries);
 
     /// Reports that there is work for the next tick.
     void needsTicks();
@@ -80,7 +85,9 @@ final class Transport implements Channel.Listener {
   /// Starts looking for a cluster, after the disk was found to belong to none.
   ///
   /// @param clusterId the expected cluster id; empty to accept any
-  void seek(Voter self, String clusterId, WriteAheadLog store) {
+  /// @param recoveriesMin see [RecoveryFence]
+  void seek(Voter self, String clusterId, int recoveriesMin, WriteAheadLog store) {
+    fence = recoveriesMin;
     local = new Local(self, clusterId, store);
     changed();
   }
@@ -223,7 +230,7 @@ final class Transport implements Channel.Listener {
     if (local != null && running != null) {
       admit(running);
     } else if (local != null && !joining) {
-      switch (new Formation(discovery, local.self, local.clusterId, isBlank())
+      switch (new Formation(discovery, local.self, local.clusterId, isBlank(), fence)
           .decide(channels.answers(), channels.missing(), ticks >= STANDALONE_TICKS)) {
         case Formation.Wait wait -> awaited = wait.what();
         case Formation.Refuse refuse -> owner.refuse(refuse.reason());
@@ -238,6 +245,9 @@ final class Transport implements Channel.Listener {
   }
 
   private void admit(Running node) {
+    if (isSuperseded()) {
+      return;
+    }
     List<Channel> fresh =
         channels.all().stream()
             .filter(each -> each.isGreeted() && !each.isAdmitted() && belongs(each.peer()))
@@ -247,6 +257,18 @@ final class Transport implements Channel.Listener {
     if (admitting && !node.driver.isBeyondRepair()) {
       fresh.stream().filter(Channel::isGreeted).forEach(node.routes::admit);
     }
+  }
+
+  /// Tells the owner once if a peer belongs to a later recovery.
+  private boolean isSuperseded() {
+    Lineage own = Lineage.of(state().founders());
+    for (Channel channel : channels.all()) {
+      if (!superseded && channel.isGreeted() && channel.peer().lineage().supersedes(own)) {
+        superseded = true;
+        owner.superseded(channel.peer().lineage().recoveries());
+      }
+    }
+    return superseded;
   }
 
   private void checkOwnDisk(PeerInfo witness, Driver driver) {
@@ -282,8 +304,15 @@ final class Transport implements Channel.Listener {
     NodeKey self = local().self.key();
     return isOnlyVoter()
         && isInOtherCluster(peer)
+        && !isRelated(peer)
         && peer.voters().voting().size() > 1
         && peer.voters().nodeIds().contains(self.nodeId());
+  }
+
+  /// Whether a recovery lies between the peer's metadata and this node's.
+  private boolean isRelated(PeerInfo peer) {
+    Lineage own = Lineage.of(state().founders());
+    return own.supersedes(peer.lineage()) || peer.lineage().supersedes(own);
   }
 
   private void refuseSecondCluster(PeerInfo peer) {
@@ -324,6 +353,11 @@ final class Transport implements Channel.Listener {
     int ownId = local().self.nodeId();
     if (peer.key().nodeId() == ownId && peer.life() != life) {
       LOG.error("ignoring another process that also has node.id {}", ownId);
+    } else if (isRelated(peer)) {
+      LOG.warn(
+          "node {} ignores node {}: the one with metadata from before the cluster's recovery needs 'barnabas cluster rejoin'",
+          ownId,
+          peer.key().nodeId());
     } else if (isInOtherCluster(peer)) {
       LOG.error(
           "node {} ignores node {}: their clusters were formed separately, so their metadata differs. Empty the log directories of the node that is to join the other",

@@ -49,6 +49,20 @@ public interface Folder {
   /// Gives a file or folder a new name, replacing a file that has it.
   void rename(String from, String to) throws IOException;
 
+  /// Durably gives a folder of the directory itself, if it exists, an unused name that ends in
+  /// `.set-aside`, and returns that name. Nothing reads or deletes such a folder.
+  default String setAside(String name) throws IOException {
+    String aside = name + ".set-aside";
+    for (int i = 2; exists(aside); i++) {
+      aside = name + "." + i + ".set-aside";
+    }
+    if (exists(name)) {
+      rename(name, aside);
+    }
+    sync("");
+    return aside;
+  }
+
   /// Removes a file or an empty folder. A file stays readable for those who have it open.
   void delete(String path) throws IOException;
 

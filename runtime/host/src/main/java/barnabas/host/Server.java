@@ -218,7 +218,9 @@ public final class Server {
       close();
       StartRefused refused = StartRefused.of("", cause);
       boolean permanent =
-          cause instanceof NodeFailure failure && failure.kind() == NodeFailure.Kind.ROLE_MISSING;
+          cause instanceof NodeFailure failure
+              && (failure.kind() == NodeFailure.Kind.ROLE_MISSING
+                  || failure.kind() == NodeFailure.Kind.FENCED);
       throw permanent ? refused : refused.temporary();
     }
     registry.accept();

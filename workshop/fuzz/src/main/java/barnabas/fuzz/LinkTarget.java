@@ -37,7 +37,7 @@ final class LinkTarget implements Target {
 
   @Override
   public List<byte[]> seeds() {
-    byte[] hello = encode(new Hello("cluster", 2, 1, (byte) 1, (short) 3, List.of()));
+    byte[] hello = encode(new Hello("cluster", 2, 1, (byte) 1, (short) 3, 0, List.of()));
     String scram = Scram.SHA_256.mechanism();
     return List.of(
         Inputs.framed(hello, new byte[8]),

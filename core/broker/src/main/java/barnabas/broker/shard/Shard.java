@@ -14,6 +14,8 @@ import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Cordons;
+import barnabas.metadata.image.Features;
+import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
 import barnabas.replica.Partitions;
@@ -280,6 +282,8 @@ public final class Shard {
     image = delta.after();
     imageIndex = delta.index();
     links.join(image.clusterId());
+    links.announceRecoveries(
+        RecoveredImage.recoveries(image), Features.reached(image, Features.RECOVERY_LEVEL));
     if (!delta.changedConfigs().isEmpty()) {
       settings = BrokerSettings.of(configs, image);
     }

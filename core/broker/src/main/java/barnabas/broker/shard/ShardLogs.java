@@ -69,6 +69,14 @@ public final class ShardLogs implements Logs {
     keptOffline.addAll(missing);
   }
 
+  /// Gives up a log that was found in the directory with that path, and keeps its files.
+  ///
+  /// @param outcome gets the new name of its folder
+  public void setAside(LogId log, String path, Outcome<String> outcome) {
+    homeOf.remove(log);
+    Objects.requireNonNull(registry(path)).setAside(log, outcome);
+  }
+
   /// Sets the paths of the directories that get no new logs.
   void cordon(Predicate<String> paths) {
     cordoned = paths;

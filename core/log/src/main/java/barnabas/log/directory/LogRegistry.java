@@ -22,6 +22,7 @@ import barnabas.log.recovery.RecoveredLog;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Disk;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
 import barnabas.world.Outcome;
@@ -165,6 +166,16 @@ public final class LogRegistry {
               failed(cause);
               outcome.failed(cause);
             }));
+  }
+
+  /// Renames the folder of a log that is not open, so that nothing reads or deletes it.
+  ///
+  /// @param outcome gets the new name, once that is durable
+  public void setAside(LogId log, Outcome<String> outcome) {
+    loop().requireCurrent();
+    Invariant.check(!logs.containsKey(log), "an open log must not be set aside", log);
+    directory.forget(log);
+    run(log, folder -> folder.setAside(log.folderName()), outcome);
   }
 
   /// Transfers an open log to the registry of its new directory, and deletes the old folder.

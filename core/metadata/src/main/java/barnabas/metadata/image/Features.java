@@ -62,6 +62,9 @@ public final class Features {
   /// single listeners, and unknown ones.
   public static final short DYNAMIC_CONFIGS_LEVEL = 4;
 
+  /// The level of [#BARNABAS_VERSION] from which all brokers announce their cluster's recoveries.
+  public static final short RECOVERY_LEVEL = 4;
+
   /// The level of [#BARNABAS_VERSION] from which the metadata has delegation tokens.
   public static final short TOKENS_LEVEL = 4;
 

@@ -1,0 +1,97 @@
+package barnabas.broker;
+
+import barnabas.broker.shard.Shard;
+import barnabas.log.directory.LogDirectory;
+import barnabas.log.file.LogId;
+import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.RecoveredImage;
+import barnabas.world.Countdown;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The logs that a recovered cluster's metadata does not know. The lost voters may have created
+/// them, so they are set aside where a start would otherwise delete them (ADR 29). Owned by the
+/// quorum's loop.
+final class UnknownLogs {
+  private static final Logger LOG = LoggerFactory.getLogger(UnknownLogs.class);
+
+  private final Node node;
+  private final DirectoryIdentities own;
+  private final Set<LogId> gone = new TreeSet<>();
+
+  UnknownLogs(Node node, DirectoryIdentities own) {
+    this.node = node;
+    this.own = own;
+  }
+
+  /// The logs that were found at the start, and are set aside.
+  Set<LogId> gone() {
+    return gone;
+  }
+
+  /// Sets aside those in the directories that have not been registered since the last recovery.
+  /// This precedes the registration, so the next start continues it after a crash.
+  void setAside(Runnable done, Consumer<IOException> failed) {
+    Set<LogId> unknown = new TreeSet<>();
+    for (int number = 0; number < node.directories().size(); number++) {
+      if (own.predatesRecovery(number)) {
+        node.directories().get(number).logs().stream()
+            .filter(this::isUnknown)
+            .forEach(unknown::add);
+      }
+    }
+    unknown.removeAll(gone);
+    gone.addAll(unknown);
+    Countdown all = new Countdown(node.directories().size(), done);
+    for (LogDirectory directory : node.directories()) {
+      var here = directory.logs().stream().filter(unknown::contains).toList();
+      Countdown renamed = new Countdown(here.size(), all::arrived);
+      here.forEach(log -> setAside(directory, log, renamed, failed));
+    }
+  }
+
+  private boolean isUnknown(LogId log) {
+    ClusterImage image = node.image();
+    PartitionState partition = image.partition(new PartitionId(log.topicId(), log.partition()));
+    if (partition == null || !partition.replicas().contains(node.id())) {
+      return true;
+    }
+    // The lost voters and the recovered cluster may each have added this partition to its topic.
+    Broker known = image.brokers().get(node.id());
+    return known != null
+        && RecoveredImage.predatesRecovery(image, known)
+        && !RecoveredImage.wasRecovered(partition);
+  }
+
+  private void setAside(
+      LogDirectory directory, LogId log, Countdown renamed, Consumer<IOException> failed) {
+    Loop quorumLoop = node.ports().quorumLoop();
+    Outcome<String> outcome =
+        Outcome.of(
+            name -> {
+              LOG.warn(
+                  "the recovered metadata does not give log {} to node {}: it is set aside as {}/{}",
+                  log,
+                  node.id(),
+                  directory.path(),
+                  name);
+              quorumLoop.post(renamed::arrived);
+            },
+            cause -> {
+              String what = "log %s in %s can't be set aside: ".formatted(log, directory.path());
+              quorumLoop.post(
+                  () -> failed.accept(new IOException(what + cause.getMessage(), cause)));
+            });
+    Shard owner = node.shards().getFirst().owner(log.topicId(), log.partition());
+    owner.loop().post(() -> node.logs(owner).setAside(log, directory.path(), outcome));
+  }
+}

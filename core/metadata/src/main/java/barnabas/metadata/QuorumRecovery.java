@@ -1,0 +1,61 @@
+package barnabas.metadata;
+
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.EventCodec;
+import barnabas.metadata.image.Features;
+import barnabas.metadata.image.RecoveredImage;
+import barnabas.metadata.image.StoredImage;
+import barnabas.quorum.Survivor;
+import barnabas.wire.MalformedMessageException;
+import barnabas.world.Folder;
+import barnabas.world.Invariant;
+import barnabas.world.Randomness;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The recovery of a cluster from the first log directory of one stopped node (ADR 29). For use
+/// inside a disk task.
+///
+/// @param image the surviving metadata
+public record QuorumRecovery(Survivor survivor, ClusterImage image) {
+
+  /// Reads the surviving metadata, and changes nothing.
+  ///
+  /// @throws IOException also if the cluster can't be recovered from this directory
+  public static QuorumRecovery read(Folder folder) throws IOException {
+    Survivor survivor = Survivor.read(folder);
+    ClusterImage image;
+    try {
+      image = StoredImage.of(survivor.entries());
+    } catch (MalformedMessageException e) {
+      throw new IOException("this release can't read its metadata: " + e.getMessage(), e);
+    }
+    if (!survivor.isQuorum() && Features.level(image, Features.BARNABAS_VERSION) == 0) {
+      throw new IOException("its metadata ends before the cluster had several nodes");
+    }
+    return new QuorumRecovery(survivor, image);
+  }
+
+  /// Makes the node the only voter, unless it is that already. Finishes an interrupted run.
+  public static void execute(Folder folder, Randomness randomness) throws IOException {
+    if (Survivor.isUnfinished(folder)) {
+      Survivor.finish(folder);
+    }
+    QuorumRecovery stored = read(folder);
+    Survivor survivor = stored.survivor;
+    if (survivor.isQuorum()) {
+      return;
+    }
+    ClusterImage recovered = RecoveredImage.of(stored.image);
+    Invariant.equal(
+        RecoveredImage.recoveries(recovered),
+        survivor.recoveries() + 1L,
+        "image and founders must count the same recoveries",
+        survivor.identity());
+    List<ByteBuffer> pieces = new ArrayList<>();
+    EventCodec.pieces(recovered, survivor.lastIndex() + 1).forEach(pieces::add);
+    survivor.found(folder, pieces, randomness);
+  }
+}

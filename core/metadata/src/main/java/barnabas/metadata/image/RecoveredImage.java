@@ -1,0 +1,95 @@
+package barnabas.metadata.image;
+
+import barnabas.metadata.schema.BrokerEpochsTaken;
+import barnabas.metadata.schema.BrokerStateSet;
+import barnabas.metadata.schema.Event;
+import barnabas.metadata.schema.ProducerIdsTaken;
+import barnabas.world.Invariant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// The metadata with which a cluster continues after it has lost its quorum (ADR 29).
+///
+/// The lost voters may have gone on without the surviving one, so all counters skip what they can
+/// have given out. The upper half of a broker epoch is the number of recoveries before it.
+public final class RecoveredImage {
+
+  /// Added to leader and partition epochs. It leaves room for 2,000 recoveries.
+  private static final int EPOCH_SKIP = 1_000_000;
+
+  /// A million blocks.
+  private static final long PRODUCER_ID_SKIP = 1_000_000_000;
+
+  private RecoveredImage() {}
+
+  /// The image after one more recovery. All brokers have stopped, and each partition waits for a
+  /// replica that was in sync or eligible, as after a power cut.
+  public static ClusterImage of(ClusterImage image) {
+    List<Event> events = new ArrayList<>();
+    for (PartitionId id : image.select(_ -> true)) {
+      PartitionState before = Objects.requireNonNull(image.partition(id));
+      events.add(ImageEvents.partition(id.topicId(), id.index(), leaderless(before)));
+    }
+    for (int broker : image.brokers().keySet()) {
+      events.add(new BrokerStateSet(broker, Broker.State.STOPPED.code()));
+    }
+    events.add(new BrokerEpochsTaken(firstBrokerEpoch(recoveries(image) + 1), -1));
+    events.add(new ProducerIdsTaken(skipProducerIds(image.nextProducerId()), -1, -1));
+    ClusterImage after = image.with(events);
+    Invariant.ordered(
+        image.nextBrokerEpoch(), after.nextBrokerEpoch(), "broker epochs must rise", image);
+    Invariant.ordered(
+        image.nextProducerId(), after.nextProducerId(), "producer ids must rise", image);
+    return after;
+  }
+
+  /// The number of recoveries that a cluster has been through.
+  public static int recoveries(ClusterImage image) {
+    return (int) (image.nextBrokerEpoch() >> Integer.SIZE);
+  }
+
+  /// Whether a registration is from before the cluster's last recovery.
+  public static boolean predatesRecovery(ClusterImage image, Broker broker) {
+    return broker.epoch() < firstBrokerEpoch(recoveries(image));
+  }
+
+  /// Whether a partition has been through a recovery, rather than created since.
+  public static boolean wasRecovered(PartitionState partition) {
+    return partition.leaderEpoch() >= EPOCH_SKIP;
+  }
+
+  /// The replicas that have all committed records, as far as this state knows.
+  public static List<Integer> complete(PartitionState partition) {
+    return partition.replicas().stream()
+        .filter(each -> partition.isr().contains(each) || partition.elr().contains(each))
+        .toList();
+  }
+
+  private static PartitionState leaderless(PartitionState before) {
+    return new PartitionState(
+        before.replicas(),
+        List.of(),
+        PartitionState.NO_LEADER,
+        skipEpochs(before.leaderEpoch()),
+        skipEpochs(before.partitionEpoch()),
+        complete(before),
+        before.lastKnownElr(),
+        before.adding(),
+        before.lost(),
+        before.uncleanEpoch(),
+        before.move());
+  }
+
+  private static int skipEpochs(int epoch) {
+    return Math.addExact(epoch, EPOCH_SKIP);
+  }
+
+  private static long skipProducerIds(long next) {
+    return next + Math.min(PRODUCER_ID_SKIP, Long.MAX_VALUE - next);
+  }
+
+  private static long firstBrokerEpoch(int recoveries) {
+    return (long) recoveries << Integer.SIZE;
+  }
+}
