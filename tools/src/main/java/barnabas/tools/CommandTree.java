@@ -44,6 +44,8 @@ import barnabas.tools.security.UsersCommand;
 import barnabas.tools.sql.SqlCommand;
 import barnabas.tools.storage.DumpCommand;
 import barnabas.tools.storage.LogCommand;
+import barnabas.tools.storage.RecoverCommand;
+import barnabas.tools.storage.RejoinCommand;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +139,9 @@ final class CommandTree {
               new RestartCommand(terminal),
               new UpgradeCommand(terminal),
               new FinalizeCommand(terminal),
-              new ElectCommand(terminal));
+              new ElectCommand(terminal),
+              new RecoverCommand(terminal),
+              new RejoinCommand(terminal));
       case "schemas" ->
           List.of(
               new SchemasCommand(terminal),

@@ -48,6 +48,9 @@ public final class ClusterAdvice {
             ? "All voters run: check the network between their controller listeners, and their logs."
             : "Start %s on the existing data. A node's log says which nodes it is waiting for."
                 .formatted(nodes(missing)));
+    if (!missing.isEmpty()) {
+      lines.add("If their disks are lost for good: './barnabas cluster recover --help'.");
+    }
   }
 
   private void onUnavailable() {

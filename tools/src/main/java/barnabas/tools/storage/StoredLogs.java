@@ -50,6 +50,15 @@ final class StoredLogs implements AutoCloseable {
 
   /// @throws ToolFailure if it is not a log directory, or is in use
   static StoredLogs open(Path root) throws IOException {
+    Closeable lock = lock(root, "stop that broker first, or inspect a copy");
+    return new StoredLogs(root, new ReadOnlyFolder(root), lock);
+  }
+
+  /// Takes the shared lock of a log directory.
+  ///
+  /// @param advice for a directory that is in use
+  /// @throws ToolFailure if it is not a log directory, or is in use
+  static Closeable lock(Path root, String advice) throws IOException {
     if (!Files.isDirectory(root)) {
       throw new ToolFailure("there is no folder " + root);
     }
@@ -58,9 +67,9 @@ final class StoredLogs implements AutoCloseable {
           root + " is not a log directory: it has no " + Identity.FILE + "; name one of log.dirs");
     }
     try {
-      return new StoredLogs(root, new ReadOnlyFolder(root), DirectoryLock.share(root));
+      return DirectoryLock.share(root);
     } catch (DirectoryLock.InUse e) {
-      throw new ToolFailure(e.getMessage() + ": stop that broker first, or inspect a copy");
+      throw new ToolFailure(e.getMessage() + ": " + advice);
     }
   }
 

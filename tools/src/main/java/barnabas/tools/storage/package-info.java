@@ -1,5 +1,5 @@
-/// The commands that read a data directory without a broker.
+/// The commands that work on the log directories of a stopped node.
 ///
-/// Start with [LogCommand].
+/// Start with [LogCommand], which only reads. [RecoverCommand] rebuilds a lost quorum.
 @org.jspecify.annotations.NullMarked
 package barnabas.tools.storage;

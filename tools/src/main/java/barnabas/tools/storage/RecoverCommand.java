@@ -1,0 +1,86 @@
+package barnabas.tools.storage;
+
+import barnabas.metadata.QuorumRecovery;
+import barnabas.quorum.Survivor;
+import barnabas.sockets.HostRandomness;
+import barnabas.tools.output.Terminal;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Makes a stopped node the only voter of a cluster that has lost its quorum.
+@Command(
+    name = "recover",
+    description = {
+      "Rebuilds a cluster from one stopped node, after most voters are lost for good.",
+      "Run it without --execute on every surviving node, to find the newest metadata."
+    },
+    footer = {
+      "  ./barnabas cluster recover /var/lib/barnabas",
+      "  ./barnabas cluster recover /disk1 /disk2 --survivors 4,5 --execute"
+    })
+public final class RecoverCommand implements Runnable {
+
+  private static final String NEXT =
+      """
+      Next:
+        1. Start this node, with controller in its process.roles.
+        2. On every other node that has its data: './barnabas cluster rejoin DIRECTORY --execute',
+           and start it.
+        3. Replace the lost nodes. './barnabas cluster' shows what is left to do.
+      """;
+
+  private final Terminal terminal;
+
+  @Parameters(
+      paramLabel = "DIRECTORY",
+      arity = "1..*",
+      description = "The node's log.dirs, in their order.")
+  List<Path> directories = new ArrayList<>();
+
+  @Option(
+      names = "--survivors",
+      paramLabel = "NODE",
+      split = ",",
+      description = "The other brokers that have their data. Affects only the report.")
+  List<Integer> survivors = new ArrayList<>();
+
+  @Option(names = "--execute", description = "Recover the cluster (default: dry run).")
+  boolean execute;
+
+  public RecoverCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    Path first = directories.getFirst();
+    if (StoppedNode.read(first, Survivor::isUnfinished)) {
+      terminal.println("an earlier run of this command was interrupted before its last step");
+    } else {
+      QuorumRecovery stored = StoppedNode.read(first, QuorumRecovery::read);
+      if (stored.survivor().isQuorum()) {
+        terminal.println(
+            "node %d is the only voter of its cluster, so there is nothing to recover: start it"
+                .formatted(stored.survivor().identity().nodeId()));
+        return;
+      }
+      new RecoveryReport(terminal, stored).print(directories, survivors);
+    }
+    if (!execute) {
+      terminal.println("nothing was changed; add --execute to do it");
+      return;
+    }
+    StoppedNode.change(
+        first,
+        folder -> {
+          QuorumRecovery.execute(folder, new HostRandomness());
+          return true;
+        });
+    terminal.println("recovered: this node is the only voter");
+    terminal.out().print(NEXT);
+  }
+}
