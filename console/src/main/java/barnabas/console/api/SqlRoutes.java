@@ -195,7 +195,9 @@ record SqlRoutes(ServiceClient services, boolean readOnly) {
                         + "; use that node's console.");
       } else if (server != null && !server.url().isEmpty()) {
         return server;
-      } else if (server != null && rank(server) < rank(best)) {
+      } else if (server != null
+          && (rank(server) < rank(best)
+              || (server.state().equals(best.state()) && best.reason().isEmpty()))) {
         best = server;
       }
     }

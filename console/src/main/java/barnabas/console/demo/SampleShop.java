@@ -86,8 +86,11 @@ final class SampleShop {
     consume("analytics", "page-views", 80);
   }
 
-  /// Waits for the SQL server.
+  /// Waits for the SQL server, if the package has one.
   void startQuery() throws IOException, InterruptedException {
+    if (call("sql", null).path("state").asText().equals("disabled")) {
+      return;
+    }
     long deadlineNanos = System.nanoTime() + SQL_START_MAX.toNanos();
     while (!call("sql", null).path("state").asText().equals("running")) {
       if (System.nanoTime() - deadlineNanos > 0) {

@@ -7,11 +7,14 @@ import barnabas.host.config.ServerSettings;
 import barnabas.host.os.HostMeter;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// An optional service of a broker, such as Kafka Connect. It starts when the configs first ask for
 /// it, so a broker without it loads none of its code. Shared by all threads, and guarded by this
@@ -19,7 +22,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <S> its status in a DescribeNode response
 abstract class Service<S> {
+  private static final Logger LOG = LoggerFactory.getLogger(Service.class);
+
   private final @Nullable Path jars;
+
+  /// Set while the jars are missing and the log has not said so.
+  private boolean warningDue;
+
   private String disabledReason;
   private Map<String, String> configs = Map.of();
   private ClusterImage image = ClusterImage.EMPTY;
@@ -45,6 +54,7 @@ abstract class Service<S> {
   /// @param disabledReason why the settings forbid it; empty if they do not
   Service(@Nullable Path jars, String disabledReason) {
     this.jars = jars;
+    this.warningDue = jars != null && !Files.isDirectory(jars);
     this.disabledReason = disabledReason;
   }
 
@@ -93,6 +103,10 @@ abstract class Service<S> {
   }
 
   private void reconcile() {
+    if (warningDue && isWanted(configs, image)) {
+      warningDue = false;
+      LOG.warn("the settings ask for a service that can't run: {}", disabledReason);
+    }
     if (jars == null || context == null || !disabledReason.isEmpty()) {
       return;
     }

@@ -17,6 +17,7 @@ import barnabas.wire.DescribeNodeResponse.SchemaRegistry;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -86,13 +87,22 @@ record Services(
     return directory == null || settings.listeners().isEmpty() ? null : Path.of(directory);
   }
 
+  /// Why a service can't run; empty if it can. The broker-only packages lack the services' jars.
+  private static String obstacle(@Nullable Path jars, String service, String bySettings) {
+    return jars == null || Files.isDirectory(jars)
+        ? bySettings
+        : "this is a broker-only package, without %s; install the full package or image"
+            .formatted(service);
+  }
+
   /// Kafka Connect runs if there are plugins, or if `connect.enable` is true.
   private static final class Connect extends Service<ConnectWorker> {
     private final boolean always;
 
     Connect(ServerSettings settings) {
       String enable = settings.fixed().getOrDefault("connect.enable", "auto").strip();
-      super(jars("barnabas.connect", settings), disabledReason(enable, settings));
+      Path jars = jars("barnabas.connect", settings);
+      super(jars, obstacle(jars, "Kafka Connect", disabledReason(enable, settings)));
       this.always = enable.equalsIgnoreCase("true");
     }
 
@@ -138,7 +148,10 @@ record Services(
     private final int nodeId;
 
     Sql(ServerSettings settings) {
-      super(jars("barnabas.sql", settings), "");
+      boolean off =
+          settings.fixed().getOrDefault("sql.enable", "").strip().equalsIgnoreCase("false");
+      Path jars = jars("barnabas.sql", settings);
+      super(jars, obstacle(jars, "SQL", off ? "sql.enable is false" : ""));
       this.nodeId = settings.nodeId();
     }
 
