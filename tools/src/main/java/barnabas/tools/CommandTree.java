@@ -15,6 +15,7 @@ import barnabas.tools.cluster.ReleasesCommand;
 import barnabas.tools.cluster.RestartCommand;
 import barnabas.tools.cluster.StatusCommand;
 import barnabas.tools.cluster.UpgradeCommand;
+import barnabas.tools.cluster.WaitCommand;
 import barnabas.tools.connect.ConnectAddCommand;
 import barnabas.tools.connect.ConnectCommand;
 import barnabas.tools.connect.ConnectPluginsCommand;
@@ -136,6 +137,7 @@ final class CommandTree {
               new MovesCommand(terminal),
               new MoveDirCommand(terminal),
               new ReleasesCommand(terminal),
+              new WaitCommand(terminal),
               new RestartCommand(terminal),
               new UpgradeCommand(terminal),
               new FinalizeCommand(terminal),
