@@ -1,0 +1,96 @@
+{{/* The prefix of all objects. It leaves room for the suffixes of services and of the pods' revision label. */}}
+{{- define "barnabas.name" -}}
+{{- ternary .Release.Name (printf "%s-barnabas" .Release.Name) (contains "barnabas" .Release.Name) | trunc 48 | trimSuffix "-" -}}
+{{- end -}}
+
+{{/* A pod's host name is its own name, a dot and this. */}}
+{{- define "barnabas.domain" -}}
+{{ include "barnabas.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- define "barnabas.service" -}}
+{{ include "barnabas.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- define "barnabas.job" -}}
+{{ .Release.Namespace }}/{{ include "barnabas.name" . }}
+{{- end -}}
+
+{{- define "barnabas.selector" -}}
+app.kubernetes.io/name: barnabas
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "barnabas.labels" -}}
+{{ include "barnabas.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end -}}
+
+{{/* The ports for clients, by name. */}}
+{{- define "barnabas.clientPorts" -}}
+kafka: 9092
+registry: 9481
+{{- if .Values.connect.enabled }}
+connect: 8083
+{{- end }}
+{{- if .Values.sql.enabled }}
+sql: 8088
+postgres: 5488
+{{- end }}
+{{- end -}}
+
+{{/*
+The memory of all processes in a pod, in MiB. The broker's part follows docs/deploy/sizing.md, with 128 for the JVM and
+the kernel, and 256 for a command such as the preStop hook. A child process has 384 beside its heap; each of SQL's two
+also has 128 for RocksDB.
+*/}}
+{{- define "barnabas.memoryMiB" -}}
+{{- $memory := .Values.memory -}}
+{{- $sum := add $memory.heapMiB $memory.directMiB (div (mul $memory.writeCacheMiB 3) 2) 128 256 $memory.pageCacheMiB -}}
+{{- if .Values.connect.enabled -}}
+{{- $sum = add $sum .Values.connect.heapMiB 384 -}}
+{{- end -}}
+{{- if .Values.sql.enabled -}}
+{{- $sum = add $sum .Values.sql.serverHeapMiB 384 128 .Values.sql.flinkHeapMiB 384 128 -}}
+{{- end -}}
+{{- $sum -}}
+{{- end -}}
+
+{{- define "barnabas.containerSecurity" -}}
+allowPrivilegeEscalation: false
+readOnlyRootFilesystem: true
+capabilities:
+  drop: [ALL]
+{{- end -}}
+
+{{/* Refuses values that would expose or break a cluster. */}}
+{{- define "barnabas.validate" -}}
+{{- $security := .Values.security -}}
+{{- $external := .Values.external -}}
+{{- if lt (int .Values.replicas) (int .Values.voters) -}}
+{{- fail "replicas must be at least voters; for a single node, set both to 1" -}}
+{{- end -}}
+{{- if and $security.enabled (not (and $security.tlsSecret $security.passwordSecret)) -}}
+{{- fail "security.enabled needs security.tlsSecret and security.passwordSecret" -}}
+{{- end -}}
+{{- if and (not $security.enabled) (or $security.tlsSecret $security.passwordSecret $external.tlsSecret) -}}
+{{- fail "a secret for TLS or passwords is named, but security.enabled is false" -}}
+{{- end -}}
+{{- if $external.enabled -}}
+{{- if not (or $security.enabled $external.allowUnauthenticated) -}}
+{{- fail "external.enabled would expose the cluster without authentication; set security.enabled, or external.allowUnauthenticated" -}}
+{{- end -}}
+{{- if and (ne $external.type "NodePort") (or (not $external.host) (and (gt (int .Values.replicas) 1) (not (contains "{id}" $external.host)))) -}}
+{{- fail "external.host must give each pod its own name, such as kafka-{id}.example.org" -}}
+{{- end -}}
+{{- end -}}
+{{- if and .Values.monitoring.podMonitor $security.enabled (not .Values.monitoring.basicAuthSecret) -}}
+{{- fail "with security.enabled, monitoring.podMonitor needs monitoring.basicAuthSecret" -}}
+{{- end -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "barnabas.name" .) -}}
+{{- $voters := dig "metadata" "annotations" "barnabas/voters" "" $installed -}}
+{{- if and $voters (ne $voters (toString (int .Values.voters))) -}}
+{{- fail (printf "voters can't be changed: this cluster was installed with %s" $voters) -}}
+{{- end -}}
+{{- end -}}

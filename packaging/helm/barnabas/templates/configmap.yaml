@@ -1,0 +1,9 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "barnabas.name" . }}
+  labels: {{- include "barnabas.labels" . | nindent 4 }}
+data:
+  server.properties: | {{- include "barnabas.settings" . | nindent 4 }}
+  start: | {{- .Files.Get "files/start" | trim | nindent 4 }}
+  stop: | {{- .Files.Get "files/stop" | trim | nindent 4 }}

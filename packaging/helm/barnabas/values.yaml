@@ -1,0 +1,121 @@
+# docs/deploy/kubernetes.md explains these values.
+
+image:
+  # No image is published: push yours to a registry that the cluster can reach.
+  repository: barnabas
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+replicas: 3
+# The first pods are also controllers. This number can't be changed after the installation.
+voters: 3
+clusterDomain: cluster.local
+
+# Further broker settings, such as num.partitions: 6. They are stored in a ConfigMap.
+config: {}
+# Further variables of the broker's container, as in a pod: for settings that come from secrets.
+env: []
+volumes: []
+volumeMounts: []
+
+storage:
+  size: 50Gi
+  # Default: the cluster's default class.
+  className: ""
+
+# The container's memory request and limit are computed from these sizes, and from those of connect and sql.
+memory:
+  heapMiB: 512
+  directMiB: 512
+  writeCacheMiB: 64
+  # Left to the kernel, which serves consumers that lag from it.
+  pageCacheMiB: 1024
+cpu:
+  request: 1
+  limit: ""
+
+# TLS, SCRAM and ACLs on every port.
+security:
+  enabled: false
+  # A secret with tls.crt, tls.key and ca.crt.
+  tlsSecret: ""
+  # A secret with admin-password and node-password.
+  passwordSecret: ""
+  # Further super users, besides admin.
+  superUsers: []
+
+# A listener for clients outside of Kubernetes, with a service for each pod.
+external:
+  enabled: false
+  # LoadBalancer, NodePort or ClusterIP.
+  type: LoadBalancer
+  # The host that clients use for a pod; {id} is its number. With NodePort, the default is its machine's address.
+  host: ""
+  port: 9094
+  # With NodePort: the port of pod 0. The others follow it.
+  firstNodePort: 31090
+  # For each service; {id} is replaced here too.
+  annotations: {}
+  # The addresses that may connect, as CIDR blocks. Default: all.
+  sourceRanges: []
+  # A secret with tls.crt and tls.key for this listener. Default: security.tlsSecret.
+  tlsSecret: ""
+  # Allows this listener without security.enabled. Anyone who reaches it can then read, change and delete everything.
+  allowUnauthenticated: false
+
+# Spreads pods and replicas over zones, and lets consumers read in their own. Creates a ClusterRole to get nodes.
+racks:
+  enabled: false
+  nodeLabel: topology.kubernetes.io/zone
+
+# on, read-only or off, in quotes.
+console:
+  mode: "on"
+
+# Kafka Connect. Whoever may add a connector can run code in the pods; without security, that is every client.
+connect:
+  enabled: false
+  heapMiB: 512
+
+sql:
+  enabled: false
+  serverHeapMiB: 512
+  flinkHeapMiB: 1024
+
+networkPolicy:
+  enabled: true
+  # Who may connect as a client, as peers of a NetworkPolicy. Default: the pods of this namespace.
+  clients:
+    - podSelector: {}
+  # Who else may read metrics.
+  monitoring: []
+
+# These need the resource definitions of the Prometheus operator.
+monitoring:
+  podMonitor: false
+  rules: false
+  # Labels by which your Prometheus selects both.
+  labels: {}
+  # With security: a secret with the username and password of a user that may describe the cluster.
+  basicAuthSecret: ""
+
+# How long a pod that is to stop waits for the other nodes to be up and in sync. 0 turns that off.
+stopHoldSeconds: 300
+
+# required: one pod per machine. preferred: pods may share one, as in a test cluster.
+antiAffinity: required
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podAnnotations: {}
+podLabels: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
