@@ -23,10 +23,11 @@ class PackageTest {
       """
       set -euo pipefail
       root=$1 address=127.0.0.1:$2
-      BARNABAS_PACKAGE_QUICK=1 "$root"/barnabas package archive >packaging.log 2>&1
+      BARNABAS_PACKAGE_QUICK=tar "$root"/barnabas package archive >packaging.log 2>&1
       mkdir 'Größe 1'
-      tar -xzf "$root"/target/package/barnabas-*.tar.gz -C 'Größe 1' --strip-components 1
+      tar -xf "$root"/target/package/barnabas-*.tar -C 'Größe 1' --strip-components 1
       barnabas() { env -i "$PWD/Größe 1/bin/barnabas" "$@"; }
+      test -s 'Größe 1/share/doc/docs/README.md'
 
       # Each setting that the file shows, in force, but those that name other hosts or need certificates.
       sed -E '/^# TLS, authentication/,/^$/d; s/^#([a-z.]+=)/\\1/; /^(advertised|controller)/d' 'Größe 1/config/server.properties' >settings
