@@ -1,0 +1,207 @@
+"""Installs the Helm chart, and uses the clusters that it starts."""
+
+import base64
+import json
+import re
+import ssl
+import subprocess
+import time
+import unittest
+
+from containers import Container, Host, barnabas, run, until
+from kubernetes import CHART, CORE, NAMESPACE, ZONES, KubernetesCase, machine_ip, request
+
+SERVICE = f"barnabas.{NAMESPACE}.svc.cluster.local"
+BROKER_ONLY = {"image": {"repository": "barnabas-broker"}}
+SECURITY = {"enabled": True, "tlsSecret": "tls", "passwordSecret": "passwords"}
+EVERYTHING = {
+    "security": SECURITY, "racks": {"enabled": True}, "sql": {"enabled": True}, "connect": {"enabled": True},
+    "external": {"enabled": True, "host": "kafka-{id}.example.test", "tlsSecret": "external-tls",
+                 "sourceRanges": ["127.0.0.0/8"], "annotations": {"example.test/name": "kafka-{id}"}},
+    "monitoring": {"podMonitor": True, "rules": True, "basicAuthSecret": "prometheus"}}
+
+
+class Values(unittest.TestCase):
+    def test_the_chart_passes_lint(self):
+        for values in ({}, EVERYTHING):
+            run("helm", "lint", "--strict", CHART, "-f", "/dev/stdin", stdin=json.dumps(values))
+
+    def test_values_that_expose_or_break_a_cluster_are_refused(self):
+        for values, message in (
+                ({"external": {"enabled": True, "type": "NodePort"}}, "without authentication"),
+                ({"external": {"enabled": True, "host": "one.test"}, "security": SECURITY}, "its own name"),
+                ({"security": {"enabled": True}}, "needs security.tlsSecret"),
+                ({"security": {"tlsSecret": "tls"}}, "security.enabled is false"),
+                ({"security": {"enable": True}}, "'enable' not allowed"),
+                ({"security": SECURITY, "monitoring": {"podMonitor": True}}, "needs monitoring.basicAuthSecret"),
+                ({"replicas": 1}, "at least voters"),
+                ({"config": {"log.dirs": "/tmp"}}, "sets log.dirs itself"),
+                ({"config": {"listeners": "A://:1"}}, "sets listeners itself")):
+            refused = run("helm", "template", CHART, "-f", "-", stdin=json.dumps(values), check=False)
+            self.assertIn(message, refused.stderr)
+
+
+class Defaults(KubernetesCase):
+    def client(self):
+        return Container(self, "barnabas-broker", Host(), "client", {"BARNABAS_BOOTSTRAP_SERVER": f"{SERVICE}:9092"},
+                         command=["sleep", "600"])
+
+    def test_an_update_waits_for_replicas_and_loses_nothing(self):
+        self.helm(BROKER_ONLY)
+        self.await_rollout()
+        client = self.client()
+        client.exec("barnabas", "topics", "create", "orders", "--partitions", "6")
+        writer = "for ((n = 1; n < 9999; n++)); do echo $n; [ ! -e /tmp/end ] || break; sleep 0.05; done"
+        producer = subprocess.Popen(client.command("bash", "-c", f"{writer} | tee /tmp/sent | barnabas produce orders"),
+                                    stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        before = dict(self.pods)
+
+        # The StatefulSet's controller deletes pod 2 although pod 0 is down.
+        self.held.add("barnabas-0")
+        before["barnabas-0"].container.kill()
+        self.helm({**BROKER_ONLY, "config": {"log.retention.ms": 604800000000}})
+        until("the deletion of pod 2", lambda: before["barnabas-2"].stopping)
+        time.sleep(8)
+        self.assertTrue(before["barnabas-2"].container.running())
+        self.held.clear()
+        until("the stop of pod 2", lambda: not before["barnabas-2"].container.running())
+        until("the return of pod 0", lambda: before["barnabas-0"].ready)
+        self.unready_max = 0
+        self.await_rollout()
+        client.exec("touch", "/tmp/end")
+        said = producer.communicate(timeout=60)[0]
+
+        self.assertEqual((producer.returncode, self.unready_max), (0, 1), said)
+        self.assertTrue(all(self.pods[name].host.ip != pod.host.ip for name, pod in before.items()))
+        sent = client.exec("cat", "/tmp/sent").stdout.split()
+        self.assertEqual(sorted(client.exec("barnabas", "consume", "orders").stdout.split(), key=int), sent)
+        self.assertIn("604800000000", client.exec("barnabas", "configs", "describe", "--broker", "0", "--all").stdout)
+        print(f"{len(sent)} records ", end="", flush=True)
+
+    def test_a_cluster_stays_inside_is_monitored_grows_and_keeps_its_budget(self):
+        values = {**BROKER_ONLY, "monitoring": {"podMonitor": True, "rules": True}}
+        self.helm(values)
+        self.await_rollout()
+        first = dict(self.pods)
+        client = self.client()
+
+        self.assertEqual({each["spec"]["type"] for each in self.api("GET", f"{CORE}/services")["items"]}, {"ClusterIP"})
+        self.assertEqual(len({pod.spec["nodeName"] for pod in first.values()}), 3)
+        self.assertTrue(all(pod.probe("livenessProbe") and pod.probe("startupProbe") for pod in first.values()))
+        client.exec("barnabas", "produce", "orders", stdin="one\n")
+        registry = f"http://{first['barnabas-0'].host.ip}:9481/subjects"
+        self.assertEqual(request(registry, headers={"Host": f"{SERVICE}:9481"}), (200, "[]"))
+        self.assert_alerts_are_evaluated()
+
+        self.assertIn("voters can't be changed", self.helm({**values, "voters": 1}, check=False).stderr)
+        self.helm({**values, "replicas": 4})
+        self.await_rollout()
+        self.assertEqual({name: self.pods[name] for name in first}, first)
+        self.assertRegex(client.exec("barnabas", "cluster").stdout, r"(?m)^3 .* up +observer")
+
+        budget = f"/apis/policy/v1/namespaces/{NAMESPACE}/poddisruptionbudgets/barnabas"
+        until("the budget", lambda: self.api("GET", budget)["status"]["disruptionsAllowed"])
+        evictions = [self.call("POST", f"{CORE}/pods/{name}/eviction",
+                               {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}})[0]
+                     for name in ("barnabas-3", "barnabas-1")]
+        self.assertEqual(evictions, [201, 429])
+
+    def assert_alerts_are_evaluated(self):
+        """Prometheus gets the chart's rules, and the pods as targets. One more target is down."""
+        rules = self.api("GET", f"/apis/monitoring.coreos.com/v1/namespaces/{NAMESPACE}/prometheusrules/barnabas")["spec"]
+        (self.folder / "rules.json").write_text(json.dumps(rules))
+        targets = [f"{pod.host.ip}:9404" for pod in self.pods.values()] + ["127.0.0.1:9404"]
+        (self.folder / "prometheus.yml").write_text(json.dumps({
+            "global": {"scrape_interval": "2s", "evaluation_interval": "2s"},
+            "rule_files": ["rules.json", str(CHART / "files/alerts.yaml")],
+            "scrape_configs": [{"job_name": f"{NAMESPACE}/barnabas", "static_configs": [{"targets": targets}]}]}))
+        self.daemon("prometheus", "--web.listen-address=127.0.0.1:9090")
+
+        def ask(path):
+            status, text = request(f"http://127.0.0.1:9090/api/v1/{path}")
+            return json.loads(text)["data"] if status == 200 else {}
+
+        def all_rules():
+            return [rule for group in ask("rules").get("groups", []) for rule in group["rules"]]
+
+        until("three scrapes", lambda: len(ask("query?query=barnabas_controller_active").get("result", [])) == 3, 30)
+        until("only the alert for the missing target", lambda: {rule["health"] for rule in all_rules()} == {"ok"}
+              and [rule["name"] for rule in all_rules() if rule.get("alerts")] == ["BarnabasBrokerDown"], 30)
+        for rule in rules["groups"][0]["rules"]:
+            self.assertIn(f'job="{NAMESPACE}/barnabas"', rule["expr"])
+
+
+class SingleNode(KubernetesCase):
+    def test_a_node_port_serves_clients_and_sql_stays_off(self):
+        self.helm({"replicas": 1, "voters": 1,
+                   "external": {"enabled": True, "type": "NodePort", "allowUnauthenticated": True}})
+        self.await_rollout()
+        pod = self.pods["barnabas-0"]
+        address = machine_ip(pod.spec["nodeName"]) + ":31090"
+
+        barnabas("produce", "orders", "-b", address, stdin="one\n")
+
+        self.assertEqual(barnabas("consume", "orders", "-b", address).stdout, "one\n")
+        self.assertIn("sql.enable is false", pod.container.exec("barnabas", "sql", "-e", "SHOW STREAMS", check=False).stderr)
+
+
+class Secured(KubernetesCase):
+    PASSWORD = "of,the=admin+1/"
+
+    def create_secrets(self):
+        self.ca = self.certificate("ca", "DNS:ca")
+        for name, hosts in (("tls", f"DNS:*.barnabas-nodes.{NAMESPACE}.svc.cluster.local,DNS:{SERVICE}"),
+                            ("external-tls", "DNS:*.example.test")):
+            own = self.certificate(name, hosts, self.ca)
+            run("kubectl", "create", "secret", "generic", name, f"--from-file=tls.crt={own}.crt",
+                f"--from-file=tls.key={own}.key", f"--from-file=ca.crt={self.ca}.crt")
+        run("kubectl", "create", "secret", "generic", "passwords", f"--from-literal=admin-password={self.PASSWORD}",
+            "--from-literal=node-password=of-the-nodes\n")
+
+    def from_outside(self, password, *command, **options):
+        file = self.folder / "client.properties"
+        file.write_text(f"security.protocol=SASL_SSL\nssl.truststore.location={self.ca}.crt\nsasl.mechanism=SCRAM-SHA-512\n"
+                        "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required"
+                        f' username="admin" password="{password}";\n')
+        return barnabas(*command, "-b", "kafka-1.example.test:9094", "--command-config", file, **options)
+
+    def test_all_parts_run_with_tls_passwords_and_racks(self):
+        self.create_secrets()
+        self.outside_hosts.set({f"kafka-{n}.example.test": f"127.0.1.{n + 1}" for n in range(3)})
+        self.helm(EVERYTHING)
+        self.await_rollout()
+        pod = self.pods["barnabas-0"]
+
+        self.from_outside(self.PASSWORD, "produce", "people", stdin='{"name": "Ada"}\n')
+        self.assertIn("uthentication", self.from_outside("wrong", "topics", "list", check=False).stderr)
+        brokers = self.from_outside(self.PASSWORD, "cluster", "describe").stdout
+        racks = dict(re.findall(r"(?m)^\d +kafka-(\d).example.test +9094 +(\w+)", brokers))
+        self.assertEqual(racks, {name[-1]: ZONES[each.spec["nodeName"]] for name, each in self.pods.items()})
+        self.assertEqual(sorted(racks.values()), ["a", "b", "c"])
+
+        pod.container.exec("barnabas", "sql", "-e", "SET 'auto.offset.reset'='earliest';"
+                           "CREATE STREAM people (name STRING) WITH (kafka_topic='people', value_format='JSON');"
+                           "CREATE TABLE counts AS SELECT name, COUNT(*) AS n FROM people GROUP BY name;")
+        pod.container.exec("barnabas", "connect", "list")
+        until("the query's result", lambda: "Ada" in pod.container.exec("barnabas", "consume", "COUNTS", "--format", "%k\\n").stdout, 50)
+        self.assert_ports_need_a_password(pod)
+        self.assert_memory_fits(pod)
+        pod.container.exec(*pod.main["lifecycle"]["preStop"]["exec"]["command"])
+
+    def assert_ports_need_a_password(self, pod):
+        self.outside_hosts.set({SERVICE: pod.host.ip})
+        trust = ssl.create_default_context(cafile=f"{self.ca}.crt")
+        login = {"Authorization": "Basic " + base64.b64encode(f"admin:{self.PASSWORD}".encode()).decode()}
+        for path in ("9404/metrics", "9481/subjects", "9481/console/api/v1/topics", "8083/connectors", "8088/info"):
+            url = f"https://{SERVICE}:{path}"
+            self.assertEqual((request(url, trust)[0], request(url, trust, headers=login)[0]), (401, 200), path)
+
+    def assert_memory_fits(self, pod):
+        """The limit has room for what the four JVMs use now, and for all their heaps on top of that."""
+        jvms = pod.container.jvms()
+        heaps = [int([word for word in words if word.startswith("-Xmx")][-1][4:-1]) for words, _ in jvms]
+        resident = sum(peak for _, peak in jvms)
+        limit = int(pod.main["resources"]["limits"]["memory"].removesuffix("Mi"))
+        self.assertEqual(sorted(heaps), [512, 512, 512, 1024])
+        self.assertLess(resident + sum(heaps), limit)
+        print(f"{resident} of {limit} MiB ", end="", flush=True)
