@@ -40,7 +40,7 @@ class PartitionEventsTest {
               events.append(List.of("one", "two"), null);
               events.append(List.of("three"), new ProducerIdentity(7, (short) 0));
               events.replay(new Noted());
-              partition.appendMarker(new Marker(7, (short) 0, true, 0, false, 1), _ -> {});
+              partition.appendMarker(new Marker(7, (short) 0, true, 0, false, 1, -1), _ -> {});
             });
     node.world.runUntil(() -> seen.contains("done at 4"), 10_000);
 

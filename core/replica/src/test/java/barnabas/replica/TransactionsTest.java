@@ -154,9 +154,9 @@ class TransactionsTest {
             List.of(
                 mark(abort(1, 11)),
                 mark(abort(0, UNKNOWN)),
-                mark(new Marker(PRODUCER, (short) 1, true, 5, true, UNKNOWN))))
+                mark(new Marker(PRODUCER, (short) 1, true, 5, true, UNKNOWN, -1))))
         .containsOnly(ErrorCode.INVALID_PRODUCER_EPOCH);
-    assertThat(mark(new Marker(PRODUCER, (short) 1, true, 4, false, UNKNOWN)))
+    assertThat(mark(new Marker(PRODUCER, (short) 1, true, 4, false, UNKNOWN, -1)))
         .isEqualTo(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
     assertThat(read().lastStableOffset()).isEqualTo(1);
   }
@@ -267,7 +267,7 @@ class TransactionsTest {
   }
 
   private static Marker abort(int epoch, long decidedAt) {
-    return new Marker(PRODUCER, (short) epoch, false, 5, false, decidedAt);
+    return new Marker(PRODUCER, (short) epoch, false, 5, false, decidedAt, -1);
   }
 
   private ErrorCode mark(Marker marker) {

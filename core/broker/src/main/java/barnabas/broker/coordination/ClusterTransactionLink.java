@@ -132,7 +132,8 @@ final class ClusterTransactionLink implements TransactionLink {
         marker.committed(),
         marker.coordinatorEpoch(),
         marker.raisesEpoch(),
-        marker.decidedAt());
+        marker.decidedAt(),
+        marker.decidedMs());
   }
 
   private VerifyTransaction message(Verification verification) {
@@ -162,7 +163,8 @@ final class ClusterTransactionLink implements TransactionLink {
         message.committed(),
         message.coordinatorEpoch(),
         message.raisesEpoch(),
-        message.decidedAt());
+        message.decidedAt(),
+        message.decidedMs());
   }
 
   private static Verification verification(VerifyTransaction message) {

@@ -130,7 +130,7 @@ class ClusterTransactionsTest {
   void aMarkerSentInsideAChangeFindsThePartitionsOfThatChange() {
     Shard shard = nodes.node(1).shards().getFirst();
     var inbox = new MarkerInbox(shard);
-    var marker = new Marker(7, (short) 0, true, 0, false, 100);
+    var marker = new Marker(7, (short) 0, true, 0, false, 100, -1);
     List<ErrorCode> answers = new ArrayList<>();
     Consumer<Partition> markAllLedHere =
         arrived -> {
@@ -201,7 +201,7 @@ class ClusterTransactionsTest {
     var inbox = new MarkerInbox(owner);
     var destination =
         new MarkerDestination(new PartitionId(topicId, partition), leader(partition), leaderEpoch);
-    var marker = new Marker(producer.producerId, producer.epoch, true, 0, false, 100);
+    var marker = new Marker(producer.producerId, producer.epoch, true, 0, false, 100, -1);
     List<ErrorCode> answers = new ArrayList<>();
     owner
         .loop()

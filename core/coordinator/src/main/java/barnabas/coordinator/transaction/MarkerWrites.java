@@ -156,7 +156,8 @@ final class MarkerWrites {
               prepared.state().isDecided(true),
               coordinatorEpoch.getAsInt(),
               prepared.raisesEpoch(),
-              context.engine().endOffset());
+              context.engine().endOffset(),
+              prepared.updatedMs());
       this.unmarked = new TreeSet<>(prepared.partitions());
     }
 

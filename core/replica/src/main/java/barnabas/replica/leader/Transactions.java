@@ -121,9 +121,10 @@ public final class Transactions {
 
   private void write(Marker marker, Consumer<ErrorCode> answer) {
     long producerId = marker.producerId();
+    long timestampMs = marker.decidedMs() < 0 ? loop.wallMs() : marker.decidedMs();
     RecordBatch batch =
         new ControlMarker(marker.committed(), marker.coordinatorEpoch())
-            .batch(producerId, marker.producerEpoch(), loop.wallMs());
+            .batch(producerId, marker.producerEpoch(), timestampMs);
     verifications.marked(producerId);
     switch (appendOwn.apply(batch)) {
       case AppendResult.Refused(Refusal refusal) -> answer.accept(refusal.code());

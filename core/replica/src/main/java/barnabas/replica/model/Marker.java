@@ -7,10 +7,13 @@ package barnabas.replica.model;
 ///   `transaction.version` 2 (KIP-1228)
 /// @param decidedAt the offset of the coordinator's log at which it was decided; the largest number
 ///   if that is not known
+/// @param decidedMs when it was decided; -1 if that is not known. It is the timestamp of all
+///   markers of the transaction, so that a restore can keep or drop them together
 public record Marker(
     long producerId,
     short producerEpoch,
     boolean committed,
     int coordinatorEpoch,
     boolean raisesEpoch,
-    long decidedAt) {}
+    long decidedAt,
+    long decidedMs) {}

@@ -56,7 +56,8 @@ record WriteTxnMarkersHandler(Shard shard) implements Handler {
               asked.transactionResult(),
               asked.coordinatorEpoch(),
               asked.transactionVersion() >= RAISES_EPOCH,
-              Long.MAX_VALUE);
+              Long.MAX_VALUE,
+              -1);
       for (WritableTxnMarkerTopic topic : asked.topics()) {
         for (int index : topic.partitionIndexes()) {
           calls.ask(
