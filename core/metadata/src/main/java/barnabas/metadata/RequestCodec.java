@@ -24,6 +24,7 @@ import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.command.ReturnLeaders;
 import barnabas.metadata.command.SetTokenExpiry;
 import barnabas.metadata.command.SettlePartitions;
+import barnabas.metadata.command.SkipProducerIds;
 import barnabas.metadata.command.TakeProducerIds;
 import barnabas.metadata.command.UnregisterBroker;
 import barnabas.metadata.command.UpdateFeatures;
@@ -70,7 +71,8 @@ final class RequestCodec {
           FinishMoves.class,
           CreateToken.class,
           SetTokenExpiry.class,
-          RemoveExpiredTokens.class);
+          RemoveExpiredTokens.class,
+          SkipProducerIds.class);
 
   private RequestCodec() {}
 

@@ -9,6 +9,8 @@ import barnabas.replica.leader.Leader;
 import barnabas.replica.model.AppendRequest;
 import barnabas.replica.model.DeletedRecords;
 import barnabas.replica.model.EpochEndAnswer;
+import barnabas.replica.model.ImportAnswer;
+import barnabas.replica.model.ImportRequest;
 import barnabas.replica.model.KnownProducers;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.ListedOffset;
@@ -81,9 +83,12 @@ public final class Partition {
     return role() instanceof Role.Leading(Leader leader) ? leader.lastStableOffset() : -1;
   }
 
-  /// The open transactions, oldest first; empty unless this broker is the leader.
+  /// The open transactions, oldest first; empty unless this broker is the leader, and during an
+  /// import, whose transactions have no coordinator here.
   public List<OpenTransaction> openTransactions() {
-    return role() instanceof Role.Leading(Leader leader) ? leader.transactions().open() : List.of();
+    return role() instanceof Role.Leading(Leader leader) && !leader.isImporting()
+        ? leader.transactions().open()
+        : List.of();
   }
 
   /// The log, null until it is open and after it failed.
@@ -108,11 +113,25 @@ public final class Partition {
     };
   }
 
+  /// Appends batches of another log to a topic that is being imported. The answer follows once they
+  /// are committed.
+  public void importBatches(ImportRequest request, Consumer<ImportAnswer> answer) {
+    switch (role()) {
+      case Role.Leading(Leader leader) -> leader.importBatches(request, answer);
+      case Role.NotLeading other ->
+          other.defer(
+              () -> importBatches(request, answer),
+              refusal -> answer.accept(ImportAnswer.refused(refusal)));
+    }
+  }
+
   /// Ends a producer's transaction. The answer is NONE once the marker is synced and committed,
   /// INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED if it is outdated, else worth a
   /// retry.
   public void appendMarker(Marker marker, Consumer<ErrorCode> answer) {
     switch (role()) {
+      // No record of this cluster's transactions is here, and a marker would take an offset.
+      case Role.Leading(Leader leader) when leader.isImporting() -> answer.accept(ErrorCode.NONE);
       case Role.Leading(Leader leader) -> leader.transactions().appendMarker(marker, answer);
       case Role.NotLeading other ->
           other.defer(() -> appendMarker(marker, answer), refusal -> answer.accept(refusal.code()));

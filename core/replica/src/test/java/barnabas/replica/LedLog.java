@@ -49,7 +49,8 @@ public final class LedLog {
   /// A partition that has no log yet.
   Partition partition() {
     var leader =
-        new LeaderSettings(1 << 20, 1 << 20, false, 1 << 20, 1 << 20, null, 1, false, true, null);
+        new LeaderSettings(
+            1 << 20, 1 << 20, false, 1 << 20, 1 << 20, null, 1, false, true, null, false);
     return new Partition(
         new Replica(
             new PartitionId(log.id().topicId(), log.id().partition()),

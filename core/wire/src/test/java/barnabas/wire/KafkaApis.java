@@ -8,5 +8,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Retention(RetentionPolicy.RUNTIME)
 @EnumSource(
     mode = EnumSource.Mode.EXCLUDE,
-    names = {"DESCRIBE_NODE", "RESTART_NODE", "DESCRIBE_ACTIVITY", "DESCRIBE_QUEUE"})
+    names = {
+      "DESCRIBE_NODE",
+      "RESTART_NODE",
+      "DESCRIBE_ACTIVITY",
+      "DESCRIBE_QUEUE",
+      "IMPORT_RECORDS",
+      "PREPARE_BACKUP",
+      "EXPORT_CREDENTIALS",
+      "IMPORT_CREDENTIALS"
+    })
 @interface KafkaApis {}

@@ -5,6 +5,7 @@ import barnabas.broker.shard.Shard;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.ProducerIds;
 import barnabas.coordinator.transaction.ProducerResult;
+import barnabas.metadata.command.SkipProducerIds;
 import barnabas.metadata.command.TakeProducerIds;
 import barnabas.metadata.image.Broker;
 import barnabas.wire.ErrorCode;
@@ -46,6 +47,9 @@ final class ProducerIdBlocks implements ProducerIds {
   }
 
   private void give() {
+    if (SkipProducerIds.isRetired(shard.image(), nextId)) {
+      left = 0;
+    }
     while (left > 0 && !waiting.isEmpty()) {
       left--;
       waiting.removeFirst().accept(ProducerResult.of(new ProducerIdentity(nextId++, (short) 0)));

@@ -77,7 +77,8 @@ public final class PartitionConfigs {
         settings.minInsyncReplicas(),
         settings.compacted(),
         settings.deleted(),
-        schemaCheck(settings, validator));
+        schemaCheck(settings, validator),
+        settings.importing());
   }
 
   private static SchemaValidator.@Nullable Check schemaCheck(
@@ -95,13 +96,15 @@ public final class PartitionConfigs {
 
   private static LogSettings log(
       TopicSettings settings, long flushMessages, long producerExpirationMs) {
+    // An import follows the start of its source.
+    boolean deletes = settings.deleted() && !settings.importing();
     return new LogSettings(
         settings.segmentBytes(),
         settings.segmentMs(),
         settings.segmentJitterMs(),
         settings.segmentIndexBytes(),
-        settings.deleted() ? settings.retentionMs() : -1,
-        settings.deleted() ? settings.retentionBytes() : -1,
+        deletes ? settings.retentionMs() : -1,
+        deletes ? settings.retentionBytes() : -1,
         flushMessages,
         settings.flushMs(),
         producerExpirationMs,

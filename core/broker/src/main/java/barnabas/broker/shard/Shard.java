@@ -182,6 +182,11 @@ public final class Shard {
     return Cordons.covers(configs, image, directory);
   }
 
+  /// Begins no compaction of this loop's logs for some time.
+  public void pauseCompaction(long ms) {
+    logs.pauseCompaction(ms);
+  }
+
   /// The moves of this loop's logs between directories.
   public DirectoryMoves directoryMoves() {
     return logs.moves(this);

@@ -64,6 +64,11 @@ public final class ShardLogs implements Logs {
     }
   }
 
+  /// See [LogRegistry#pauseCompaction].
+  void pauseCompaction(long ms) {
+    registries.forEach(registry -> registry.pauseCompaction(ms));
+  }
+
   /// Prevents the logs of a missing directory from being recreated empty.
   public void keepOffline(Set<LogId> missing) {
     keptOffline.addAll(missing);

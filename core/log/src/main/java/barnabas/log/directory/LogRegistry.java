@@ -61,6 +61,9 @@ public final class LogRegistry {
   /// The log that was compacted last, or is being.
   private @Nullable LogCompaction compacting;
 
+  private boolean paused;
+  private long pausedUntilNanos;
+
   LogRegistry(
       RegistryListener directory,
       Loop loop,
@@ -255,6 +258,9 @@ public final class LogRegistry {
 
   /// The log that has most reason to be compacted; null if none has.
   Compactor.@Nullable Candidate dirtiest() {
+    if (isCompactionPaused()) {
+      return null;
+    }
     Compactor.@Nullable Candidate dirtiest = null;
     for (Map.Entry<LogId, LogCompaction> log : compactions.entrySet()) {
       LogCompaction.Scope scope = log.getValue().reason();
@@ -267,11 +273,24 @@ public final class LogRegistry {
     return dirtiest;
   }
 
+  /// Begins no compaction for some time. A running pass goes on, but looks at no newer records.
+  public void pauseCompaction(long ms) {
+    long untilNanos = loop().nanos() + ms * 1_000_000;
+    if (!isCompactionPaused() || untilNanos - pausedUntilNanos > 0) {
+      pausedUntilNanos = untilNanos;
+      paused = true;
+    }
+  }
+
+  private boolean isCompactionPaused() {
+    return paused && loop().nanos() - pausedUntilNanos < 0;
+  }
+
   /// Compacts a log, if it still exists.
   ///
   /// @param ended receives the result
   void compact(LogId id, CompactorSettings how, Consumer<CompactionPass.End> ended) {
-    LogCompaction log = compactions.get(id);
+    LogCompaction log = isCompactionPaused() ? null : compactions.get(id);
     compacting = log;
     if (log == null) {
       ended.accept(CompactionPass.End.NOTHING);

@@ -36,6 +36,7 @@ public sealed interface Command<A> extends ControllerRequest<A>
         SetTokenExpiry,
         SettlePartitions,
         ResignFromIsr,
+        SkipProducerIds,
         TakeProducerIds,
         UnregisterBroker,
         UpdateFeatures {

@@ -9,6 +9,7 @@ import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.ConfigType;
 import barnabas.metadata.config.GroupBounds;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.NameSuggestion;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
@@ -51,6 +52,12 @@ final class ConfigRules {
         return Features.check(image, Features.SCHEMAS_LEVEL, key.name());
       }
     }
+    if (set.containsKey(TopicSettings.IMPORT_SOURCE)) {
+      Verdict importing = importing(image, topic, set);
+      if (importing.refused()) {
+        return importing;
+      }
+    }
     if (Boolean.parseBoolean(set.getOrDefault("remote.storage.enable", "false").trim())) {
       return Verdict.of(
           INVALID_CONFIG, "Topics can't be tiered yet: remote.storage.enable must be false.");
@@ -71,6 +78,17 @@ final class ConfigRules {
             "min.compaction.lag.ms (%d) can't be larger than max.compaction.lag.ms (%d).",
             min,
             max);
+  }
+
+  /// An importing partition drops markers, so it must never have had a transaction of its own.
+  private static Verdict importing(ClusterImage image, String topic, Map<String, String> set) {
+    String key = TopicSettings.IMPORT_SOURCE;
+    boolean begins =
+        !set.getOrDefault(key, "").isBlank()
+            && image.configs(ConfigResource.topic(topic)).getOrDefault(key, "").isBlank();
+    return begins && (image.topic(topic) != null || InternalTopic.named(topic) != null)
+        ? Verdict.of(INVALID_CONFIG, "%s can be set only when an ordinary topic is created.", key)
+        : Features.check(image, Features.IMPORT_LEVEL, key);
   }
 
   /// Release 0.2 does not know the schema registry's keys, and would not validate records.

@@ -43,7 +43,11 @@ public record TopicSettings(
     @Nullable String keySubjectStrategy,
     @Nullable String valueSubjectStrategy,
     boolean validatesPayloads,
-    boolean rejectsInvalidRecords) {
+    boolean rejectsInvalidRecords,
+    boolean importing) {
+
+  /// The config of a topic that is being imported or restored.
+  public static final String IMPORT_SOURCE = "import.source";
 
   /// Whether a record is acknowledged only once it is synced.
   public boolean synced() {
@@ -86,7 +90,8 @@ public record TopicSettings(
         from.textIf("confluent.key.schema.validation", "confluent.key.subject.name.strategy"),
         from.textIf("confluent.value.schema.validation", "confluent.value.subject.name.strategy"),
         from.text("schema.validation.level").equals("payload"),
-        from.text("schema.validation.action").equals("reject"));
+        from.text("schema.validation.action").equals("reject"),
+        !from.text(IMPORT_SOURCE).isBlank());
   }
 
   /// One topic's configs, resolved.

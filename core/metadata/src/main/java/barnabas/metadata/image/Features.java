@@ -78,6 +78,10 @@ public final class Features {
   /// consumer, and have their configs.
   public static final short GROUP_TYPES_LEVEL = 4;
 
+  /// The level of [#BARNABAS_VERSION] from which topics are imported, and all markers of a
+  /// transaction have the same timestamp, which backups need.
+  public static final short IMPORT_LEVEL = 4;
+
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
       List.of(

@@ -11,6 +11,8 @@ import barnabas.replica.model.AppendAnswer;
 import barnabas.replica.model.AppendRequest;
 import barnabas.replica.model.DeletedRecords;
 import barnabas.replica.model.EpochEndAnswer;
+import barnabas.replica.model.ImportAnswer;
+import barnabas.replica.model.ImportRequest;
 import barnabas.replica.model.LeaderSettings;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.ListedOffset;
@@ -128,6 +130,11 @@ public final class Leader {
   }
 
   public void append(AppendRequest request) {
+    if (isImporting()) {
+      replica.counts().refused();
+      request.answer(AppendAnswer.refused(Importer.IMPORTING.code(), Importer.IMPORTING.reason()));
+      return;
+    }
     try {
       appender.append(request);
     } catch (RuntimeException bug) {
@@ -140,6 +147,9 @@ public final class Leader {
 
   /// Appends a batch that the broker created, at once or not at all.
   public AppendResult appendOwn(RecordBatch batch) {
+    if (isImporting()) {
+      return new AppendResult.Refused(Importer.IMPORTING);
+    }
     try {
       replica.requestHealthCheck();
       return appender.appendOwn(batch);
@@ -147,6 +157,17 @@ public final class Leader {
       replica.failAfterBug(bug);
       return new AppendResult.Refused(LocalReplica.APPEND_BUG);
     }
+  }
+
+  /// Whether the log is a copy of another, which nothing else may append to.
+  public boolean isImporting() {
+    return settings.importing();
+  }
+
+  /// See `Partition.importBatches`.
+  public void importBatches(ImportRequest request, Consumer<ImportAnswer> answer) {
+    replica.requestHealthCheck();
+    new Importer(replica, log, commits).append(request, answer);
   }
 
   public Transactions transactions() {

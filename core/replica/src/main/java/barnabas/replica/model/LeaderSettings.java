@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keysNeeded whether `cleanup.policy` has `compact`, so that every record needs a key
 /// @param deletable whether `cleanup.policy` has `delete`, so that DeleteRecords is allowed
 /// @param schemas null unless the topic validates schemas
+/// @param importing whether the topic accepts only the batches of an import
 public record LeaderSettings(
     int messageBytesMax,
     int recordBytesMax,
@@ -26,7 +27,8 @@ public record LeaderSettings(
     int inSyncReplicasMin,
     boolean keysNeeded,
     boolean deletable,
-    SchemaValidator.@Nullable Check schemas) {
+    SchemaValidator.@Nullable Check schemas,
+    boolean importing) {
 
   /// The validation rules for a batch that arrives now.
   ///

@@ -122,7 +122,8 @@ class AppenderTest {
         led.log,
         progress,
         new Verifications(led.replica(), led.log),
-        new LeaderSettings(1 << 20, 1 << 20, false, 1 << 20, 1 << 20, wanted, 1, false, true, null),
+        new LeaderSettings(
+            1 << 20, 1 << 20, false, 1 << 20, 1 << 20, wanted, 1, false, true, null, false),
         new RefusedProducers(),
         led.replica());
   }

@@ -22,6 +22,8 @@ public final class AccessApis {
     handlers.add(
         ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
         new AlterUserScramCredentialsHandler(parts.controller()));
+    handlers.addAfterCatchUp(ApiKey.EXPORT_CREDENTIALS, new ExportCredentialsHandler(parts));
+    handlers.add(ApiKey.IMPORT_CREDENTIALS, new ImportCredentialsHandler(parts.controller()));
     handlers.addAfterCatchUp(ApiKey.DESCRIBE_ACLS, new DescribeAclsHandler(parts));
     handlers.add(ApiKey.CREATE_ACLS, new CreateAclsHandler(parts));
     handlers.add(ApiKey.DELETE_ACLS, new DeleteAclsHandler(parts));

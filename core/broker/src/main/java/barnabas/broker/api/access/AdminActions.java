@@ -26,6 +26,7 @@ import barnabas.wire.DeleteRecordsResponse;
 import barnabas.wire.DeleteShareGroupOffsetsRequest;
 import barnabas.wire.DeleteTopicsResponse;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.ImportCredentialsRequest;
 import barnabas.wire.IncrementalAlterConfigsRequest;
 import barnabas.wire.IncrementalAlterConfigsResponse;
 import barnabas.wire.OffsetDeleteRequest;
@@ -66,6 +67,8 @@ record AdminActions(ConfigCatalogue catalogue, BiConsumer<String, ErrorCode> act
           alterUsers(
               (AlterUserScramCredentialsRequest) request,
               (AlterUserScramCredentialsResponse) response);
+      case IMPORT_CREDENTIALS ->
+          importUsers((ImportCredentialsRequest) request, ErrorCode.firstIn(response));
       case DELETE_GROUPS -> deleteGroups((DeleteGroupsResponse) response);
       case OFFSET_DELETE ->
           deleteOffsets((OffsetDeleteRequest) request, (OffsetDeleteResponse) response);
@@ -205,6 +208,12 @@ record AdminActions(ConfigCatalogue catalogue, BiConsumer<String, ErrorCode> act
       audit(
           (set.contains(user.user()) ? "set" : "delete") + " a password of user " + user.user(),
           user.errorCode());
+    }
+  }
+
+  private void importUsers(ImportCredentialsRequest request, ErrorCode outcome) {
+    for (var each : request.credentials()) {
+      actions.accept("restore a password of user " + each.user(), outcome);
     }
   }
 

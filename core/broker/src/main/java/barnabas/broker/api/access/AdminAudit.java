@@ -27,6 +27,8 @@ public final class AdminAudit {
           ApiKey.CREATE_ACLS,
           ApiKey.DELETE_ACLS,
           ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
+          ApiKey.EXPORT_CREDENTIALS,
+          ApiKey.IMPORT_CREDENTIALS,
           ApiKey.DELETE_GROUPS,
           ApiKey.OFFSET_DELETE,
           ApiKey.ALTER_SHARE_GROUP_OFFSETS,

@@ -1,0 +1,146 @@
+package barnabas.replica.leader;
+
+import barnabas.log.AppendResult;
+import barnabas.log.PartitionLog;
+import barnabas.record.BatchFilter;
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
+import barnabas.replica.common.LocalReplica;
+import barnabas.replica.model.AppendRequest;
+import barnabas.replica.model.ImportAnswer;
+import barnabas.replica.model.ImportRequest;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.world.Outcome;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Appends batches of another log on a partition leader. They keep their offsets, and get this
+/// leader's epoch. Gaps are filled with the placeholders of compaction (ADR 7). Owned by the
+/// partition's loop.
+record Importer(LocalReplica replica, PartitionLog log, CommitTracker commits) {
+  /// The error for all other writers.
+  static final Refusal IMPORTING =
+      new Refusal(
+          ErrorCode.INVALID_REQUEST,
+          "the topic is being imported or restored, and accepts no other records until that is finished");
+
+  /// A gap takes a segment for each 2^31 offsets.
+  private static final long GAP_MAX = 1L << 41;
+
+  private static final Refusal PAUSED =
+      new Refusal(ErrorCode.LEADER_NOT_AVAILABLE, "the partition is moving");
+
+  void append(ImportRequest request, Consumer<ImportAnswer> answer) {
+    Refusal refusal = refusal(request);
+    if (refusal == null) {
+      refusal = appendAll(request.batches().bytes());
+    }
+    if (refusal == null) {
+      refusal = fill(request.logStartOffset(), 0);
+    }
+    if (refusal != null) {
+      answer.accept(ImportAnswer.refused(refusal));
+      return;
+    }
+    var done = new ImportAnswer(ErrorCode.NONE, null, log.endOffset());
+    commits.awaitCommit(
+        done.endOffset(),
+        error -> {
+          if (error == ErrorCode.NONE) {
+            raiseStart(request.logStartOffset(), done, answer);
+          } else {
+            answer.accept(ImportAnswer.refused(error));
+          }
+        });
+  }
+
+  private @Nullable Refusal refusal(ImportRequest request) {
+    if (!replica.settings().leader().importing()) {
+      return new Refusal(ErrorCode.INVALID_REQUEST, "the topic is not being imported");
+    } else if (commits.isStopped() || commits.isDraining() || log.isSwitching()) {
+      return PAUSED;
+    } else if (!log.acceptsAppends()) {
+      return log.refusal();
+    } else if (request.offset() > log.endOffset()) {
+      return new Refusal(
+          ErrorCode.OFFSET_OUT_OF_RANGE,
+          "the log ends at offset %d, before %d".formatted(log.endOffset(), request.offset()));
+    }
+    return commits.refusal(AppendRequest.ACKS_ALL);
+  }
+
+  /// Appends each run of batches without a gap at once.
+  private @Nullable Refusal appendAll(ByteBuffer bytes) {
+    int from = bytes.position();
+    int to = from;
+    long nextOffset = log.endOffset();
+    for (RecordBatch batch : RecordBatches.in(bytes)) {
+      if (batch.nextOffset() <= nextOffset) {
+        from += batch.sizeInBytes();
+      } else if (batch.baseOffset() > nextOffset) {
+        Refusal refusal = appendRun(bytes.slice(from, to - from));
+        refusal = refusal == null ? fill(batch.baseOffset(), batch.maxTimestamp()) : refusal;
+        if (refusal != null) {
+          return refusal;
+        }
+        from = to;
+      }
+      batch.assign(batch.baseOffset(), leaderEpoch());
+      to += batch.sizeInBytes();
+      nextOffset = Math.max(nextOffset, batch.nextOffset());
+    }
+    return appendRun(bytes.slice(from, to - from));
+  }
+
+  /// @param timestampMs for retention
+  private @Nullable Refusal fill(long untilOffset, long timestampMs) {
+    if (untilOffset > log.endOffset() + GAP_MAX) {
+      return new Refusal(
+          ErrorCode.INVALID_RECORD, "offset " + untilOffset + " is too far beyond the log's end");
+    }
+    Refusal refusal = null;
+    while (refusal == null && log.endOffset() < untilOffset) {
+      long end = Math.min(untilOffset, log.endOffset() + Integer.MAX_VALUE);
+      refusal =
+          appendRun(
+              BatchFilter.placeholder(log.endOffset(), end - 1, leaderEpoch(), timestampMs)
+                  .bytes());
+    }
+    return refusal;
+  }
+
+  private @Nullable Refusal appendRun(ByteBuffer run) {
+    if (!run.hasRemaining()) {
+      return null;
+    }
+    if (log.appendCopied(run, () -> {}) instanceof AppendResult.Refused(Refusal refusal)) {
+      return refusal;
+    }
+    for (RecordBatch batch : RecordBatches.in(run)) {
+      replica.counts().appended(batch.recordCount(), batch.sizeInBytes());
+    }
+    // A write that fails at once is already rolled back.
+    return log.refusal();
+  }
+
+  private void raiseStart(long offset, ImportAnswer done, Consumer<ImportAnswer> answer) {
+    if (offset <= log.startOffset()) {
+      answer.accept(done);
+      return;
+    }
+    log.deleteRecordsBefore(
+        offset,
+        Outcome.of(
+            _ -> {
+              replica.startMoved();
+              answer.accept(done);
+            },
+            _ -> answer.accept(ImportAnswer.refused(ErrorCode.KAFKA_STORAGE_ERROR))));
+  }
+
+  private int leaderEpoch() {
+    return commits.leadership().leaderEpoch();
+  }
+}

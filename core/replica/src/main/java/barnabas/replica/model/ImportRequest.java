@@ -1,0 +1,10 @@
+package barnabas.replica.model;
+
+import barnabas.record.ImportedBatches;
+
+/// A request to append batches of another log with their offsets. Repeating it changes nothing.
+///
+/// @param offset the log must end here or later; later offsets without a batch have no records
+/// @param logStartOffset the other log's start, which this log follows
+/// @param batches modified in place, and in use until the request has succeeded
+public record ImportRequest(long offset, long logStartOffset, ImportedBatches batches) {}
