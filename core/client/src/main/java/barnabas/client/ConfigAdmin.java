@@ -6,6 +6,8 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsRequest;
 import barnabas.wire.IncrementalAlterConfigsResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import barnabas.wire.ListConfigResourcesRequest;
+import barnabas.wire.ListConfigResourcesResponse;
 import barnabas.wire.ResponseMessage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,6 +51,38 @@ public final class ConfigAdmin {
             DescribeConfigsResponse.DescribeConfigsResult::errorCode,
             DescribeConfigsResponse.DescribeConfigsResult::errorMessage),
         outcome);
+  }
+
+  /// The configs of topics or groups, in one request. Each result has its own error code.
+  public void describeAll(
+      Kind kind,
+      Collection<String> names,
+      Reply<List<DescribeConfigsResponse.DescribeConfigsResult>> outcome) {
+    var ofKind =
+        DescribeConfigsRequest.DescribeConfigsResource.DEFAULT
+            .withResourceType(kind.code)
+            .withConfigurationKeys(null);
+    var request =
+        DescribeConfigsRequest.DEFAULT.withResources(
+            names.stream().map(ofKind::withResourceName).toList());
+    admin.<DescribeConfigsResponse, DescribeConfigsResponse>anywhere(
+        admin.call(request, DescribeConfigsResponse.class),
+        new Admin.Part<>(List::of, _ -> ErrorCode.NONE.code(), _ -> null),
+        outcome.after(response -> outcome.answered(response.results())));
+  }
+
+  /// The names of the resources of one kind (KIP-1142). Groups are listed if they have configs.
+  public void list(Kind kind, Reply<List<String>> outcome) {
+    var request = new ListConfigResourcesRequest(List.of(kind.code));
+    admin.<ListConfigResourcesResponse, ListConfigResourcesResponse>anywhere(
+        admin.call(request, ListConfigResourcesResponse.class).from(1),
+        Admin.Part.whole(),
+        outcome.after(
+            response ->
+                outcome.answered(
+                    response.configResources().stream()
+                        .map(ListConfigResourcesResponse.ConfigResource::resourceName)
+                        .toList())));
   }
 
   /// One key's value in those of these topics that exist, in one request.

@@ -6,10 +6,14 @@ import barnabas.wire.AlterShareGroupOffsetsRequest;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
 import barnabas.wire.DescribeQueueRequest;
 import barnabas.wire.DescribeQueueResponse;
+import barnabas.wire.DescribeShareGroupOffsetsRequest;
+import barnabas.wire.DescribeShareGroupOffsetsResponse;
 import barnabas.wire.ShareGroupDescribeRequest;
 import barnabas.wire.ShareGroupDescribeResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Admin operations on share groups. Owned by the admin's loop.
@@ -41,6 +45,36 @@ public record ShareAdmin(Admin admin) {
             admin.call(new DescribeQueueRequest(group, recordsMax), DescribeQueueResponse.class),
             Admin.Part.whole(DescribeQueueResponse::errorMessage),
             outcome);
+  }
+
+  /// A group's start offsets: all records before them are finished.
+  public void offsets(String group, Reply<SortedMap<TopicPartition, Long>> outcome) {
+    var request =
+        new DescribeShareGroupOffsetsRequest(
+            List.of(new DescribeShareGroupOffsetsRequest.WantedGroup(group, null)));
+    admin
+        .groups()
+        .<DescribeShareGroupOffsetsResponse, DescribeShareGroupOffsetsResponse>at(
+            group,
+            admin.call(request, DescribeShareGroupOffsetsResponse.class),
+            Admin.Part.whole(),
+            outcome.after(response -> outcome.answered(startOffsets(response))));
+  }
+
+  private static SortedMap<TopicPartition, Long> startOffsets(
+      DescribeShareGroupOffsetsResponse response) {
+    SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+    for (var group : response.groups()) {
+      for (var topic : group.topics()) {
+        for (var each : topic.partitions()) {
+          if (each.startOffset() >= 0) {
+            offsets.put(
+                new TopicPartition(topic.topicName(), each.partitionIndex()), each.startOffset());
+          }
+        }
+      }
+    }
+    return offsets;
   }
 
   /// Sets the start offsets of a group without members, which is created if need be.

@@ -8,6 +8,10 @@ import barnabas.wire.AlterUserScramCredentialsResponse;
 import barnabas.wire.AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult;
 import barnabas.wire.DescribeUserScramCredentialsRequest;
 import barnabas.wire.DescribeUserScramCredentialsResponse;
+import barnabas.wire.ExportCredentialsRequest;
+import barnabas.wire.ExportCredentialsResponse;
+import barnabas.wire.ImportCredentialsRequest;
+import barnabas.wire.ImportCredentialsResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +59,22 @@ public final class UserAdmin {
     alter(
         AlterUserScramCredentialsRequest.DEFAULT.withDeletions(List.of(deletion)),
         outcome.after(_ -> outcome.answered(credential)));
+  }
+
+  /// The credentials of all users, as they are stored. Only Barnabas answers it.
+  public void export(Reply<ExportCredentialsResponse> outcome) {
+    admin.anywhere(
+        admin.call(ExportCredentialsRequest.DEFAULT, ExportCredentialsResponse.class),
+        Admin.Part.whole(ExportCredentialsResponse::errorMessage),
+        outcome);
+  }
+
+  /// Sets credentials that [#export] has listed.
+  public void restore(ImportCredentialsRequest request, Reply<ImportCredentialsResponse> outcome) {
+    admin.anywhere(
+        admin.call(request, ImportCredentialsResponse.class),
+        Admin.Part.whole(ImportCredentialsResponse::errorMessage),
+        outcome);
   }
 
   private void alter(

@@ -1,0 +1,196 @@
+package barnabas.client;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.FetchRequest;
+import barnabas.wire.FetchResponse;
+import barnabas.wire.ImportRecordsRequest;
+import barnabas.wire.ImportRecordsResponse;
+import barnabas.wire.ImportRecordsResponse.ImportResult;
+import barnabas.wire.Payload;
+import barnabas.wire.PrepareBackupRequest;
+import barnabas.wire.PrepareBackupResponse;
+import barnabas.wire.Reader;
+import barnabas.wire.Uuid;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Reads and writes whole batches with their offsets, for imports and backups. Owned by the admin's
+/// loop.
+public record CopyAdmin(Admin admin) {
+  private static final int WITH_IDS = 13;
+
+  /// Reads batches from the partitions' leaders, including markers and aborted transactions.
+  public void fetch(
+      Map<TopicPartition, Position> positions,
+      Limits limits,
+      Reply<SortedMap<TopicPartition, Fetched>> outcome) {
+    Map<Uuid, String> names = new TreeMap<>();
+    positions.forEach((partition, position) -> names.put(position.topicId(), partition.topic()));
+    new LeaderRequest<FetchResponse, Fetched>(
+            admin.cluster(),
+            partitions -> fetchCall(partitions, positions, limits),
+            response -> fetched(response, names))
+        .ask(positions.keySet(), outcome);
+  }
+
+  /// Appends batches to topics that are being imported. A result may have an error that retries do
+  /// not cure.
+  public void append(
+      Map<TopicPartition, Batches> batches,
+      Reply<SortedMap<TopicPartition, ImportResult>> outcome) {
+    new LeaderRequest<ImportRecordsResponse, ImportResult>(
+            admin.cluster(),
+            partitions ->
+                admin.call(
+                    new ImportRecordsRequest(
+                        partitions.stream()
+                            .map(each -> requireNonNull(batches.get(each)).of(each))
+                            .toList()),
+                    ImportRecordsResponse.class),
+            response -> response.partitions().stream().map(CopyAdmin::appended).toList())
+        .ask(batches.keySet(), outcome);
+  }
+
+  /// Pauses a broker's compaction.
+  ///
+  /// @param outcome gets the broker's time
+  public void prepareBackup(int brokerId, int pauseMs, Reply<Long> outcome) {
+    admin.<PrepareBackupResponse, PrepareBackupResponse>at(
+        brokerId,
+        admin.call(new PrepareBackupRequest(pauseMs), PrepareBackupResponse.class),
+        Admin.Part.whole(PrepareBackupResponse::errorMessage),
+        outcome.after(response -> outcome.answered(response.timeMs())));
+  }
+
+  /// The limit of a response favours the first partitions, so their order rotates.
+  private Call<FetchResponse> fetchCall(
+      List<TopicPartition> partitions, Map<TopicPartition, Position> positions, Limits limits) {
+    List<FetchRequest.FetchTopic> topics = new ArrayList<>();
+    ByTopic.of(partitions, each -> each, (_, own) -> own)
+        .forEach(own -> topics.add(fetchTopic(own, positions, limits)));
+    Collections.rotate(topics, limits.turn());
+    FetchRequest request =
+        FetchRequest.DEFAULT
+            .withMaxWaitMs(limits.waitMs())
+            .withMinBytes(1)
+            .withMaxBytes(limits.bytesMax())
+            .withIsolationLevel((byte) (limits.readCommitted() ? 1 : 0))
+            .withTopics(topics);
+    boolean byIds = topics.stream().noneMatch(topic -> topic.topicId().isZero());
+    return Call.of(
+            request, FetchResponse.class, admin.settings().requestTimeoutMs() + limits.waitMs())
+        .upTo(byIds ? WITH_IDS : WITH_IDS - 1);
+  }
+
+  private FetchRequest.FetchTopic fetchTopic(
+      List<TopicPartition> own, Map<TopicPartition, Position> positions, Limits limits) {
+    List<FetchRequest.FetchPartition> asked = new ArrayList<>();
+    for (TopicPartition each : own) {
+      Position position = requireNonNull(positions.get(each));
+      asked.add(
+          FetchRequest.FetchPartition.DEFAULT
+              .withPartition(each.partition())
+              .withCurrentLeaderEpoch(admin.cluster().topology().leaderEpoch(each))
+              .withFetchOffset(position.offset())
+              .withLastFetchedEpoch(position.lastEpoch())
+              .withPartitionMaxBytes(limits.bytesMax()));
+    }
+    // Mixed, so that it does not keep step with the rotation of the topics.
+    Collections.rotate(asked, (limits.turn() * 0x9E3779B9) >>> Byte.SIZE);
+    TopicPartition first = own.getFirst();
+    return new FetchRequest.FetchTopic(
+        first.topic(), requireNonNull(positions.get(first)).topicId(), asked);
+  }
+
+  private static List<LeaderRequest.Part<Fetched>> fetched(
+      FetchResponse response, Map<Uuid, String> names) {
+    List<LeaderRequest.Part<Fetched>> parts = new ArrayList<>();
+    for (FetchResponse.FetchableTopicResponse topic : response.responses()) {
+      String name = topic.topic().isEmpty() ? names.get(topic.topicId()) : topic.topic();
+      for (FetchResponse.PartitionData data : topic.partitions()) {
+        ErrorCode code = ErrorCode.of(data.errorCode());
+        parts.add(
+            new LeaderRequest.Part<>(
+                new TopicPartition(String.valueOf(name), data.partitionIndex()),
+                code == ErrorCode.OFFSET_OUT_OF_RANGE ? ErrorCode.NONE : code,
+                new Fetched(data)));
+      }
+    }
+    return parts;
+  }
+
+  private static LeaderRequest.Part<ImportResult> appended(ImportResult result) {
+    ErrorCode code = ErrorCode.of(result.errorCode());
+    return new LeaderRequest.Part<>(
+        new TopicPartition(result.topic(), result.partition()),
+        code.retriable() ? code : ErrorCode.NONE,
+        result);
+  }
+
+  /// Where a read continues.
+  ///
+  /// @param topicId zero if the cluster has no topic ids
+  /// @param lastEpoch the leader epoch of the record before `offset`; -1 if that is not known
+  public record Position(Uuid topicId, long offset, int lastEpoch) {}
+
+  /// The limits of a read from one leader.
+  ///
+  /// @param turn counts the caller's reads
+  public record Limits(boolean readCommitted, int waitMs, int bytesMax, int turn) {}
+
+  /// Batches for one partition, with the fields of ImportRecords.
+  public record Batches(Uuid topicId, long offset, long logStartOffset, ByteBuffer records) {
+    private ImportRecordsRequest.ImportedPartition of(TopicPartition partition) {
+      return new ImportRecordsRequest.ImportedPartition(
+          partition.topic(),
+          topicId,
+          partition.partition(),
+          offset,
+          logStartOffset,
+          Payload.of(records.duplicate()));
+    }
+  }
+
+  /// What a leader has returned for one partition.
+  public record Fetched(FetchResponse.PartitionData data) {
+    public boolean isOutOfRange() {
+      return data.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code();
+    }
+
+    /// Whether the log no longer has the records before the position (KIP-320).
+    public boolean hasDiverged() {
+      return data.divergingEpoch().endOffset() >= 0;
+    }
+
+    /// Its batches; the last may be cut off.
+    public ByteBuffer bytes() {
+      return data.records() instanceof Payload.Memory memory
+          ? memory.bytes().slice()
+          : Reader.NO_BYTES;
+    }
+
+    /// The batches that a consumer would see, without empty ones.
+    public List<RecordBatch> visibleBatches() {
+      var aborted =
+          new AbortedTransactions(
+              Objects.requireNonNullElse(data.abortedTransactions(), List.of()));
+      List<RecordBatch> visible = new ArrayList<>();
+      for (RecordBatch batch : RecordBatches.in(bytes())) {
+        if (aborted.visible(batch) && batch.recordCount() > 0) {
+          visible.add(batch);
+        }
+      }
+      return visible;
+    }
+  }
+}
