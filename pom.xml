@@ -53,6 +53,7 @@
     <module>sdk/testkit</module>
     <module>sdk/testkit-schemas</module>
     <module>tools</module>
+    <module>services/backup/s3</module>
     <module>console</module>
     <module>workshop/releases</module>
     <module>workshop/rules</module>

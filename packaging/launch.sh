@@ -196,6 +196,8 @@ USAGE
   usage_of 'schemas ...' 'register, check and copy Avro, Protobuf and JSON schemas'
   usage_of 'connect ...' 'move data between topics and databases, with Kafka Connect'
   usage_of 'sql ...' 'query and transform topics with SQL'
+  usage_of 'import --from HOST:PORT' 'copy a running Kafka, with the same offsets'
+  usage_of 'backup|restore PLACE' 'copy the cluster to a folder or an S3 bucket, and back'
   usage_of secure 'run a broker with TLS, authentication and ACLs'
   usage_of 'users|acls ...' 'manage users and their permissions'
   usage_of 'log ...' 'read and check the files of a stopped broker'
@@ -282,8 +284,10 @@ launch() {
     exec "$java" "${flags[@]}" -cp "$(class_path)" "$main" "$@"
   fi
   flags+=("${common_flags[@]}")
-  # Tools are quicker without the optimizing compiler, unless they may move records over TLS.
-  if [[ $1 =~ ^(produce|consume)$ && ($* = *[-.]config* || -n ${BARNABAS_COMMAND_CONFIG:-}) ]]; then
+  # Tools are quicker without the optimizing compiler, unless they may move records over TLS, or hash them.
+  if [[ $1 =~ ^(import|backup|restore)$ ]]; then
+    flags+=("${compiler_flags[@]}" -Dbarnabas.s3="$lib/s3" -Xmn128m)
+  elif [[ $1 =~ ^(produce|consume)$ && ($* = *[-.]config* || -n ${BARNABAS_COMMAND_CONFIG:-}) ]]; then
     flags+=("${compiler_flags[@]}")
   else
     flags+=(-XX:TieredStopAtLevel=1)

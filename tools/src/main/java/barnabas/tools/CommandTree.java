@@ -8,6 +8,8 @@ import barnabas.tools.admin.ResetCommand;
 import barnabas.tools.admin.TopicsCommand;
 import barnabas.tools.admin.TransactionsCommand;
 import barnabas.tools.admin.TrimCommand;
+import barnabas.tools.backup.BackupCommand;
+import barnabas.tools.backup.RestoreCommand;
 import barnabas.tools.cluster.ClusterCommand;
 import barnabas.tools.cluster.ElectCommand;
 import barnabas.tools.cluster.FinalizeCommand;
@@ -47,6 +49,7 @@ import barnabas.tools.storage.DumpCommand;
 import barnabas.tools.storage.LogCommand;
 import barnabas.tools.storage.RecoverCommand;
 import barnabas.tools.storage.RejoinCommand;
+import barnabas.tools.transfer.FinishCommand;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +78,9 @@ final class CommandTree {
           "schemas",
           "connect",
           "sql",
+          "import",
+          "backup",
+          "restore",
           "log",
           "secure",
           "completion",
@@ -139,6 +145,10 @@ final class CommandTree {
               new ConnectSetCommand(terminal),
               new ConnectUpgradeCommand(terminal),
               new ConnectPluginsCommand(terminal));
+      case "import" ->
+          List.of(new barnabas.tools.transfer.ImportCommand(terminal), new FinishCommand(terminal));
+      case "backup" -> List.of(new BackupCommand(terminal));
+      case "restore" -> List.of(new RestoreCommand(terminal));
       case "log" -> List.of(new LogCommand(terminal), new DumpCommand(terminal));
       case "produce" -> List.of(new ProduceCommand(terminal));
       case "consume" -> List.of(new ConsumeCommand(terminal));

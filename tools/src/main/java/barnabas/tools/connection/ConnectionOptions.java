@@ -71,6 +71,21 @@ public final class ConnectionOptions {
   /// Read once, since it may be a pipe.
   private @Nullable PropertiesFile file;
 
+  /// The options that named the brokers and the file, for messages.
+  private String bootstrapOption = "-b";
+
+  private String configOption = CONFIG;
+
+  /// For the source of an import, to which the environment's settings do not apply.
+  public static ConnectionOptions ofSource(String servers, @Nullable String path) {
+    var source = new ConnectionOptions();
+    source.bootstrap = servers;
+    source.config = path;
+    source.bootstrapOption = "--from";
+    source.configOption = "--from-config";
+    return source;
+  }
+
   /// For the same cluster, with no other properties than those of the file at `path`.
   public ConnectionOptions withOnly(String path) {
     var other = new ConnectionOptions();
@@ -174,7 +189,7 @@ public final class ConnectionOptions {
   private String withOrigin(InvalidSetting invalid) {
     String message = invalid.getMessage();
     if (invalid.key().equals(SERVERS) && bootstrap != null) {
-      return "-b: " + message;
+      return bootstrapOption + ": " + message;
     }
     return file == null || properties.containsKey(invalid.key())
         ? "-X " + message
@@ -254,17 +269,19 @@ public final class ConnectionOptions {
   private String denied(String text) {
     return text
         + (config == null || config.isEmpty()
-            ? "; give the client's properties with " + CONFIG + " FILE"
+            ? "; give the client's properties with " + configOption + " FILE"
             : "; the settings are in " + config);
   }
 
   private String unreachable(Disconnect.Kind kind, String text) {
-    return "no broker answers at "
-        + servers()
-        + " ("
-        + text.replace(servers() + ": ", "")
+    String fact =
+        "no broker answers at " + servers() + " (" + text.replace(servers() + ": ", "") + ")";
+    if (!configOption.equals(CONFIG)) {
+      return fact;
+    }
+    return fact
         + (kind == Disconnect.Kind.NO_ANSWER
-            ? "); if it runs, see its log: a node serves no clients until it has found its quorum"
-            : "); start one with './barnabas start', or name another with -b HOST:PORT; a node of a cluster keeps its port closed until it has its quorum");
+            ? "; if it runs, see its log: a node serves no clients until it has found its quorum"
+            : "; start one with './barnabas start', or name another with -b HOST:PORT; a node of a cluster keeps its port closed until it has its quorum");
   }
 }

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// MirrorMaker 2's connectors copy from an Apache Kafka, by the recipe of docs/operate/migrate.md.
+/// MirrorMaker 2's connectors copy from an Apache Kafka, by the recipe of
+/// docs/operate/mirror-maker.md.
 @Tag("connectors")
 final class MirrorConnectorsTest {
   private static final String PLUGIN = "org.apache.kafka:connect-mirror:4.3.1";

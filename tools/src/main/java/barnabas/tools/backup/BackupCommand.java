@@ -1,0 +1,135 @@
+package barnabas.tools.backup;
+
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.Progress;
+import barnabas.tools.output.Sizes;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.Times;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicSelection;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Makes, lists, verifies and prunes backups.
+@Command(
+    name = "backup",
+    addMethodSubcommands = false,
+    description = {
+      "Copies a running cluster to a folder or an S3 bucket: records, offsets, users and settings.",
+      "Each backup is complete, but reads only the records that the last one lacks."
+    },
+    footer = {
+      "  ./barnabas backup /backups/main",
+      "  ./barnabas backup s3://backups/main --password-file secret.txt",
+      "  ./barnabas backup verify /backups/main",
+      "  ./barnabas backup prune /backups/main --keep 7 --execute"
+    })
+public final class BackupCommand implements Callable<Integer> {
+  private final Terminal terminal;
+
+  @Mixin RepositoryOptions place = new RepositoryOptions();
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin TopicSelection selection = new TopicSelection();
+
+  @Option(names = "--full", description = "Read all records again.")
+  boolean full;
+
+  public BackupCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (place.location == null) {
+      throw ToolFailure.usage("name a folder, or s3://BUCKET/PREFIX");
+    }
+    try (Endpoint cluster = Endpoint.patient(connecting);
+        Repository repository = place.open(true)) {
+      var run = new BackupRun(cluster, repository, new Notes(terminal, "backup"));
+      Manifest manifest;
+      try (Progress progress = terminal.progress()) {
+        manifest = run.run(selection, full, progress);
+      }
+      terminal.println(
+          "backup %s: %s with %s, of which %s are new"
+              .formatted(
+                  manifest.id(),
+                  Counts.of(manifest.ordinaryTopics().size(), "topic"),
+                  Sizes.format(manifest.bytes()),
+                  Sizes.format(run.readBytes())));
+      return 0;
+    }
+  }
+
+  @Command(description = "Lists the backups.", footer = "  ./barnabas backup list /backups/main")
+  void list(
+      @Mixin RepositoryOptions from,
+      @Option(names = "--json", description = "As a JSON list.") boolean json)
+      throws IOException {
+    try (Repository repository = from.open(false)) {
+      var table = new Table("ID", "TIME", "CLUSTER", "TOPICS", "SIZE");
+      for (String id : repository.ids()) {
+        Manifest manifest = repository.manifest(id);
+        table.add(
+            id,
+            Table.time(manifest.timeMs(), json),
+            manifest.clusterId(),
+            manifest.ordinaryTopics().size(),
+            Sizes.cell(manifest.bytes(), json));
+      }
+      table.print(terminal.out(), json, "no backup there is complete");
+    }
+  }
+
+  @Command(
+      description = "Reads all stored records, and compares their checksums.",
+      footer = "  ./barnabas backup verify /backups/main")
+  int verify(
+      @Mixin RepositoryOptions from,
+      @Option(names = "--backup", paramLabel = "ID", description = "Only this backup.")
+          @Nullable String id)
+      throws IOException {
+    try (Repository repository = from.open(false)) {
+      List<String> ids = id == null ? repository.ids() : List.of(id);
+      return new Maintenance(repository, terminal).verify(ids) ? 0 : ToolFailure.REFUSED;
+    }
+  }
+
+  @Command(
+      description = {
+        "Deletes old backups, and the records that no other needs. The newest always stays.",
+        "Only lists them, unless --execute is given."
+      },
+      footer = "  ./barnabas backup prune /backups/main --older-than 30d --execute")
+  void prune(
+      @Mixin RepositoryOptions from,
+      @Option(names = "--keep", paramLabel = "N", description = "Keep the newest N.")
+          @Nullable Integer keep,
+      @Option(
+              names = "--older-than",
+              paramLabel = "DURATION",
+              description = "Keep those that are younger, such as 30d.")
+          @Nullable String age,
+      @Option(names = "--execute", description = "Delete them.") boolean execute)
+      throws IOException {
+    if ((keep == null && age == null) || (keep != null && keep < 1)) {
+      throw ToolFailure.usage("give --keep with 1 or more, --older-than, or both");
+    }
+    long beforeMs =
+        age == null
+            ? Long.MAX_VALUE
+            : System.currentTimeMillis() - Times.spanMs("--older-than: ", age);
+    try (Repository repository = from.open(false)) {
+      new Maintenance(repository, terminal).prune(keep == null ? 1 : keep, beforeMs, execute);
+    }
+  }
+}

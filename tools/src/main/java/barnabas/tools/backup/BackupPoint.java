@@ -1,0 +1,104 @@
+package barnabas.tools.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.metadata.config.InternalTopic;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicDefinition;
+import barnabas.tools.transfer.TopicSelection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+
+/// The time of a backup, and the offsets between which its partitions are read. Every transaction
+/// that was decided until that time has its markers before `ends` in all its partitions (ADR 28).
+///
+/// @param settled the ends from before that time, of the partitions that existed then
+record BackupPoint(
+    String clusterId,
+    long timeMs,
+    SortedMap<String, TopicDefinition> topics,
+    Map<TopicPartition, Long> starts,
+    Map<TopicPartition, Long> settled,
+    Map<TopicPartition, Long> ends) {
+
+  private static final long POLL_MS = 50;
+  private static final long NOTE_NANOS = 10_000_000_000L;
+
+  /// Above the default of `transaction.max.timeout.ms`.
+  private static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(20);
+
+  static BackupPoint take(
+      Endpoint cluster, TopicSelection selection, CompactionPause pause, Notes notes) {
+    Topology topology = cluster.describe();
+    selection.requireFound(topology.topics().keySet(), "the cluster");
+    SortedMap<String, TopicDefinition> earlier = topics(cluster, topology, selection);
+    Map<TopicPartition, Long> settled =
+        cluster.endOffsets(TopicDefinition.partitionsOf(earlier.values()));
+    long timeMs = pause.begin();
+    SortedMap<String, TopicDefinition> topics = topics(cluster, cluster.describe(), selection);
+    settled
+        .keySet()
+        .removeIf(
+            each ->
+                !(topics.get(each.topic()) instanceof TopicDefinition now
+                    && now.id().equals(requireNonNull(earlier.get(each.topic())).id())));
+    List<TopicPartition> partitions = TopicDefinition.partitionsOf(topics.values());
+    Map<TopicPartition, Long> starts = cluster.startOffsets(partitions);
+    // The transactions of an import have no coordinator here.
+    List<TopicDefinition> own =
+        topics.values().stream().filter(each -> each.importSource().isEmpty()).toList();
+    awaitMarkers(cluster, cluster.endOffsets(TopicDefinition.partitionsOf(own)), pause, notes);
+    return new BackupPoint(
+        String.valueOf(topology.clusterId()),
+        timeMs,
+        topics,
+        starts,
+        settled,
+        cluster.endOffsets(partitions));
+  }
+
+  /// SQL's checkpoints and elections name topic ids and brokers, which a restore does not keep.
+  private static SortedMap<String, TopicDefinition> topics(
+      Endpoint cluster, Topology topology, TopicSelection selection) {
+    return TopicDefinition.of(
+        cluster,
+        topology,
+        topic ->
+            topic.internal()
+                ? InternalTopic.named(topic.name()) == InternalTopic.CONSUMER_OFFSETS
+                : selection.has(topic.name())
+                    && !topic.name().startsWith("_barnabas_sql_checkpoints_")
+                    && !topic.name().equals("_barnabas_sql_servers"));
+  }
+
+  /// Waits until the transactions that are open before these offsets have ended.
+  private static void awaitMarkers(
+      Endpoint cluster, Map<TopicPartition, Long> open, CompactionPause pause, Notes notes) {
+    long beganNanos = System.nanoTime();
+    boolean noted = false;
+    while (true) {
+      Map<TopicPartition, Long> stable = cluster.stableOffsets(open.keySet());
+      open.entrySet()
+          .removeIf(each -> requireNonNull(stable.get(each.getKey())) >= each.getValue());
+      long waitedNanos = System.nanoTime() - beganNanos;
+      if (open.isEmpty()) {
+        return;
+      } else if (waitedNanos > WAIT_NANOS_MAX) {
+        throw new ToolFailure(
+            "transactions do not end in %s; see './barnabas transactions'"
+                .formatted(Notes.list(open.keySet())));
+      } else if (waitedNanos > NOTE_NANOS && !noted) {
+        noted = true;
+        notes.add("waiting for open transactions in " + Notes.list(open.keySet()));
+      }
+      pause.renew();
+      cluster.pause(POLL_MS);
+    }
+  }
+}

@@ -1,0 +1,221 @@
+package barnabas.tools.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.client.ConfigAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.client.UserAdmin;
+import barnabas.tools.output.Progress;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.transfer.ClusterSettings;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicDefinition;
+import barnabas.tools.transfer.TopicSelection;
+import barnabas.tools.transfer.WorkQueue;
+import barnabas.wire.DescribeConfigsResponse;
+import barnabas.wire.ExportCredentialsResponse;
+import barnabas.wire.Uuid;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Makes one backup. It reads only the records that the last backup lacks. Owned by the command's
+/// thread.
+final class BackupRun {
+  private static final long CHECKPOINT_NANOS = 30_000_000_000L;
+
+  private final Endpoint cluster;
+  private final Repository repository;
+  private final Notes notes;
+  private final CompactionPause pause;
+  private final LongAdder readBytes = new LongAdder();
+  private final LongAdder compactedLeft = new LongAdder();
+  private final Map<TopicPartition, Manifest.StoredPartition> stored = new ConcurrentHashMap<>();
+  private final Set<String> deletedTopics = ConcurrentHashMap.newKeySet();
+  private long checkpointNanos = System.nanoTime();
+
+  BackupRun(Endpoint cluster, Repository repository, Notes notes) {
+    this.cluster = cluster;
+    this.repository = repository;
+    this.notes = notes;
+    pause = new CompactionPause(cluster, notes);
+  }
+
+  long readBytes() {
+    return readBytes.sum();
+  }
+
+  /// @param isFull whether to read all records again
+  Manifest run(TopicSelection selection, boolean isFull, Progress progress) {
+    Manifest base = isFull ? null : base();
+    BackupPoint point = BackupPoint.take(cluster, selection, pause, notes);
+    Manifest empty = settings(point);
+    List<PartitionBackup> partitions = plan(point, base);
+    var queue = new WorkQueue<>(partitions);
+    queue.run(
+        () -> work(queue, empty.id()),
+        () -> {
+          progress.report(readBytes() >> 20, "MiB read", -1);
+          if (compactedLeft.sum() > 0) {
+            pause.renew();
+          }
+          if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
+            checkpointNanos = System.nanoTime();
+            repository.putUnfinished(withRecords(empty, point));
+          }
+        });
+    Manifest manifest = withRecords(empty, point);
+    Set<String> packs = repository.packs().keySet();
+    if (!manifest.pieces().map(Manifest.Piece::pack).allMatch(packs::contains)) {
+      throw new ToolFailure("files of earlier backups are missing; --full reads everything again");
+    }
+    repository.put(manifest);
+    return manifest;
+  }
+
+  private @Nullable Manifest base() {
+    List<String> ids = repository.ids();
+    Manifest newest = ids.isEmpty() ? null : repository.manifest(ids.getLast());
+    Manifest unfinished = repository.unfinished();
+    Manifest base =
+        unfinished != null && (newest == null || unfinished.id().compareTo(newest.id()) > 0)
+            ? unfinished
+            : newest;
+    if (base != null) {
+      requireSameCluster(base);
+    }
+    return base;
+  }
+
+  /// After a disaster, a scheduled backup of the empty cluster would become the one that is
+  /// restored.
+  private void requireSameCluster(Manifest base) {
+    Topology topology = cluster.describe();
+    Set<Uuid> ids =
+        topology.topics().values().stream().map(Topology.Topic::id).collect(Collectors.toSet());
+    boolean sharesTopics =
+        base.topics().isEmpty()
+            || base.topics().stream().anyMatch(each -> ids.contains(each.definition().topicId()));
+    if (!sharesTopics || !base.clusterId().equals(topology.clusterId())) {
+      throw new ToolFailure(
+          "the last backup is of another cluster, or all its topics are gone; give --full if this cluster's backups should follow it");
+    }
+  }
+
+  /// Compacted topics come first, so that the pause of compaction is short.
+  private List<PartitionBackup> plan(BackupPoint point, @Nullable Manifest base) {
+    Map<String, List<Manifest.StoredPartition>> byTopicId = new HashMap<>();
+    if (base != null) {
+      base.topics().forEach(each -> byTopicId.put(each.definition().id(), each.partitions()));
+    }
+    List<PartitionBackup> all = new ArrayList<>();
+    for (TopicDefinition topic : point.topics().values()) {
+      List<Manifest.StoredPartition> before = byTopicId.getOrDefault(topic.id(), List.of());
+      for (TopicPartition partition : topic.partitions()) {
+        int index = partition.partition();
+        var backup =
+            new PartitionBackup(
+                partition,
+                point,
+                index < before.size() ? before.get(index) : Manifest.StoredPartition.EMPTY);
+        stored.put(partition, backup.stored());
+        compactedLeft.add(topic.hasPolicy("compact") ? 1 : 0);
+        all.add(backup);
+      }
+    }
+    all.sort(Comparator.comparing(each -> !each.topic.hasPolicy("compact")));
+    return all;
+  }
+
+  private void work(WorkQueue<PartitionBackup> queue, String id) {
+    var packs = new PackWriter(repository, id, each -> stored.put(each.partition, each.stored()));
+    try (Endpoint own = cluster.another()) {
+      while (queue.next() instanceof PartitionBackup backup) {
+        try {
+          if (!deletedTopics.contains(backup.topic.name())) {
+            backup.copy(own, packs, readBytes, queue::isStopped);
+          }
+        } catch (ToolFailure failure) {
+          skipIfDeleted(own, backup.topic, failure);
+        }
+        compactedLeft.add(backup.topic.hasPolicy("compact") ? -1 : 0);
+      }
+    }
+    packs.flush();
+  }
+
+  private void skipIfDeleted(Endpoint own, TopicDefinition topic, ToolFailure failure) {
+    if (own.describe().topic(topic.name()) instanceof Topology.Topic now
+        && now.id().equals(topic.topicId())) {
+      throw failure;
+    }
+    deletedTopics.add(topic.name());
+    notes.add(topic.name() + " was deleted during the backup, and is left out");
+  }
+
+  /// The backup without its topics.
+  private Manifest settings(BackupPoint point) {
+    ClusterSettings settings =
+        ClusterSettings.of(
+            cluster,
+            denied -> {
+              throw new ToolFailure(denied);
+            });
+    ExportCredentialsResponse users = cluster.ask((one, reply) -> new UserAdmin(one).export(reply));
+    if (!users.credentials().isEmpty() && !repository.isEncrypted()) {
+      notes.add("the backup has hashes of passwords, and is not encrypted");
+    }
+    SortedMap<String, String> configs = new TreeMap<>();
+    DescribeConfigsResponse.DescribeConfigsResult described =
+        cluster.ask(
+            (one, reply) -> one.configs().describe(ConfigAdmin.Resource.allBrokers(), reply));
+    for (var config : described.configs()) {
+      if (config.value() instanceof String value) {
+        configs.put(config.name(), value);
+      } else {
+        notes.add("not copied: the secret config " + config.name());
+      }
+    }
+    return new Manifest(
+        repository.nextId(point.timeMs()),
+        point.clusterId(),
+        point.timeMs(),
+        List.of(),
+        settings,
+        users.credentials().stream().map(Manifest.Credential::of).toList(),
+        configs);
+  }
+
+  private Manifest withRecords(Manifest empty, BackupPoint point) {
+    List<Manifest.StoredTopic> topics =
+        point.topics().values().stream()
+            .filter(topic -> !deletedTopics.contains(topic.name()))
+            .map(
+                topic ->
+                    new Manifest.StoredTopic(
+                        topic,
+                        topic.partitions().stream()
+                            .map(each -> requireNonNull(stored.get(each)))
+                            .toList()))
+            .toList();
+    return new Manifest(
+        empty.id(),
+        empty.clusterId(),
+        empty.timeMs(),
+        topics,
+        empty.settings(),
+        empty.credentials(),
+        empty.clusterConfigs());
+  }
+}

@@ -1,0 +1,129 @@
+package barnabas.tools.backup;
+
+import barnabas.client.CommittedOffset;
+import barnabas.client.TopicPartition;
+import barnabas.coordinator.GroupRecordCodec;
+import barnabas.coordinator.state.GroupEvent;
+import barnabas.coordinator.state.ShareEvent;
+import barnabas.metadata.config.InternalTopic;
+import barnabas.record.Record;
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
+import barnabas.tools.transfer.GroupOffsets;
+import barnabas.wire.Uuid;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the groups' offsets at a [RestorePoint], in the stored records of `__consumer_offsets`. So
+/// an offset that was committed in a transaction is restored exactly if its records are. Owned by
+/// one thread.
+final class OffsetReplay {
+  private static final int DECOMPRESSED_BYTES_MAX = 1 << 28;
+
+  private final GroupRecordCodec codec = new GroupRecordCodec();
+  private final RestorePoint point;
+  private final Map<Uuid, String> topicNames = new HashMap<>();
+  private final Map<Key, Commit> commits = new HashMap<>();
+  private final Set<Key> later = new HashSet<>();
+
+  private record Key(String group, boolean isQueue, TopicPartition partition) {}
+
+  /// @param position that of its record; the last in the log wins, whichever marker comes first
+  /// @param offset null if it was deleted
+  private record Commit(Key key, long position, @Nullable CommittedOffset offset) {}
+
+  OffsetReplay(Manifest manifest, Repository repository, RestorePoint point) {
+    this.point = point;
+    manifest
+        .topics()
+        .forEach(each -> topicNames.put(each.definition().topicId(), each.definition().name()));
+    for (Manifest.StoredTopic topic : manifest.topics()) {
+      if (InternalTopic.named(topic.definition().name()) == InternalTopic.CONSUMER_OFFSETS) {
+        topic.partitions().forEach(partition -> replay(partition, repository));
+      }
+    }
+  }
+
+  List<GroupOffsets> groups() {
+    Map<String, GroupOffsets> groups = new TreeMap<>();
+    for (Commit commit : commits.values()) {
+      Key key = commit.key;
+      if (commit.offset != null) {
+        groups
+            .computeIfAbsent(
+                key.group, _ -> new GroupOffsets(key.group, key.isQueue, new TreeMap<>()))
+            .offsets()
+            .put(key.partition, commit.offset);
+      }
+    }
+    return List.copyOf(groups.values());
+  }
+
+  /// The groups that have only later offsets in one of these partitions. They may have begun later,
+  /// or compaction has removed their earlier offsets.
+  SortedSet<String> groupsWithoutOffsets(Set<TopicPartition> partitions) {
+    return later.stream()
+        .filter(key -> partitions.contains(key.partition) && !commits.containsKey(key))
+        .map(Key::group)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private void replay(Manifest.StoredPartition partition, Repository repository) {
+    Map<Long, List<Commit>> open = new HashMap<>();
+    for (Manifest.Piece piece : partition.pieces()) {
+      for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
+        if (batch.isControl()) {
+          List<Commit> ended = open.remove(batch.producerId());
+          if (ended != null && RestorePoint.isCommit(batch)) {
+            apply(ended, point.includes(batch, partition));
+          }
+        } else if (batch.isTransactional()) {
+          open.computeIfAbsent(batch.producerId(), _ -> new ArrayList<>()).addAll(commitsIn(batch));
+        } else {
+          apply(commitsIn(batch), point.includes(batch, partition));
+        }
+      }
+    }
+  }
+
+  private void apply(List<Commit> found, boolean isIncluded) {
+    for (Commit commit : found) {
+      if (isIncluded) {
+        commits.merge(commit.key, commit, (old, next) -> next.position > old.position ? next : old);
+      } else if (commit.offset != null) {
+        later.add(commit.key);
+      }
+    }
+  }
+
+  private List<Commit> commitsIn(RecordBatch batch) {
+    List<Commit> found = new ArrayList<>();
+    for (Record record : batch.records(DECOMPRESSED_BYTES_MAX)) {
+      GroupEvent event = record.key() == null ? null : codec.decode(record.key(), record.value());
+      if (event instanceof GroupEvent.OffsetStored stored) {
+        var partition = new TopicPartition(stored.topic(), stored.partition());
+        var offset = new CommittedOffset(stored.offset().offset(), -1, stored.offset().metadata());
+        found.add(new Commit(new Key(stored.groupId(), false, partition), record.offset(), offset));
+      } else if (event instanceof GroupEvent.OffsetRemoved removed) {
+        var partition = new TopicPartition(removed.topic(), removed.partition());
+        found.add(new Commit(new Key(removed.groupId(), false, partition), record.offset(), null));
+      } else if (event
+              instanceof GroupEvent.ShareChanged(String group, ShareEvent.Progress progress)
+          && topicNames.get(progress.partition().topicId()) instanceof String topic) {
+        var key = new Key(group, true, new TopicPartition(topic, progress.partition().index()));
+        long start = progress.value() == null ? -1 : progress.value().startOffset();
+        found.add(new Commit(key, record.offset(), start < 0 ? null : CommittedOffset.of(start)));
+      }
+    }
+    return found;
+  }
+}

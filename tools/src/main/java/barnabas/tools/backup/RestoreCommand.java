@@ -1,0 +1,192 @@
+package barnabas.tools.backup;
+
+import barnabas.client.TopicPartition;
+import barnabas.metadata.config.InternalTopic;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.Progress;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.Times;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TargetTopics;
+import barnabas.tools.transfer.TopicDefinition;
+import barnabas.tools.transfer.TopicSelection;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Fills a cluster, or single topics, from a backup.
+@Command(
+    name = "restore",
+    description = {
+      "Restores a backup into an empty cluster, or some of its topics into any cluster.",
+      "No existing topic is changed. After an interruption, run it again."
+    },
+    footer = {
+      "  ./barnabas restore /backups/main",
+      "  ./barnabas restore s3://backups/main --topics orders --prefix old- --until 2h"
+    })
+public final class RestoreCommand implements Callable<Integer> {
+  private final Terminal terminal;
+
+  @Mixin RepositoryOptions place = new RepositoryOptions();
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin TopicSelection selection = new TopicSelection();
+
+  @Option(
+      names = "--backup",
+      paramLabel = "ID",
+      description = "From 'backup list' (default: the newest, or the first one after --until).")
+  @Nullable String id;
+
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      description = "Only up to this time, such as 2030-01-01T08:00:00Z, or 2h for two hours ago.")
+  @Nullable String until;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Put this before the topics' names. Only their records are restored then.")
+  String prefix = "";
+
+  @Option(
+      names = "--config",
+      paramLabel = "KEY=VALUE",
+      description = "A config for the restored topics, such as retention.ms=-1. May be repeated.")
+  Map<String, String> configs = new LinkedHashMap<>();
+
+  @Option(
+      names = "--replication-factor",
+      paramLabel = "N",
+      description = "For the topics (default: the backup's, as far as there are brokers).")
+  int replicationFactor;
+
+  @Option(names = "--dry-run", description = "Only say what would be restored.")
+  boolean dryRun;
+
+  public RestoreCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    long untilMs =
+        until == null
+            ? Long.MAX_VALUE
+            : Times.milliseconds("--until: ", until, System.currentTimeMillis());
+    TargetTopics.requireValid(configs);
+    var notes = new Notes(terminal, "restore");
+    try (Repository repository = place.open(false);
+        Endpoint target = Endpoint.patient(connecting)) {
+      Manifest manifest = repository.manifest(id == null ? choose(repository, untilMs) : id);
+      var point =
+          new RestorePoint(Math.min(untilMs, manifest.timeMs()), untilMs < manifest.timeMs());
+      SortedMap<String, Manifest.StoredTopic> wanted = select(manifest);
+      var topics = new TargetTopics(target, notes, replicationFactor);
+      var run = new RestoreRun(target, repository, manifest, point, wanted, topics, notes);
+      SortedMap<String, TopicDefinition> existing = run.check();
+      terminal.println(
+          "backup %s, up to %s: %s%s"
+              .formatted(
+                  manifest.id(),
+                  Instant.ofEpochMilli(point.timeMs()),
+                  Counts.of(wanted.size(), "topic"),
+                  isWhole() ? ", " + users(manifest) + ", " + manifest.settings().summary() : ""));
+      terminal.out().flush();
+      warnOfRetention(wanted, notes);
+      terminal.println(dryRun ? "nothing was changed" : restore(run, existing));
+      return 0;
+    }
+  }
+
+  private boolean isWhole() {
+    return !selection.namesTopics() && prefix.isEmpty();
+  }
+
+  private String restore(RestoreRun run, SortedMap<String, TopicDefinition> existing) {
+    Map<TopicPartition, Long> ends;
+    try (Progress progress = terminal.progress()) {
+      ends = run.restoreRecords(existing, progress);
+    }
+    long groups = prefix.isEmpty() ? run.restoreOffsets(ends) : 0;
+    if (isWhole()) {
+      run.restoreSettings();
+    }
+    run.finishTopics();
+    if (isWhole()) {
+      run.startServices();
+    }
+    return "restored %s, and the offsets of %s"
+        .formatted(Counts.partitions(ends.size()), Counts.of(groups, "group"));
+  }
+
+  private static String users(Manifest manifest) {
+    return Counts.of(
+        manifest.credentials().stream().map(Manifest.Credential::user).distinct().count(), "user");
+  }
+
+  private static String choose(Repository repository, long untilMs) {
+    List<String> ids = repository.ids();
+    if (ids.isEmpty()) {
+      throw new ToolFailure("no backup there is complete");
+    }
+    return ids.stream()
+        .filter(each -> Repository.timeOf(each) >= untilMs)
+        .findFirst()
+        .orElse(ids.getLast());
+  }
+
+  /// The topics of the registry, Connect and SQL need their own configs.
+  private SortedMap<String, Manifest.StoredTopic> select(Manifest manifest) {
+    List<String> names =
+        manifest.ordinaryTopics().stream().map(each -> each.definition().name()).toList();
+    selection.requireFound(names, "backup " + manifest.id());
+    SortedMap<String, Manifest.StoredTopic> wanted = new TreeMap<>();
+    for (Manifest.StoredTopic topic : manifest.ordinaryTopics()) {
+      String name = topic.definition().name();
+      if (selection.has(name)) {
+        boolean isOfService = InternalTopic.isOfService(name) || name.equals(TargetTopics.SCHEMAS);
+        TopicDefinition changed =
+            topic.definition().changed(prefix + name, isOfService ? Map.of() : configs);
+        wanted.put(changed.name(), new Manifest.StoredTopic(changed, topic.partitions()));
+      }
+    }
+    return wanted;
+  }
+
+  private static void warnOfRetention(Map<String, Manifest.StoredTopic> wanted, Notes notes) {
+    List<String> expired = new ArrayList<>();
+    wanted.forEach(
+        (name, topic) -> {
+          long retentionMs = Long.parseLong(topic.definition().config("retention.ms").strip());
+          long oldestMs = System.currentTimeMillis() - retentionMs;
+          if (topic.definition().hasPolicy("delete")
+              && retentionMs >= 0
+              && topic.partitions().stream()
+                  .flatMap(partition -> partition.pieces().stream())
+                  .anyMatch(
+                      piece -> piece.timestampMaxMs() >= 0 && piece.timestampMaxMs() < oldestMs)) {
+            expired.add(name);
+          }
+        });
+    if (!expired.isEmpty()) {
+      notes.add(
+          "retention will soon delete old records of %s; --config retention.ms=-1 keeps them"
+              .formatted(Notes.list(expired)));
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package barnabas.tools.backup;
+
+import barnabas.record.ByteInput;
+import barnabas.record.ControlMarker;
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
+import barnabas.record.RecordReader;
+
+/// The time up to which a backup is restored. All markers of a transaction have the same timestamp,
+/// so it decides alike in all partitions whether a transaction counts.
+///
+/// @param isChosen whether the user has named a time before the backup's own
+record RestorePoint(long timeMs, boolean isChosen) {
+  static boolean isCommit(RecordBatch batch) {
+    return batch.isControl()
+        && ControlMarker.in(batch).filter(ControlMarker::committed).isPresent();
+  }
+
+  /// Whether a marker, or a record of the groups' offsets, counts. Those from before the backup do,
+  /// even if a broker's clock was wrong then.
+  boolean includes(RecordBatch batch, Manifest.StoredPartition partition) {
+    return batch.maxTimestamp() <= timeMs
+        || (!isChosen && batch.baseOffset() < partition.settledOffset());
+  }
+
+  /// Where a partition's records end: before the first one that is later than a chosen time, but
+  /// not before the last transaction that counts.
+  long endOffset(Manifest.StoredPartition partition, Repository repository) {
+    if (!isChosen) {
+      return partition.endOffset();
+    }
+    long end = Math.max(partition.startOffset(), firstLater(partition, repository));
+    for (Manifest.Piece piece : partition.pieces().reversed()) {
+      if (piece.endOffset() > end && piece.firstCommitMs() <= timeMs) {
+        for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
+          if (isCommit(batch) && includes(batch, partition)) {
+            end = Math.max(end, batch.nextOffset());
+          }
+        }
+      }
+    }
+    return end;
+  }
+
+  private long firstLater(Manifest.StoredPartition partition, Repository repository) {
+    for (Manifest.Piece piece : partition.pieces()) {
+      if (piece.timestampMaxMs() > timeMs) {
+        for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
+          long offset = firstLater(batch, partition.startOffset());
+          if (offset >= 0) {
+            return offset;
+          }
+        }
+      }
+    }
+    return partition.endOffset();
+  }
+
+  /// -1 if the batch has no such record.
+  private long firstLater(RecordBatch batch, long startOffset) {
+    if (!batch.isControl() && batch.maxTimestamp() > timeMs) {
+      try (RecordReader record = RecordReader.of(batch, ByteInput.of(batch.recordBytes()))) {
+        while (record.next()) {
+          if (record.offset() >= startOffset && record.timestampMs() > timeMs) {
+            return record.offset();
+          }
+        }
+      }
+    }
+    return -1;
+  }
+}

@@ -1,0 +1,211 @@
+package barnabas.tools.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.client.ConfigAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.client.UserAdmin;
+import barnabas.tools.output.Progress;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.GroupOffsets;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TargetTopics;
+import barnabas.tools.transfer.TopicDefinition;
+import barnabas.tools.transfer.WorkQueue;
+import barnabas.wire.DescribeConfigsResponse;
+import barnabas.wire.ImportCredentialsRequest;
+import barnabas.wire.ImportCredentialsResponse;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import barnabas.wire.Uuid;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/// Restores topics from a backup, with their groups' offsets and perhaps the cluster's settings.
+/// Owned by the command's thread.
+///
+/// The topics refuse producers until everything else is done. So after an interruption, the same
+/// command continues.
+final class RestoreRun {
+  private static final String SQL_NODE = "sql.node";
+
+  /// The configs that start Connect and SQL, which must find their topics complete.
+  private static final Set<String> SERVICE_KEYS = Set.of("connect.plugins", SQL_NODE);
+
+  private static final int CREDENTIALS_PER_REQUEST = 1_000;
+
+  private final Endpoint target;
+  private final Repository repository;
+  private final Manifest manifest;
+  private final RestorePoint point;
+  private final TargetTopics topics;
+  private final Notes notes;
+
+  /// The selected topics, by their names in the target.
+  private final SortedMap<String, Manifest.StoredTopic> wanted;
+
+  RestoreRun(
+      Endpoint target,
+      Repository repository,
+      Manifest manifest,
+      RestorePoint point,
+      SortedMap<String, Manifest.StoredTopic> wanted,
+      TargetTopics topics,
+      Notes notes) {
+    this.target = target;
+    this.repository = repository;
+    this.manifest = manifest;
+    this.point = point;
+    this.wanted = new TreeMap<>(wanted);
+    this.topics = topics;
+    this.notes = notes;
+  }
+
+  /// Leaves out the topics that an interrupted run has finished.
+  ///
+  /// @return the topics that such a run has begun
+  /// @throws ToolFailure if a topic exists otherwise
+  SortedMap<String, TopicDefinition> check() {
+    SortedMap<String, TopicDefinition> existing = topics.find(wanted::containsKey);
+    List<String> ordinary = new ArrayList<>();
+    existing.forEach(
+        (name, topic) -> {
+          String origin = origin(requireNonNull(wanted.get(name)).definition());
+          if (topic.importSource().isEmpty()) {
+            ordinary.add(name);
+          } else if (!topic.importSource().equals(origin)) {
+            throw new ToolFailure(
+                "%s is being filled from %s; continue with the same --backup and --until, or delete it"
+                    .formatted(name, topic.importSource()));
+          }
+        });
+    boolean wasFinishing = existing.size() == wanted.size() && ordinary.size() < existing.size();
+    if (!ordinary.isEmpty() && !wasFinishing) {
+      throw new ToolFailure(
+          "these topics exist: %s; delete them, or give --exclude or --prefix"
+              .formatted(Notes.list(ordinary)));
+    } else if (!ordinary.isEmpty()) {
+      notes.add("already restored, or created by a client: " + Notes.list(ordinary));
+    }
+    ordinary.forEach(wanted::remove);
+    ordinary.forEach(existing::remove);
+    return existing;
+  }
+
+  /// @return the partitions' end offsets
+  Map<TopicPartition, Long> restoreRecords(
+      SortedMap<String, TopicDefinition> existing, Progress progress) {
+    SortedMap<String, TopicDefinition> definitions = new TreeMap<>();
+    wanted.forEach((name, topic) -> definitions.put(name, topic.definition()));
+    SortedMap<String, TopicDefinition> created =
+        topics.prepare(definitions, existing, this::origin);
+    List<PartitionRestore> partitions = new ArrayList<>();
+    wanted.forEach(
+        (name, topic) -> {
+          Uuid id = requireNonNull(created.get(name)).topicId();
+          for (TopicPartition each : topic.definition().partitions()) {
+            partitions.add(
+                new PartitionRestore(each, id, topic.partitions().get(each.partition()), point));
+          }
+        });
+    double total = partitions.stream().mapToLong(each -> each.stored().bytes()).sum();
+    var bytes = new LongAdder();
+    Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
+    var queue = new WorkQueue<>(partitions);
+    queue.run(
+        () -> {
+          try (Endpoint own = target.another()) {
+            while (queue.next() instanceof PartitionRestore each) {
+              ends.put(each.partition(), each.run(repository, own, bytes, queue::isStopped));
+            }
+          }
+        },
+        () -> progress.report(bytes.sum() >> 20, "MiB restored", bytes.sum() / Math.max(1, total)));
+    return ends;
+  }
+
+  /// @return the number of groups
+  long restoreOffsets(Map<TopicPartition, Long> ends) {
+    var replay = new OffsetReplay(manifest, repository, point);
+    long count = 0;
+    for (GroupOffsets group : replay.groups()) {
+      GroupOffsets own = group.within(ends);
+      count += !own.offsets().isEmpty() && own.commitTo(target, notes) ? 1 : 0;
+    }
+    SortedSet<String> without = replay.groupsWithoutOffsets(ends.keySet());
+    if (!without.isEmpty()) {
+      notes.add(
+          "these groups lack offsets for that time, and follow their auto.offset.reset: "
+              + Notes.list(without));
+    }
+    return count;
+  }
+
+  /// Users and configs that the target has stay as they are.
+  void restoreSettings() {
+    setConfigs(key -> !SERVICE_KEYS.contains(key));
+    List<UserAdmin.Credential> present = target.ask((one, reply) -> new UserAdmin(one).list(reply));
+    Set<String> users =
+        present.stream().map(UserAdmin.Credential::user).collect(Collectors.toSet());
+    List<List<ImportCredentialsRequest.ImportedCredential>> parts =
+        manifest.credentials().stream()
+            .filter(each -> !users.contains(each.user()))
+            .map(Manifest.Credential::imported)
+            .gather(Gatherers.windowFixed(CREDENTIALS_PER_REQUEST))
+            .toList();
+    for (var part : parts) {
+      target.<ImportCredentialsResponse>ask(
+          (one, reply) -> new UserAdmin(one).restore(new ImportCredentialsRequest(part), reply));
+    }
+    manifest.settings().addTo(target, notes);
+  }
+
+  void finishTopics() {
+    wanted.keySet().forEach(topics::finish);
+  }
+
+  void startServices() {
+    setConfigs(SERVICE_KEYS::contains);
+    if (wanted.containsKey("_barnabas_sql_progress")) {
+      notes.add(
+          "SQL's persistent queries have no checkpoints, and stay in the state ERROR until you recreate them");
+    }
+  }
+
+  private void setConfigs(Predicate<String> keys) {
+    ConfigAdmin.Resource all = ConfigAdmin.Resource.allBrokers();
+    DescribeConfigsResponse.DescribeConfigsResult present =
+        target.ask((one, reply) -> one.configs().describe(all, reply));
+    SortedMap<String, @Nullable String> changes = new TreeMap<>(manifest.clusterConfigs());
+    changes.keySet().removeIf(key -> !keys.test(key) || key.endsWith(".throttled.rate"));
+    present.configs().forEach(config -> changes.remove(config.name()));
+    if (changes.get(SQL_NODE) instanceof String node) {
+      SortedMap<Integer, Topology.Broker> brokers = target.describe().brokers();
+      if (!brokers.containsKey(Integer.valueOf(node.strip()))) {
+        changes.put(SQL_NODE, String.valueOf(brokers.firstKey()));
+      }
+    }
+    if (!changes.isEmpty()) {
+      target.<AlterConfigsResourceResponse>ask(
+          (one, reply) -> one.configs().alter(all, changes, reply));
+    }
+  }
+
+  private String origin(TopicDefinition topic) {
+    return "backup/%s/%s/%s"
+        .formatted(manifest.id(), Instant.ofEpochMilli(point.timeMs()), topic.id());
+  }
+}

@@ -1,0 +1,105 @@
+package barnabas.tools.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.client.AclAdmin;
+import barnabas.client.Admin;
+import barnabas.client.TopicPartition;
+import barnabas.client.UserAdmin;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.CreateAclsRequest.AclCreation;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Says what an import would copy, and what it can't.
+record DryRun(ImportContext context, ImportPlan plan) {
+  void print() {
+    Terminal terminal = context.terminal();
+    List<TopicPartition> partitions = TopicDefinition.partitionsOf(plan.sources().values());
+    Map<TopicPartition, Long> starts = context.source().startOffsets(partitions);
+    Map<TopicPartition, Long> ends = context.source().endOffsets(partitions);
+    int brokers = context.target().describe().brokers().size();
+    var table = new Table("TOPIC", "PARTITIONS", "REPLICAS", "OFFSETS", "HERE");
+    for (TopicDefinition topic : plan.sources().values()) {
+      var _ = context.topics().supported(topic.configs());
+      int replicas = context.topics().replicationFactorOf(topic, brokers);
+      table.add(
+          topic.name(),
+          topic.partitionCount(),
+          replicas < 0 ? "default" : replicas,
+          topic.partitions().stream()
+              .mapToLong(each -> requireNonNull(ends.get(each)) - requireNonNull(starts.get(each)))
+              .sum(),
+          plan.targets().containsKey(topic.name()) ? "importing" : "new");
+    }
+    table.print(terminal.out(), false, "no topic would be copied");
+    List<GroupOffsets> groups = GroupOffsets.of(context.source(), plan.sources().keySet());
+    terminal.println("");
+    terminal.println("also the offsets of " + Counts.of(groups.size(), "group"));
+    if (!context.selection().namesTopics()) {
+      printSettings();
+    }
+    terminal.out().flush();
+    noteLimits(groups);
+    terminal.println("nothing was changed");
+  }
+
+  /// Kafka does not tell SCRAM credentials to any client.
+  static void noteUsers(ImportContext context) {
+    List<ErrorCode> unknown =
+        List.of(ErrorCode.UNSUPPORTED_VERSION, ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    List<UserAdmin.Credential> credentials =
+        context
+            .source()
+            .ask(
+                BlockingAdmin.<Admin, List<UserAdmin.Credential>>unless(
+                    unknown, List.of(), (one, reply) -> new UserAdmin(one).list(reply)));
+    List<String> users = credentials.stream().map(UserAdmin.Credential::user).distinct().toList();
+    if (!users.isEmpty()) {
+      context
+          .notes()
+          .add(
+              "not copied: the SCRAM passwords of %s; set them with './barnabas users'"
+                  .formatted(Notes.list(users)));
+    }
+  }
+
+  private void printSettings() {
+    Notes notes = context.notes();
+    ClusterSettings settings =
+        ClusterSettings.of(context.source(), line -> notes.add("not copied: " + line));
+    context.terminal().println("also " + settings.summary());
+    if (!settings.acls().isEmpty()) {
+      try {
+        context.target().<List<AclCreation>>ask((one, reply) -> new AclAdmin(one).list(reply));
+      } catch (ToolFailure refused) {
+        notes.add("not copied: ACLs; " + refused.getMessage());
+      }
+    }
+  }
+
+  private void noteLimits(List<GroupOffsets> groups) {
+    Notes notes = context.notes();
+    plan.noteSkipped(notes, Set.of());
+    noteUsers(context);
+    List<String> queues =
+        groups.stream().filter(GroupOffsets::isQueue).map(GroupOffsets::group).toList();
+    if (!queues.isEmpty()) {
+      notes.add(
+          "the share groups %s begin at their first unfinished record, and get all later ones again"
+              .formatted(Notes.list(queues)));
+    }
+    if (!plan.sources().containsKey(TargetTopics.SCHEMAS)) {
+      notes.add(
+          "not copied: schemas, without the topic _schemas; './barnabas schemas import' copies a registry");
+    }
+    notes.add(
+        "not copied: broker configs, delegation tokens and transactional ids; restart producers with the new address");
+  }
+}

@@ -1,0 +1,175 @@
+package barnabas.tools.transfer;
+
+import barnabas.client.Admin;
+import barnabas.client.CopyAdmin;
+import barnabas.client.Reply;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ImportRecordsResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+
+/// One side of a copy: blocking calls to a cluster, whose failures name that side. Its methods may
+/// be called by several threads.
+public final class Endpoint implements AutoCloseable {
+  /// For one fetch from all leaders together.
+  private static final int FETCH_BYTES = 4 << 20;
+
+  private static final int FETCH_BYTES_MIN = 1 << 20;
+  private static final int MAGIC_POSITION = 16;
+
+  private final ConnectionOptions options;
+  private final String label;
+  private final BlockingAdmin admin;
+  private final AtomicLong fetches = new AtomicLong();
+
+  private Endpoint(ConnectionOptions options, String label, BlockingAdmin admin) {
+    this.options = options;
+    this.label = label;
+    this.admin = admin;
+  }
+
+  /// For callers that retry by themselves.
+  ///
+  /// @param label begins its error messages
+  static Endpoint of(ConnectionOptions options, String label) {
+    try {
+      return new Endpoint(options, label, new BlockingAdmin(options));
+    } catch (ToolFailure unreachable) {
+      throw unreachable.exitCode() == ToolFailure.USAGE
+          ? unreachable
+          : new ToolFailure(label + unreachable.getMessage());
+    }
+  }
+
+  /// Each call outlasts the restart of a broker.
+  public static Endpoint patient(ConnectionOptions options) {
+    return new Endpoint(options, "", BlockingAdmin.patient(options));
+  }
+
+  /// Whether waiting may help.
+  static boolean isTemporary(ToolFailure failure) {
+    return failure.code().retriable() || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE;
+  }
+
+  /// The same cluster with further connections, since those of one client serve requests in order.
+  public Endpoint another() {
+    return new Endpoint(
+        options,
+        label,
+        admin.isPatient() ? BlockingAdmin.patient(options) : BlockingAdmin.forSingleNodes(options));
+  }
+
+  public <R> R ask(BiConsumer<Admin, Reply<R>> question) {
+    try {
+      return admin.probe(question);
+    } catch (ToolFailure failure) {
+      throw new ToolFailure(failure.code(), label + failure.getMessage());
+    }
+  }
+
+  /// The brokers and all topics.
+  public Topology describe() {
+    return ask((one, reply) -> one.describe(null, reply));
+  }
+
+  public SortedMap<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions) {
+    return ask((one, reply) -> one.listOffsets(at(partitions, Admin.EARLIEST), reply));
+  }
+
+  /// The high watermarks.
+  public SortedMap<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+    return ask((one, reply) -> one.listOffsets(at(partitions, Admin.LATEST), reply));
+  }
+
+  /// The last stable offsets.
+  public SortedMap<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
+    return ask((one, reply) -> one.listStableOffsets(at(partitions, Admin.LATEST), reply));
+  }
+
+  public SortedMap<TopicPartition, CopyAdmin.Fetched> fetch(
+      Map<TopicPartition, CopyAdmin.Position> positions, boolean readCommitted, int waitMs) {
+    int turn = (int) fetches.incrementAndGet();
+    return ask(
+        (one, reply) -> {
+          int leaders = Math.clamp(one.cluster().topology().brokers().size(), 1, positions.size());
+          int bytesMax = Math.max(FETCH_BYTES_MIN, FETCH_BYTES / leaders);
+          new CopyAdmin(one)
+              .fetch(positions, new CopyAdmin.Limits(readCommitted, waitMs, bytesMax, turn), reply);
+        });
+  }
+
+  /// @return the partitions' end offsets, which are committed
+  public SortedMap<TopicPartition, Long> append(Map<TopicPartition, CopyAdmin.Batches> batches) {
+    SortedMap<TopicPartition, ImportRecordsResponse.ImportResult> results =
+        ask((one, reply) -> new CopyAdmin(one).append(batches, reply));
+    SortedMap<TopicPartition, Long> ends = new TreeMap<>();
+    results.forEach(
+        (partition, result) -> {
+          ErrorCode code = ErrorCode.of(result.errorCode());
+          if (code != ErrorCode.NONE) {
+            String text = Objects.requireNonNullElse(result.errorMessage(), code.name());
+            throw new ToolFailure(
+                code, label + partition + ": " + BlockingAdmin.errorMessage(code, text));
+          }
+          ends.put(partition, result.endOffset());
+        });
+    return ends;
+  }
+
+  /// The whole batches of a fetch.
+  ///
+  /// @throws ToolFailure if they begin with records in a format from before Kafka 0.11
+  public static List<RecordBatch> batchesOf(TopicPartition partition, CopyAdmin.Fetched fetched) {
+    ByteBuffer bytes = fetched.bytes();
+    if (bytes.remaining() > MAGIC_POSITION
+        && bytes.get(MAGIC_POSITION) != RecordBatch.CURRENT_MAGIC) {
+      throw new ToolFailure(
+          "%s: offset %d has message format %d, from before Kafka 0.11, which can't be copied; delete those records, or leave the topic out with --exclude"
+              .formatted(partition, bytes.getLong(0), bytes.get(MAGIC_POSITION)));
+    }
+    List<RecordBatch> batches = new ArrayList<>();
+    for (RecordBatch batch : RecordBatches.in(bytes)) {
+      if (batch.magic() != RecordBatch.CURRENT_MAGIC) {
+        break;
+      }
+      batches.add(batch);
+    }
+    return batches;
+  }
+
+  /// The bytes of [#batchesOf].
+  public static ByteBuffer bytesOf(List<RecordBatch> batches, CopyAdmin.Fetched fetched) {
+    return fetched.bytes().slice(0, batches.stream().mapToInt(RecordBatch::sizeInBytes).sum());
+  }
+
+  /// Waits, with the connections open.
+  public void pause(long ms) {
+    admin.pause(ms);
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+  }
+
+  private static Map<TopicPartition, Long> at(Collection<TopicPartition> partitions, long time) {
+    Map<TopicPartition, Long> times = new TreeMap<>();
+    partitions.forEach(each -> times.put(each, time));
+    return times;
+  }
+}

@@ -1,0 +1,133 @@
+package barnabas.tools.transfer;
+
+import barnabas.client.TopicPartition;
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.Times;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ListGroupsResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Ends an import: copies the rest, and opens the topics to producers.
+@Command(
+    name = "finish",
+    description = {
+      "Copies the last records and offsets, and opens the imported topics to producers.",
+      "It refuses while the source is written to, or has open transactions."
+    },
+    footer = {
+      "  ./barnabas import finish --from kafka:9092",
+      "  ./barnabas import finish --from kafka:9092 --topics 'orders*'"
+    })
+public final class FinishCommand implements Runnable {
+  private final Terminal terminal;
+
+  @Mixin ImportOptions options = new ImportOptions();
+
+  @Option(
+      names = "--quiet-time",
+      paramLabel = "DURATION",
+      description = "For how long nothing may be written to the source (default: 5s).")
+  String quietTime = "5s";
+
+  public FinishCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    long quietMs = Times.spanMs("--quiet-time: ", quietTime);
+    try (ImportContext context = options.connect(terminal);
+        var run = new ImportRun(context)) {
+      ImportPlan before = context.plan();
+      if (before.importing().isEmpty()) {
+        throw new ToolFailure("no topic is being imported from this source");
+      } else if (!before.conflicts().isEmpty()) {
+        throw new ToolFailure(before.conflictMessage());
+      }
+      List<TopicPartition> partitions = TopicDefinition.partitionsOf(before.sources().values());
+      SortedMap<TopicPartition, Long> ends = context.source().endOffsets(partitions);
+      context.source().pause(quietMs);
+      requireIdle(context.source(), ends);
+      run.catchUp();
+      SortedMap<TopicPartition, Long> copied = run.copiedOffsets();
+      requireIdle(context.source(), copied);
+      ImportPlan plan = context.plan();
+      if (!copied.keySet().containsAll(TopicDefinition.partitionsOf(plan.sources().values()))) {
+        throw new ToolFailure("the source has got new topics or partitions; finish again");
+      }
+      warn(context, plan, copied, run.groups());
+      plan.importing().forEach(context.topics()::finish);
+      terminal.println(
+          "finished %s; point the clients to this cluster"
+              .formatted(Counts.of(plan.importing().size(), "topic")));
+      terminal.out().flush();
+      List<TopicPartition> late = moved(copied, context.source().endOffsets(copied.keySet()));
+      if (!late.isEmpty()) {
+        throw new ToolFailure(
+            "the source has just got records that are not here, in " + Notes.list(late));
+      }
+    }
+  }
+
+  private static void requireIdle(Endpoint source, SortedMap<TopicPartition, Long> ends) {
+    List<TopicPartition> written = moved(ends, source.endOffsets(ends.keySet()));
+    if (!written.isEmpty()) {
+      throw new ToolFailure(
+          "the source is still written to, in %s; stop its producers first"
+              .formatted(Notes.list(written)));
+    }
+    List<TopicPartition> open = moved(ends, source.stableOffsets(ends.keySet()));
+    if (!open.isEmpty()) {
+      throw new ToolFailure(
+          "the source has open transactions, in %s; wait until they end or time out"
+              .formatted(Notes.list(open)));
+    }
+  }
+
+  private static List<TopicPartition> moved(
+      Map<TopicPartition, Long> before, Map<TopicPartition, Long> after) {
+    return before.keySet().stream()
+        .filter(each -> !Objects.equals(before.get(each), after.get(each)))
+        .toList();
+  }
+
+  private static void warn(
+      ImportContext context,
+      ImportPlan plan,
+      SortedMap<TopicPartition, Long> copied,
+      List<GroupOffsets> groups) {
+    Notes notes = context.notes();
+    List<String> deleted =
+        plan.importing().stream().filter(name -> !plan.sources().containsKey(name)).toList();
+    if (!deleted.isEmpty()) {
+      notes.add("the source has deleted " + Notes.list(deleted) + "; the copies are kept");
+    }
+    List<TopicPartition> hanging = moved(copied, context.target().stableOffsets(copied.keySet()));
+    if (!hanging.isEmpty()) {
+      notes.add(
+          "transactions hang here in %s, since the source removed their markers before they were copied; import those topics again"
+              .formatted(Notes.list(hanging)));
+    }
+    Set<String> reading = groups.stream().map(GroupOffsets::group).collect(Collectors.toSet());
+    List<String> active =
+        GroupOffsets.groupsOf(context.source()).stream()
+            .filter(group -> reading.contains(group.groupId()))
+            .filter(group -> !group.groupState().isEmpty() && !group.groupState().equals("Empty"))
+            .map(ListGroupsResponse.ListedGroup::groupId)
+            .toList();
+    if (!active.isEmpty()) {
+      notes.add(
+          "the groups %s still run at the source; what they commit there from now on, they will read again here"
+              .formatted(Notes.list(active)));
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package barnabas.tools.transfer;
+
+import barnabas.client.CommittedOffset;
+import barnabas.client.ShareAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.tools.connection.Lookups;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.AlterShareGroupOffsetsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ListGroupsResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The committed offsets of a consumer group, or the start offsets of a share group.
+///
+/// The offsets have no leader epochs. Those of another cluster would make a consumer take the log
+/// for truncated (KIP-320).
+public record GroupOffsets(
+    String group, boolean isQueue, SortedMap<TopicPartition, CommittedOffset> offsets) {
+
+  /// Those of all groups that have any in these topics.
+  static List<GroupOffsets> of(Endpoint cluster, Set<String> topics) {
+    List<GroupOffsets> all = new ArrayList<>();
+    for (ListGroupsResponse.ListedGroup listed : groupsOf(cluster)) {
+      GroupOffsets found = of(cluster, listed.groupId(), Lookups.isQueue(listed));
+      found.offsets.keySet().removeIf(partition -> !topics.contains(partition.topic()));
+      if (!found.offsets.isEmpty()) {
+        all.add(found);
+      }
+    }
+    return all;
+  }
+
+  static List<ListGroupsResponse.ListedGroup> groupsOf(Endpoint cluster) {
+    return cluster.ask((one, reply) -> one.groups().list(reply));
+  }
+
+  /// Without offsets if there is no such group.
+  static GroupOffsets of(Endpoint cluster, String group, boolean isQueue) {
+    SortedMap<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
+    try {
+      if (isQueue) {
+        cluster
+            .<SortedMap<TopicPartition, Long>>ask(
+                (one, reply) -> new ShareAdmin(one).offsets(group, reply))
+            .forEach((partition, offset) -> offsets.put(partition, CommittedOffset.of(offset)));
+      } else {
+        cluster
+            .<SortedMap<TopicPartition, CommittedOffset>>ask(
+                (one, reply) -> one.groups().committed(group, reply))
+            .forEach(
+                (partition, found) ->
+                    offsets.put(
+                        partition, new CommittedOffset(found.offset(), -1, found.metadata())));
+      }
+    } catch (ToolFailure refused) {
+      if (refused.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
+        throw refused;
+      }
+    }
+    return new GroupOffsets(group, isQueue, offsets);
+  }
+
+  /// Only those in partitions with these ends, and none beyond them: a consumer would reset such an
+  /// offset.
+  public GroupOffsets within(Map<TopicPartition, Long> ends) {
+    SortedMap<TopicPartition, CommittedOffset> limited = new TreeMap<>();
+    offsets.forEach(
+        (partition, offset) -> {
+          if (ends.get(partition) instanceof Long end) {
+            limited.put(
+                partition,
+                new CommittedOffset(Math.min(offset.offset(), end), -1, offset.metadata()));
+          }
+        });
+    return new GroupOffsets(group, isQueue, limited);
+  }
+
+  /// Sets them in a cluster, or notes why it refuses.
+  ///
+  /// @return whether they were set
+  public boolean commitTo(Endpoint target, Notes notes) {
+    try {
+      if (isQueue) {
+        Map<TopicPartition, Long> starts = new TreeMap<>();
+        offsets.forEach((partition, offset) -> starts.put(partition, offset.offset()));
+        target.<AlterShareGroupOffsetsResponse>ask(
+            (one, reply) -> new ShareAdmin(one).reset(group, starts, reply));
+      } else {
+        target.<String>ask((one, reply) -> one.groups().commit(group, offsets, reply));
+      }
+      return true;
+    } catch (ToolFailure refused) {
+      if (Endpoint.isTemporary(refused)) {
+        throw refused;
+      }
+      notes.add("not copied: the offsets of group " + group + "; " + refused.getMessage());
+      return false;
+    }
+  }
+}

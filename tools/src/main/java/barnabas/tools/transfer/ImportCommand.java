@@ -1,0 +1,78 @@
+package barnabas.tools.transfer;
+
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Copies a running Kafka cluster with its offsets.
+@Command(
+    name = "import",
+    addMethodSubcommands = false,
+    description = {
+      "Copies topics from a running Kafka, with the same offsets, and with groups, ACLs and quotas.",
+      "It follows the source until 'import finish'. After an interruption, run it again."
+    },
+    footer = {
+      "  ./barnabas import --from kafka:9092 --dry-run",
+      "  ./barnabas import --from kafka:9092",
+      "  ./barnabas import --from kafka:9092 --verify",
+      "  ./barnabas import finish --from kafka:9092"
+    })
+public final class ImportCommand implements Callable<Integer> {
+  private final Terminal terminal;
+
+  @Mixin ImportOptions options = new ImportOptions();
+
+  @Option(names = "--dry-run", description = "Only say what would be copied, and what can't be.")
+  boolean dryRun;
+
+  @Option(names = "--verify", description = "Only compare both sides, record by record.")
+  boolean verify;
+
+  @Option(names = "--once", description = "Stop when the source's present records are copied.")
+  boolean once;
+
+  public ImportCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() {
+    if (Stream.of(dryRun, verify, once).filter(given -> given).count() > 1) {
+      throw ToolFailure.usage("--dry-run, --verify, --once: give one of them at most");
+    }
+    try (ImportContext context = options.connect(terminal)) {
+      ImportPlan plan = context.plan();
+      if (verify) {
+        return new Verification(context, plan).run() ? 0 : ToolFailure.REFUSED;
+      } else if (dryRun) {
+        new DryRun(context, plan).print();
+        return 0;
+      }
+      plan.noteSkipped(context.notes(), Set.of());
+      if (plan.sources().isEmpty()) {
+        throw new ToolFailure("there is no topic to import");
+      }
+      DryRun.noteUsers(context);
+      try (var run = new ImportRun(context)) {
+        if (once) {
+          run.catchUp();
+          terminal.println(run.status());
+        } else {
+          terminal.message(
+              "import: copying %s, until './barnabas import finish'"
+                  .formatted(Counts.of(plan.sources().size(), "topic")));
+          run.follow();
+          terminal.println("no topic is being imported any more");
+        }
+      }
+      return 0;
+    }
+  }
+}

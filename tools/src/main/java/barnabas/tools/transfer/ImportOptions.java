@@ -1,0 +1,62 @@
+package barnabas.tools.transfer;
+
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options that `import` and `import finish` share.
+final class ImportOptions {
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin TopicSelection selection = new TopicSelection();
+
+  @Option(
+      names = "--from",
+      paramLabel = "HOST:PORT",
+      description = "A broker of the source, or a comma-separated list.")
+  @Nullable String from;
+
+  @Option(
+      names = "--from-config",
+      paramLabel = "FILE",
+      description = "Kafka's client properties for the source, for TLS and SASL.")
+  @Nullable String fromConfig;
+
+  @Option(
+      names = "--replication-factor",
+      paramLabel = "N",
+      description = "For the new topics (default: the source's, as far as there are brokers).")
+  int replicationFactor;
+
+  /// Connects to both clusters.
+  ImportContext connect(Terminal terminal) {
+    if (from == null) {
+      throw ToolFailure.usage("give the source with --from HOST:PORT");
+    }
+    var notes = new Notes(terminal, "import");
+    Endpoint source = Endpoint.of(ConnectionOptions.ofSource(from, fromConfig), "the source: ");
+    Endpoint target = null;
+    try {
+      target = Endpoint.of(connecting, "");
+      requireDistinct(source, target);
+      var topics = new TargetTopics(target, notes, replicationFactor);
+      return new ImportContext(source, target, topics, selection, terminal, notes);
+    } catch (ToolFailure failure) {
+      source.close();
+      if (target != null) {
+        target.close();
+      }
+      throw failure;
+    }
+  }
+
+  /// Compose files often give different clusters one id.
+  private static void requireDistinct(Endpoint source, Endpoint target) {
+    if (source.describe().brokers().equals(target.describe().brokers())) {
+      throw ToolFailure.usage(
+          "--from names the cluster that is imported into; name that one with -b HOST:PORT");
+    }
+  }
+}

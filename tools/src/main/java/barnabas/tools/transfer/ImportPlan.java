@@ -1,0 +1,92 @@
+package barnabas.tools.transfer;
+
+import barnabas.client.Topology;
+import barnabas.metadata.config.InternalTopic;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Compares the selected topics of the source with those of the target.
+///
+/// @param sources the topics to copy: those that are new here, or already being imported
+/// @param targets the selected topics of the target
+/// @param taken the source's topics whose names the target uses for ordinary topics
+/// @param conflicts the source's topics whose names are being imported from another topic
+record ImportPlan(
+    String clusterId,
+    SortedMap<String, TopicDefinition> sources,
+    SortedMap<String, TopicDefinition> targets,
+    SortedMap<String, TopicDefinition> taken,
+    SortedSet<String> conflicts) {
+
+  static ImportPlan of(Endpoint source, TargetTopics target, TopicSelection selection) {
+    Topology topology = source.describe();
+    Predicate<String> selected =
+        name ->
+            selection.has(name)
+                && InternalTopic.named(name) == null
+                && !InternalTopic.isOfService(name);
+    var plan =
+        new ImportPlan(
+            String.valueOf(topology.clusterId()),
+            new TreeMap<>(),
+            target.find(selected),
+            new TreeMap<>(),
+            new TreeSet<>());
+    TopicDefinition.of(source, topology, topic -> !topic.internal() && selected.test(topic.name()))
+        .forEach(
+            (name, topic) -> {
+              TopicDefinition here = plan.targets.get(name);
+              if (here == null || here.importSource().equals(plan.origin(topic))) {
+                plan.sources.put(name, topic);
+              } else if (here.importSource().isEmpty()) {
+                plan.taken.put(name, topic);
+              } else {
+                plan.conflicts.add(name);
+              }
+            });
+    return plan;
+  }
+
+  /// The value of `import.source` for a topic of the source.
+  String origin(TopicDefinition topic) {
+    return clusterId + "/" + topic.id();
+  }
+
+  /// The target's topics that are being imported from this source, also if it has deleted them.
+  List<String> importing() {
+    return targets.values().stream()
+        .filter(each -> each.importSource().startsWith(clusterId + "/"))
+        .map(TopicDefinition::name)
+        .toList();
+  }
+
+  /// All selected topics of the source.
+  List<String> names() {
+    return Stream.of(sources.keySet(), taken.keySet(), conflicts).flatMap(Set::stream).toList();
+  }
+
+  /// @param finished topics whose import is known to be finished
+  void noteSkipped(Notes notes, Set<String> finished) {
+    List<String> existing =
+        taken.keySet().stream().filter(name -> !finished.contains(name)).toList();
+    if (!existing.isEmpty()) {
+      notes.add(
+          "not copied: %s, since such topics exist here; unless their import is finished, delete them here first"
+              .formatted(Notes.list(existing)));
+    }
+    if (!conflicts.isEmpty()) {
+      notes.add(conflictMessage());
+    }
+  }
+
+  String conflictMessage() {
+    return "not copied: %s, since the source has recreated them, or they come from elsewhere; delete them here, or give --exclude"
+        .formatted(Notes.list(conflicts));
+  }
+}

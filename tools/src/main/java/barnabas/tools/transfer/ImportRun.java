@@ -1,0 +1,241 @@
+package barnabas.tools.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.client.TopicPartition;
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.Progress;
+import barnabas.tools.output.Sizes;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+
+/// Imports from a running cluster, in rounds: each updates the topics, then copies records while it
+/// updates groups and settings. Owned by the command's thread.
+///
+/// The target's logs are the only record of the progress (ADR 28). So a failed round is simply
+/// followed by another, and several runs may work at once.
+final class ImportRun implements AutoCloseable {
+  private static final long ROUND_NANOS = 10_000_000_000L;
+  private static final long RETRY_MS = 1_000;
+
+  private final Endpoint source;
+  private final Endpoint target;
+  private final TargetTopics topics;
+  private final TopicSelection selection;
+  private final Terminal terminal;
+  private final Notes notes;
+  private final OffsetCopier offsets;
+  private final LongAdder copiedBytes = new LongAdder();
+  private final List<RecordCopier> copiers = new ArrayList<>();
+  private final SortedMap<TopicPartition, PartitionCopy> copies = new TreeMap<>();
+  private final Set<String> imported = new HashSet<>();
+  private ClusterSettings settings = ClusterSettings.NONE;
+  private List<GroupOffsets> groups = List.of();
+  private String lastFailure = "";
+  private String lastStatus = "";
+
+  ImportRun(ImportContext context) {
+    source = context.source();
+    target = context.target();
+    topics = context.topics();
+    selection = context.selection();
+    terminal = context.terminal();
+    notes = context.notes();
+    offsets = new OffsetCopier(source, target, notes);
+  }
+
+  /// Follows the source until no topic is being imported any more.
+  void follow() {
+    while (retrying(() -> round(false))) {
+      // A terminal has the progress line.
+      if (!terminal.screens().err() && !status().equals(lastStatus)) {
+        lastStatus = status();
+        terminal.message("import: " + lastStatus);
+      }
+    }
+  }
+
+  /// Copies what the source has now.
+  void catchUp() {
+    retrying(() -> round(true));
+  }
+
+  /// The offsets up to which the partitions are copied.
+  SortedMap<TopicPartition, Long> copiedOffsets() {
+    SortedMap<TopicPartition, Long> ends = new TreeMap<>();
+    copies.forEach((partition, copy) -> ends.put(partition, copy.copiedOffset));
+    return ends;
+  }
+
+  /// The source's groups, as the last round has read them.
+  List<GroupOffsets> groups() {
+    return groups;
+  }
+
+  String status() {
+    long behind =
+        copies.values().stream()
+            .mapToLong(copy -> Math.max(0, copy.sourceEndOffset - copy.copiedOffset))
+            .sum();
+    return "%s copied in %s; %s"
+        .formatted(
+            Sizes.format(copiedBytes.sum()),
+            Counts.partitions(copies.size()),
+            behind == 0 ? "caught up" : Counts.of(behind, "offset") + " behind");
+  }
+
+  @Override
+  public void close() {
+    copiers.forEach(RecordCopier::close);
+  }
+
+  private boolean retrying(BooleanSupplier round) {
+    while (true) {
+      try {
+        boolean result = round.getAsBoolean();
+        lastFailure = "";
+        return result;
+      } catch (ToolFailure failure) {
+        // The target refuses the batches of a topic that another command has just finished.
+        if (!Endpoint.isTemporary(failure) && failure.code() != ErrorCode.INVALID_REQUEST) {
+          throw failure;
+        }
+        copies.clear();
+        String message = String.valueOf(failure.getMessage());
+        if (!message.equals(lastFailure) && Endpoint.isTemporary(failure)) {
+          terminal.message("import: " + message + "; retrying");
+        } else if (message.equals(lastFailure) && !Endpoint.isTemporary(failure)) {
+          throw failure;
+        }
+        lastFailure = message;
+        target.pause(RETRY_MS);
+      }
+    }
+  }
+
+  /// @param isLast whether it lasts until the source's present records are copied
+  /// @return whether any topic is being imported
+  private boolean round(boolean isLast) {
+    ImportPlan plan = ImportPlan.of(source, topics, selection);
+    plan.noteSkipped(notes, imported);
+    imported.addAll(plan.sources().keySet());
+    updateCopies(plan.sources(), topics.prepare(plan.sources(), plan.targets(), plan::origin));
+    if (copies.isEmpty()) {
+      return false;
+    }
+    Map<TopicPartition, Long> ends = source.endOffsets(copies.keySet());
+    ends.forEach((partition, end) -> requireNonNull(copies.get(partition)).sourceEndOffset = end);
+    Runnable copySettings = () -> copySettings(plan.sources().keySet());
+    if (isLast) {
+      copyRecords(() -> {}, () -> hasReached(ends));
+      copySettings.run();
+    } else {
+      long beganNanos = System.nanoTime();
+      copyRecords(copySettings, () -> System.nanoTime() - beganNanos > ROUND_NANOS);
+    }
+    return true;
+  }
+
+  private boolean hasReached(Map<TopicPartition, Long> ends) {
+    return copies.values().stream()
+        .allMatch(copy -> copy.copiedOffset >= requireNonNull(ends.get(copy.partition)));
+  }
+
+  /// Continues new partitions where the target's logs end.
+  private void updateCopies(
+      Map<String, TopicDefinition> sources, Map<String, TopicDefinition> targets) {
+    copies
+        .values()
+        .removeIf(
+            copy ->
+                !(targets.get(copy.partition.topic()) instanceof TopicDefinition topic
+                    && topic.topicId().equals(copy.targetId)));
+    List<TopicPartition> added =
+        TopicDefinition.partitionsOf(sources.values()).stream()
+            .filter(partition -> !copies.containsKey(partition))
+            .toList();
+    Map<TopicPartition, Long> sourceStarts = source.startOffsets(added);
+    Map<TopicPartition, Long> targetStarts = target.startOffsets(added);
+    Map<TopicPartition, Long> targetEnds = target.endOffsets(added);
+    Map<TopicPartition, Long> sourceEnds = source.endOffsets(added);
+    for (TopicPartition partition : added) {
+      TopicDefinition from = requireNonNull(sources.get(partition.topic()));
+      TopicDefinition to = requireNonNull(targets.get(partition.topic()));
+      long end = requireNonNull(targetEnds.get(partition));
+      if (end > requireNonNull(sourceEnds.get(partition))) {
+        throw PartitionCopy.diverged(partition, "it ends at offset " + sourceEnds.get(partition));
+      }
+      long start =
+          Math.max(
+              requireNonNull(sourceStarts.get(partition)),
+              requireNonNull(targetStarts.get(partition)));
+      String difference =
+          new PartitionComparison(source, target, partition, from, to).ofLastRecords(start, end);
+      if (difference != null) {
+        throw PartitionCopy.diverged(partition, difference);
+      }
+      copies.put(partition, new PartitionCopy(partition, from.topicId(), to.topicId(), end));
+    }
+  }
+
+  /// @param meanwhile runs once, on this thread
+  private void copyRecords(Runnable meanwhile, BooleanSupplier isDone) {
+    List<Share> shares = new ArrayList<>();
+    int next = 0;
+    for (PartitionCopy copy : copies.values()) {
+      int index = next++ % WorkQueue.THREADS;
+      if (index == copiers.size()) {
+        copiers.add(new RecordCopier(source, target, notes, copiedBytes));
+      }
+      if (index == shares.size()) {
+        shares.add(new Share(copiers.get(index), new HashMap<>()));
+      }
+      shares.get(index).copies.put(copy.partition, copy);
+    }
+    var queue = new WorkQueue<>(shares);
+    var begun = new AtomicBoolean();
+    try (Progress progress = terminal.progress()) {
+      queue.run(
+          () -> {
+            if (queue.next() instanceof Share share) {
+              share.copier.follow(share.copies, queue::isStopped);
+            }
+          },
+          () -> {
+            if (!begun.getAndSet(true)) {
+              meanwhile.run();
+            } else if (isDone.getAsBoolean()) {
+              queue.stop();
+            } else if (progress.due()) {
+              progress.show(status());
+            }
+          });
+    }
+  }
+
+  /// ACLs, quotas and group configs belong to the whole cluster, so single topics leave them out.
+  private void copySettings(Set<String> names) {
+    if (!selection.namesTopics()) {
+      ClusterSettings present =
+          ClusterSettings.of(source, line -> notes.add("not copied: " + line));
+      settings.without(present).removeFrom(target, notes);
+      present.without(settings).addTo(target, notes);
+      settings = present;
+    }
+    groups = offsets.copy(names, this::copiedOffsets);
+  }
+
+  private record Share(RecordCopier copier, Map<TopicPartition, PartitionCopy> copies) {}
+}

@@ -1,0 +1,185 @@
+package barnabas.tools.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.client.TopicPartition;
+import barnabas.record.Record;
+import barnabas.record.RecordBatch;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/// Compares a partition with its copy, record by record: offsets, timestamps, keys, values and
+/// headers. Owned by one thread.
+///
+/// Each side compacts by itself. So in a compacted topic, a record may be on one side only, if a
+/// later one replaces or deletes it.
+final class PartitionComparison {
+  /// Enough to include a record before some markers.
+  private static final int LAST_OFFSETS = 10;
+
+  private final Endpoint source;
+  private final Endpoint target;
+  private final TopicPartition partition;
+  private final TopicDefinition original;
+  private final TopicDefinition copy;
+
+  /// The offsets of the records that only one side has and nothing has replaced, by key hash.
+  private final Map<Long, Long> onlyAtSource = new HashMap<>();
+
+  private final Map<Long, Long> onlyHere = new HashMap<>();
+  private long records;
+
+  PartitionComparison(
+      Endpoint source,
+      Endpoint target,
+      TopicPartition partition,
+      TopicDefinition original,
+      TopicDefinition copy) {
+    this.source = source;
+    this.target = target;
+    this.partition = partition;
+    this.original = original;
+    this.copy = copy;
+  }
+
+  /// The number of records that were found on both sides.
+  long records() {
+    return records;
+  }
+
+  /// The first difference among the last records before `end`; null if there is none.
+  @Nullable String ofLastRecords(long start, long end) {
+    try {
+      return compare(new BatchStream.Range(Math.max(start, end - LAST_OFFSETS), end, false));
+    } catch (BatchStream.Deleted _) {
+      // Records that are gone can't contradict the copy.
+      return null;
+    }
+  }
+
+  /// The first difference among the committed records; null if there is none.
+  @Nullable String ofAll(LongAdder progress) {
+    while (true) {
+      long sourceStart = offset(source.startOffsets(List.of(partition)));
+      long targetStart = offset(target.startOffsets(List.of(partition)));
+      long targetEnd = offset(target.stableOffsets(List.of(partition)));
+      long sourceEnd = offset(source.stableOffsets(List.of(partition)));
+      long start = Math.max(sourceStart, targetStart);
+      try {
+        String difference =
+            compare(new BatchStream.Range(start, Math.min(sourceEnd, targetEnd), true));
+        progress.add(records);
+        if (difference != null) {
+          return difference;
+        } else if (targetStart > offset(source.startOffsets(List.of(partition)))) {
+          return "offsets %d to %d are deleted here".formatted(sourceStart, targetStart - 1);
+        } else if (targetEnd < sourceEnd) {
+          return "offsets %d to %d are not copied yet".formatted(targetEnd, sourceEnd - 1);
+        }
+        // Later records of the copy may have replaced earlier ones.
+        return targetEnd == sourceEnd ? unreplaced() : null;
+      } catch (BatchStream.Deleted _) {
+        records = 0;
+        onlyAtSource.clear();
+        onlyHere.clear();
+      }
+    }
+  }
+
+  private long offset(Map<TopicPartition, Long> offsets) {
+    return requireNonNull(offsets.get(partition));
+  }
+
+  private @Nullable String compare(BatchStream.Range range) throws BatchStream.Deleted {
+    var there = new BatchStream(source, partition, original.topicId(), range);
+    var here = new BatchStream(target, partition, copy.topicId(), range);
+    boolean compacted = original.hasPolicy("compact") || copy.hasPolicy("compact");
+    while (true) {
+      if (onlyAtSource.isEmpty() && onlyHere.isEmpty() && skipEqualBatches(there, here)) {
+        continue;
+      }
+      Record left = there.record();
+      Record right = here.record();
+      long leftOffset = left == null ? Long.MAX_VALUE : left.offset();
+      long rightOffset = right == null ? Long.MAX_VALUE : right.offset();
+      if (left != null && leftOffset < rightOffset) {
+        if (!compacted) {
+          return "offset " + leftOffset + " is missing here";
+        }
+        noteUnmatched(left, onlyAtSource);
+        there.skipRecord();
+      } else if (right != null && rightOffset < leftOffset) {
+        if (!compacted) {
+          return "offset " + rightOffset + " is missing at the source";
+        }
+        noteUnmatched(right, onlyHere);
+        here.skipRecord();
+      } else if (left == null) {
+        return null;
+      } else if (!left.equals(right)) {
+        return "the records at offset " + leftOffset + " differ";
+      } else {
+        noteMatched(left);
+        there.skipRecord();
+        here.skipRecord();
+      }
+    }
+  }
+
+  /// Batches with the same bytes, but for their leader epochs, need not be decoded.
+  private boolean skipEqualBatches(BatchStream there, BatchStream here) throws BatchStream.Deleted {
+    RecordBatch left = there.wholeBatch();
+    RecordBatch right = here.wholeBatch();
+    int from = RecordBatch.BEFORE_CRC_BYTES;
+    if (left == null
+        || right == null
+        || left.baseOffset() != right.baseOffset()
+        || !left.bytes().position(from).equals(right.bytes().position(from))) {
+      return false;
+    }
+    records += left.recordCount();
+    there.skipBatch();
+    here.skipBatch();
+    return true;
+  }
+
+  private void noteMatched(Record record) {
+    records++;
+    if (record.key() instanceof ByteBuffer key && !(onlyAtSource.isEmpty() && onlyHere.isEmpty())) {
+      long hash = hash(key);
+      onlyAtSource.remove(hash);
+      onlyHere.remove(hash);
+    }
+  }
+
+  private static void noteUnmatched(Record record, Map<Long, Long> unmatched) {
+    if (record.key() instanceof ByteBuffer key) {
+      if (record.value() == null) {
+        unmatched.remove(hash(key));
+      } else {
+        unmatched.put(hash(key), record.offset());
+      }
+    }
+  }
+
+  private @Nullable String unreplaced() {
+    if (!onlyAtSource.isEmpty()) {
+      return "offset " + Collections.min(onlyAtSource.values()) + " is missing here";
+    }
+    return onlyHere.isEmpty()
+        ? null
+        : "the key of offset " + Collections.min(onlyHere.values()) + " is deleted at the source";
+  }
+
+  private static long hash(ByteBuffer key) {
+    var checksum = new CRC32C();
+    checksum.update(key.duplicate());
+    return (checksum.getValue() << Integer.SIZE) | Integer.toUnsignedLong(key.hashCode());
+  }
+}

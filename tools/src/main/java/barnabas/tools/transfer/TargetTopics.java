@@ -1,0 +1,191 @@
+package barnabas.tools.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.client.ConfigAdmin;
+import barnabas.metadata.command.TopicSettings;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.CreatePartitionsResponse;
+import barnabas.wire.CreateTopicsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Creates the topics of an import or a restore, keeps their configs like those of their sources,
+/// and finally opens them to producers. Owned by the command's thread.
+public final class TargetTopics {
+  /// The registry's topic, which it writes to only if that is allowed.
+  public static final String SCHEMAS = "_schemas";
+
+  private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
+  private static final long POLL_MS = 50;
+  private static final int POLLS_MAX = 600;
+
+  private final Endpoint target;
+  private final Notes notes;
+  private final int replicationFactor;
+
+  /// @param replicationFactor 0 for that of each source
+  public TargetTopics(Endpoint target, Notes notes, int replicationFactor) {
+    if (replicationFactor < 0 || replicationFactor > Short.MAX_VALUE) {
+      throw ToolFailure.usage(
+          "--replication-factor: give a number from 1 to the number of brokers");
+    }
+    this.target = target;
+    this.notes = notes;
+    this.replicationFactor = replicationFactor;
+  }
+
+  /// Checks configs that the user has given with `--config`.
+  public static void requireValid(Map<String, String> configs) {
+    configs.forEach(
+        (name, value) -> {
+          if (whyUnsupported(name, value) instanceof String reason) {
+            throw ToolFailure.usage("--config " + name + ": " + reason);
+          }
+        });
+  }
+
+  /// The existing topics among these.
+  public SortedMap<String, TopicDefinition> find(Predicate<String> names) {
+    return TopicDefinition.of(target, target.describe(), topic -> names.test(topic.name()));
+  }
+
+  /// Creates or updates a topic for each source. Those that exist must be imported from it.
+  ///
+  /// @param origin the value of `import.source` for a source
+  /// @return the topics in the target
+  public SortedMap<String, TopicDefinition> prepare(
+      SortedMap<String, TopicDefinition> sources,
+      Map<String, TopicDefinition> existing,
+      Function<TopicDefinition, String> origin) {
+    int brokers = target.describe().brokers().size();
+    boolean created = false;
+    for (TopicDefinition source : sources.values()) {
+      TopicDefinition found = existing.get(source.name());
+      if (found == null) {
+        create(source, origin.apply(source), brokers);
+        created = true;
+      } else if (found.partitionCount() < source.partitionCount()) {
+        target.<CreatePartitionsResponse.CreatePartitionsTopicResult>ask(
+            (one, reply) -> one.createPartitions(source.name(), source.partitionCount(), reply));
+        created = true;
+      }
+    }
+    SortedMap<String, TopicDefinition> topics =
+        created ? awaitCreated(sources) : new TreeMap<>(existing);
+    topics.keySet().retainAll(sources.keySet());
+    sources.forEach(
+        (name, source) -> {
+          SortedMap<String, @Nullable String> changes =
+              new TreeMap<>(differences(source, requireNonNull(topics.get(name))));
+          if (!changes.isEmpty()) {
+            alter(name, changes);
+          }
+        });
+    return topics;
+  }
+
+  /// Opens a topic to producers, and to its retention.
+  public void finish(String topic) {
+    SortedMap<String, @Nullable String> changes = new TreeMap<>();
+    changes.put(TopicSettings.IMPORT_SOURCE, null);
+    if (topic.equals(SCHEMAS)) {
+      changes.put("schema.registry.writable", "true");
+    }
+    alter(topic, changes);
+  }
+
+  /// The source's configs that are not in force in its copy.
+  SortedMap<String, String> differences(TopicDefinition source, TopicDefinition copy) {
+    SortedMap<String, String> wanted = new TreeMap<>(source.inherited());
+    wanted.putAll(source.configs());
+    wanted = supported(wanted);
+    wanted.entrySet().removeIf(each -> copy.config(each.getKey()).equals(each.getValue()));
+    return wanted;
+  }
+
+  /// Notes the configs that it leaves out.
+  SortedMap<String, String> supported(Map<String, String> configs) {
+    SortedMap<String, String> kept = new TreeMap<>();
+    configs.forEach(
+        (name, value) -> {
+          String reason = whyUnsupported(name, value);
+          if (reason == null) {
+            kept.put(name, value);
+          } else if (!name.equals(TopicSettings.IMPORT_SOURCE)) {
+            notes.add("not copied: the topic config %s=%s; %s".formatted(name, value, reason));
+          }
+        });
+    return kept;
+  }
+
+  /// @return -1 for the target's default
+  int replicationFactorOf(TopicDefinition source, int brokers) {
+    if (replicationFactor > 0) {
+      return replicationFactor;
+    } else if (source.replicationFactor() > brokers) {
+      notes.add(
+          "topics with %d replicas get %d, the number of brokers here"
+              .formatted(source.replicationFactor(), brokers));
+    }
+    return Math.min(source.replicationFactor(), brokers);
+  }
+
+  /// The catalogue parses its lines at their first use.
+  private static synchronized @Nullable String whyUnsupported(String name, String value) {
+    ConfigKey key = CATALOGUE.topic(name);
+    if (key == null) {
+      return "Barnabas does not know it";
+    } else if (name.endsWith(".throttled.replicas") || name.equals(TopicSettings.IMPORT_SOURCE)) {
+      return "it belongs to the other cluster";
+    } else if (name.startsWith("remote.") || name.startsWith("local.retention.")) {
+      return "Barnabas has no tiered storage, and keeps all records on its own disks";
+    }
+    return key.fault(value);
+  }
+
+  private void create(TopicDefinition source, String origin, int brokers) {
+    SortedMap<String, String> configs = supported(source.configs());
+    configs.put(TopicSettings.IMPORT_SOURCE, origin);
+    short replicas = (short) replicationFactorOf(source, brokers);
+    try {
+      target.<CreateTopicsResponse.CreatableTopicResult>ask(
+          (one, reply) ->
+              one.createTopic(source.name(), source.partitionCount(), replicas, configs, reply));
+    } catch (ToolFailure refused) {
+      // A response may have been lost. The broker refuses the records if the topic is another's.
+      if (refused.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
+        throw new ToolFailure(refused.code(), source.name() + ": " + refused.getMessage());
+      }
+    }
+  }
+
+  /// The broker that answers may not know them yet.
+  private SortedMap<String, TopicDefinition> awaitCreated(Map<String, TopicDefinition> sources) {
+    for (int i = 0; i < POLLS_MAX; i++) {
+      SortedMap<String, TopicDefinition> found = find(sources::containsKey);
+      if (sources.values().stream()
+          .allMatch(
+              source ->
+                  found.get(source.name()) instanceof TopicDefinition copy
+                      && copy.partitionCount() >= source.partitionCount())) {
+        return found;
+      }
+      target.pause(POLL_MS);
+    }
+    throw new ToolFailure(ErrorCode.REQUEST_TIMED_OUT, "the created topics do not appear");
+  }
+
+  private void alter(String topic, SortedMap<String, @Nullable String> changes) {
+    target.<AlterConfigsResourceResponse>ask(
+        (one, reply) -> one.configs().alter(ConfigAdmin.Resource.topic(topic), changes, reply));
+  }
+}

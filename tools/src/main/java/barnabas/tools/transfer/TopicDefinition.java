@@ -1,0 +1,137 @@
+package barnabas.tools.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.client.ConfigAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.metadata.command.TopicSettings;
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.Lookups;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Uuid;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/// A topic without its records. A backup stores the components by their names.
+///
+/// @param replicationFactor -1 if its cluster has a single broker, and so had no choice
+/// @param configs those that are set for the topic itself
+/// @param inherited the values of [#INHERITED_KEYS] that it has from its brokers
+public record TopicDefinition(
+    String name,
+    String id,
+    int partitionCount,
+    int replicationFactor,
+    SortedMap<String, String> configs,
+    SortedMap<String, String> inherited) {
+
+  /// The configs that decide which records a topic accepts and keeps.
+  private static final Set<String> INHERITED_KEYS =
+      Set.of(
+          "cleanup.policy",
+          "compression.type",
+          "delete.retention.ms",
+          "max.compaction.lag.ms",
+          "max.message.bytes",
+          "message.timestamp.after.max.ms",
+          "message.timestamp.before.max.ms",
+          "message.timestamp.type",
+          "min.compaction.lag.ms",
+          "retention.bytes",
+          "retention.ms");
+
+  private static final byte SET_FOR_TOPIC = 1;
+  private static final int TOPICS_PER_REQUEST = 200;
+
+  /// Those of a cluster, by name. A topic that is deleted meanwhile is left out.
+  public static SortedMap<String, TopicDefinition> of(
+      Endpoint cluster, Topology topology, Predicate<Topology.Topic> wanted) {
+    List<String> names =
+        topology.topics().values().stream().filter(wanted).map(Topology.Topic::name).toList();
+    SortedMap<String, TopicDefinition> all = new TreeMap<>();
+    for (int from = 0; from < names.size(); from += TOPICS_PER_REQUEST) {
+      List<String> part = names.subList(from, Math.min(names.size(), from + TOPICS_PER_REQUEST));
+      List<DescribeConfigsResult> results =
+          cluster.ask(
+              (one, reply) -> one.configs().describeAll(ConfigAdmin.Kind.TOPIC, part, reply));
+      for (DescribeConfigsResult result : results) {
+        ErrorCode code = ErrorCode.of(result.errorCode());
+        String name = result.resourceName();
+        if (code == ErrorCode.NONE) {
+          all.put(
+              name, of(Lookups.described(requireNonNull(topology.topic(name))), topology, result));
+        } else if (code != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+          throw new ToolFailure(
+              code, BlockingAdmin.errorMessage(code, "the configs of " + name + " can't be read"));
+        }
+      }
+    }
+    return all;
+  }
+
+  public Uuid topicId() {
+    return Uuid.parse(id);
+  }
+
+  public List<TopicPartition> partitions() {
+    return IntStream.range(0, partitionCount).mapToObj(i -> new TopicPartition(name, i)).toList();
+  }
+
+  public static List<TopicPartition> partitionsOf(Collection<TopicDefinition> topics) {
+    return topics.stream().flatMap(each -> each.partitions().stream()).toList();
+  }
+
+  /// The value in force; empty unless it is set for the topic or among the inherited keys.
+  public String config(String key) {
+    return configs.getOrDefault(key, inherited.getOrDefault(key, ""));
+  }
+
+  public boolean hasPolicy(String policy) {
+    return config("cleanup.policy").contains(policy);
+  }
+
+  /// Empty unless it is being imported or restored.
+  public String importSource() {
+    return config(TopicSettings.IMPORT_SOURCE);
+  }
+
+  /// The same with another name, and some configs replaced.
+  public TopicDefinition changed(String newName, Map<String, String> overrides) {
+    SortedMap<String, String> changed = new TreeMap<>(configs);
+    changed.putAll(overrides);
+    return new TopicDefinition(newName, id, partitionCount, replicationFactor, changed, inherited);
+  }
+
+  private static TopicDefinition of(
+      Topology.Topic topic, Topology topology, DescribeConfigsResult result) {
+    SortedMap<String, String> configs = new TreeMap<>();
+    SortedMap<String, String> inherited = new TreeMap<>();
+    for (var config : result.configs()) {
+      String value = config.value();
+      if (value != null && config.configSource() == SET_FOR_TOPIC) {
+        configs.put(config.name(), value);
+      } else if (value != null && INHERITED_KEYS.contains(config.name())) {
+        inherited.put(config.name(), value);
+      }
+    }
+    // A partition that is being reassigned has more.
+    int replicas =
+        topic.partitions().stream().mapToInt(each -> each.replicas().size()).min().orElse(1);
+    return new TopicDefinition(
+        topic.name(),
+        topic.id().toString(),
+        topic.partitions().size(),
+        replicas <= 1 && topology.brokers().size() == 1 ? -1 : replicas,
+        configs,
+        inherited);
+  }
+}

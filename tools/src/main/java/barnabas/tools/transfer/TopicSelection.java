@@ -1,0 +1,49 @@
+package barnabas.tools.transfer;
+
+import barnabas.tools.output.ToolFailure;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+
+/// The options that select topics by name.
+public final class TopicSelection {
+  @Option(
+      names = {"--topics", "--topic"},
+      split = ",",
+      paramLabel = "NAME",
+      description = "Only these topics, separated by commas; * stands for any text.")
+  List<String> included = new ArrayList<>();
+
+  @Option(
+      names = "--exclude",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Not these topics; * stands for any text.")
+  List<String> excluded = new ArrayList<>();
+
+  /// Whether single topics were named, rather than the whole cluster.
+  public boolean namesTopics() {
+    return !included.isEmpty();
+  }
+
+  public boolean has(String topic) {
+    return (included.isEmpty() || included.stream().anyMatch(each -> matches(each, topic)))
+        && excluded.stream().noneMatch(each -> matches(each, topic));
+  }
+
+  /// @param where such as `the source`
+  /// @throws ToolFailure if a name or pattern selects none of these topics
+  public void requireFound(Collection<String> topics, String where) {
+    for (String pattern : included) {
+      if (topics.stream().noneMatch(topic -> matches(pattern, topic))) {
+        throw new ToolFailure("%s has no topic %s".formatted(where, pattern.strip()));
+      }
+    }
+  }
+
+  private static boolean matches(String pattern, String topic) {
+    return topic.matches(Pattern.quote(pattern.strip()).replace("*", "\\E.*\\Q"));
+  }
+}

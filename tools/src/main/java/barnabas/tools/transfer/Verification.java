@@ -1,0 +1,140 @@
+package barnabas.tools.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.client.CommittedOffset;
+import barnabas.client.TopicPartition;
+import barnabas.tools.output.Counts;
+import barnabas.tools.output.Progress;
+import java.util.List;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+/// Compares the source of an import with the target, and prints the differences. Owned by the
+/// command's thread.
+final class Verification {
+  private final ImportContext context;
+  private final ImportPlan plan;
+  private final Queue<String> differences = new ConcurrentLinkedQueue<>();
+  private final LongAdder records = new LongAdder();
+
+  /// The source's topics that the target has too.
+  private final SortedMap<String, TopicDefinition> topics = new TreeMap<>();
+
+  Verification(ImportContext context, ImportPlan plan) {
+    this.context = context;
+    this.plan = plan;
+  }
+
+  /// @return whether the target has everything
+  boolean run() {
+    plan.conflicts().forEach(name -> differences.add(name + ": it is a copy of another topic"));
+    Stream.of(plan.sources(), plan.taken())
+        .forEach(sources -> sources.values().forEach(this::compareTopic));
+    List<TopicPartition> partitions = TopicDefinition.partitionsOf(topics.values());
+    compareRecords(partitions);
+    List<GroupOffsets> groups = GroupOffsets.of(context.source(), topics.keySet());
+    groups.forEach(this::compareGroup);
+    if (!context.selection().namesTopics()) {
+      compareSettings();
+    }
+    differences.stream().sorted().forEach(context.terminal()::println);
+    context
+        .terminal()
+        .println(
+            "compared %s in %s, and %s: %s"
+                .formatted(
+                    Counts.of(records.sum(), "record"),
+                    Counts.partitions(partitions.size()),
+                    Counts.of(groups.size(), "group"),
+                    Counts.of(differences.size(), "difference")));
+    return differences.isEmpty();
+  }
+
+  private void compareTopic(TopicDefinition source) {
+    TopicDefinition copy = plan.targets().get(source.name());
+    if (copy == null) {
+      differences.add(source.name() + ": the topic is missing here");
+    } else if (copy.partitionCount() < source.partitionCount()) {
+      differences.add(source.name() + ": partitions are missing here");
+    } else {
+      topics.put(source.name(), source);
+      context
+          .topics()
+          .differences(source, copy)
+          .forEach(
+              (key, value) ->
+                  differences.add("%s: %s is not %s here".formatted(source.name(), key, value)));
+    }
+  }
+
+  private void compareRecords(List<TopicPartition> partitions) {
+    var queue = new WorkQueue<>(partitions);
+    try (Progress progress = context.terminal().progress()) {
+      queue.run(
+          () -> {
+            try (Endpoint source = context.source().another();
+                Endpoint target = context.target().another()) {
+              while (queue.next() instanceof TopicPartition partition) {
+                compareRecords(source, target, partition);
+              }
+            }
+          },
+          () -> progress.report(records.sum(), "records compared", -1));
+    }
+  }
+
+  private void compareRecords(Endpoint source, Endpoint target, TopicPartition partition) {
+    String difference =
+        new PartitionComparison(
+                source,
+                target,
+                partition,
+                requireNonNull(topics.get(partition.topic())),
+                requireNonNull(plan.targets().get(partition.topic())))
+            .ofAll(records);
+    if (difference != null) {
+      differences.add(partition + ": " + difference);
+    }
+  }
+
+  private void compareGroup(GroupOffsets source) {
+    GroupOffsets copy = GroupOffsets.of(context.target(), source.group(), source.isQueue());
+    source
+        .offsets()
+        .forEach(
+            (partition, offset) -> {
+              CommittedOffset here = copy.offsets().get(partition);
+              if (here != null && here.offset() > offset.offset()) {
+                context
+                    .notes()
+                    .add("group " + source.group() + " is further here than at the source");
+              } else if (!offset.equals(here)) {
+                differences.add(
+                    "group %s in %s: offset %d at the source, %s here"
+                        .formatted(
+                            source.group(),
+                            partition,
+                            offset.offset(),
+                            here == null ? "none" : here.offset()));
+              }
+            });
+  }
+
+  private void compareSettings() {
+    ClusterSettings source = ClusterSettings.of(context.source(), differences::add);
+    ClusterSettings copy = ClusterSettings.of(context.target(), differences::add);
+    ClusterSettings missing = source.without(copy);
+    if (!missing.equals(ClusterSettings.NONE)) {
+      differences.add("missing here: " + missing.summary());
+    }
+    ClusterSettings extra = copy.without(source);
+    if (!extra.equals(ClusterSettings.NONE)) {
+      context.notes().add("only here: " + extra.summary());
+    }
+  }
+}
