@@ -49,9 +49,15 @@ def string(text):
 
 def batch(value, timestamp_ms):
     """A record batch of one record without a key; its value is the batch's end but for one byte."""
-    body = b"\0" + varint(0) + varint(0) + varint(-1) + varint(len(value)) + value + varint(0)
-    record = varint(len(body)) + body
-    covered = struct.pack(">hiqqqhii", 0, 0, timestamp_ms, timestamp_ms, -1, -1, -1, 1) + record
+    return batch_of([value], timestamp_ms)
+
+
+def batch_of(values, timestamp_ms):
+    """A record batch with a record without a key for each value."""
+    covered = struct.pack(">hiqqqhii", 0, len(values) - 1, timestamp_ms, timestamp_ms, -1, -1, -1, len(values))
+    for delta, value in enumerate(values):
+        body = b"\0" + varint(0) + varint(delta) + varint(-1) + varint(len(value)) + value + varint(0)
+        covered += varint(len(body)) + body
     return struct.pack(">qiibI", 0, 9 + len(covered), -1, 2, crc32c(covered)) + covered
 
 

@@ -44,7 +44,7 @@ COUNTED = "-XX:NativeMemoryTracking=summary"
 SMALL_MACHINE = "-Xmx128m -XX:MaxNewSize=20m -XX:MaxDirectMemorySize=512m"
 
 
-def apache(settings, port):
+def apache(settings, port, jars):
     """The command that runs Apache Kafka with one node, its data formatted, with the heap that its own script gives it."""
     data = pathlib.Path(settings["log.dirs"])
     settings.update({"process.roles": "broker,controller", "node.id": "1", "controller.listener.names": "CONTROLLER",
@@ -56,7 +56,7 @@ def apache(settings, port):
     properties = pathlib.Path(f"{data}.properties")
     properties.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
     java = subprocess.run([str(HOME / "barnabas"), "jdk"], capture_output=True, text=True, check=True).stdout.strip() + "/bin/java"
-    classes = ["-cp", f"{APACHE_JARS}/*"]
+    classes = ["-cp", f"{jars}/*"]
     if not (data / "meta.properties").exists():
         subprocess.run([java, *classes, "kafka.tools.StorageTool", "format", "-t", "rNLusdCaRleBHwG95vwUGA",
                         "-c", str(properties)], check=True, capture_output=True)
@@ -89,8 +89,8 @@ class Sampler(threading.Thread):
 class Broker:
     """One broker process; a folder for its data, a port and overrides outlive its restarts."""
 
-    def __init__(self, data, output=None, options="", files_max=None, **overrides):
-        self.options, self.files_max = options, files_max
+    def __init__(self, data, output=None, options="", files_max=None, apache_jars=APACHE_JARS, **overrides):
+        self.options, self.files_max, self.apache_jars = options, files_max, apache_jars
         self.data = data
         self.port = random.randint(20000, 30000)
         self.overrides = overrides
@@ -101,7 +101,7 @@ class Broker:
         """Starts it; returns the seconds until it answered a first Metadata request, and notes its counters then."""
         settings = {"listeners": f"PLAINTEXT://127.0.0.1:{self.port}", "log.dirs": str(self.data)}
         settings.update({key.replace("_", "."): value for key, value in self.overrides.items()})
-        command = apache(settings, self.port) if APACHE_JARS else [str(HOME / "barnabas"), "start"]
+        command = apache(settings, self.port, self.apache_jars) if self.apache_jars else [str(HOME / "barnabas"), "start"]
         for key, value in settings.items():
             command += ["--override", f"{key}={value}"]
         if self.files_max:

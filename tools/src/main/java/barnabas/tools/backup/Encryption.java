@@ -21,6 +21,7 @@ final class Encryption {
   private static final int KEY_BYTES = 32;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
+  private static final int WARM_UP_CALLS = 10_000;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final SecretKeySpec key;
@@ -41,6 +42,7 @@ final class Encryption {
 
   /// Null if the password is wrong.
   static @Nullable Encryption of(StoredKey stored, Secret password) {
+    Thread.ofPlatform().daemon().start(Encryption::warmUp);
     Base64.Decoder base64 = Base64.getDecoder();
     byte[] key =
         derive(password, base64.decode(stored.salt()), stored.iterations())
@@ -72,6 +74,15 @@ final class Encryption {
       return null;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
+    }
+  }
+
+  /// The JVM uses the processor's instructions for GCM only after many calls, and is then eight
+  /// times as fast. Large pieces would take gigabytes to get there.
+  private static void warmUp() {
+    var unused = new Encryption(random(KEY_BYTES));
+    for (int i = 0; i < WARM_UP_CALLS; i++) {
+      var _ = unused.decrypt(unused.encrypt(ByteBuffer.allocate(256)));
     }
   }
 
