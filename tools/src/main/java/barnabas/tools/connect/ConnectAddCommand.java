@@ -16,12 +16,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Installs a plugin by its Maven coordinates, and creates a connector from it.
+/// Installs a plugin by its Maven coordinates or its short name, and creates a connector from it.
 @Command(
     name = "add",
     description = "Installs a plugin, validates a connector's settings, and starts the connector.",
     footer = {
-      "  ./barnabas connect add io.debezium:debezium-connector-postgres:3.7.1.Final --file shop.properties",
+      "  ./barnabas connect add postgres --file shop.properties",
       "  ./barnabas connect add org.apache.kafka:connect-file:4.3.1 --class FileStreamSource \\",
       "      --name lines --set file=/tmp/lines.txt --set topic=lines"
     })
@@ -30,7 +30,8 @@ public final class ConnectAddCommand implements Runnable {
   @Parameters(
       arity = "0..1",
       paramLabel = "GROUP:ARTIFACT:VERSION",
-      description = "The plugin's Maven coordinates. May be left out if it is installed.")
+      description =
+          "The plugin's Maven coordinates, or one of postgres, mariadb, jdbc-sink, file-source, file-sink, mirror-source, mirror-checkpoint and iceberg. May be left out if it is installed.")
   @Nullable String coordinates;
 
   @Option(names = "--name", description = "The connector's name (default: derived from its class).")
@@ -57,6 +58,9 @@ public final class ConnectAddCommand implements Runnable {
     SortedMap<String, String> settings = options.given(terminal);
     String asked =
         className != null ? className : settings.getOrDefault(ConnectorSettings.CLASS, "");
+    if (asked.isEmpty() && coordinates != null) {
+      asked = KnownConnector.named(coordinates).className();
+    }
     Plugin plugin = coordinates == null ? null : libraries.plugin(coordinates);
     if (plugin == null && (asked.isEmpty() || libraries.areGiven())) {
       throw ToolFailure.usage("give the Maven coordinates of a plugin");

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     addMethodSubcommands = false,
     description = "Moves data between topics and other systems, with Kafka Connect.",
     footer = {
-      "  ./barnabas connect add io.debezium:debezium-connector-postgres:3.7.1.Final --file shop.properties",
+      "  ./barnabas connect add postgres --file shop.properties",
       "  ./barnabas connect list"
     })
 public record ConnectCommand(Terminal terminal) {

@@ -5,6 +5,7 @@ import barnabas.connect.Plugin;
 import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /// The options that change which libraries a plugin has.
@@ -28,12 +29,23 @@ final class PluginOptions {
     return !with.isEmpty() || !without.isEmpty();
   }
 
+  /// @param coordinates or the name of a [KnownConnector], whose libraries the options override
   Plugin plugin(String coordinates) {
+    KnownConnector known = KnownConnector.named(coordinates);
     try {
+      List<Coordinates> given = with.stream().map(Coordinates::parse).toList();
+      List<String> added = given.stream().map(Coordinates::name).toList();
+      List<String> removed = without.stream().map(String::strip).toList();
+      Stream<Coordinates> usual =
+          known.with().stream()
+              .map(Coordinates::parse)
+              .filter(each -> !added.contains(each.name()) && !removed.contains(each.name()));
+      Stream<String> usuallyRemoved =
+          known.without().stream().filter(each -> !added.contains(each) && !removed.contains(each));
       return new Plugin(
-          Coordinates.parse(coordinates),
-          with.stream().map(Coordinates::parse).toList(),
-          without.stream().map(String::strip).toList());
+          Coordinates.parse(known.plugin()),
+          Stream.concat(usual, given.stream()).toList(),
+          Stream.concat(usuallyRemoved, removed.stream()).toList());
     } catch (IllegalArgumentException e) {
       throw ToolFailure.usage(String.valueOf(e.getMessage()));
     }
