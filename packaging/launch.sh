@@ -198,6 +198,9 @@ USAGE
   usage_of 'sql ...' 'query and transform topics with SQL'
   usage_of 'import --from HOST:PORT' 'copy a running Kafka, with the same offsets'
   usage_of 'backup|restore PLACE' 'copy the cluster to a folder or an S3 bucket, and back'
+  usage_of doctor 'check limits, disks, clocks and settings, and write a support bundle'
+  usage_of bench 'measure the rate and the latency of a cluster'
+  usage_of 'profiles ...' 'save the address and the credentials of a cluster under a name'
   usage_of secure 'run a broker with TLS, authentication and ACLs'
   usage_of 'users|acls ...' 'manage users and their permissions'
   usage_of 'log ...' 'read and check the files of a stopped broker'
@@ -285,9 +288,9 @@ launch() {
   fi
   flags+=("${common_flags[@]}")
   # Tools are quicker without the optimizing compiler, unless they may move records over TLS, or hash them.
-  if [[ $1 =~ ^(import|backup|restore)$ ]]; then
+  if [[ $1 =~ ^(import|backup|restore|bench)$ ]]; then
     flags+=("${compiler_flags[@]}" -Dbarnabas.s3="$lib/s3" -Xmn128m)
-  elif [[ $1 =~ ^(produce|consume)$ && ($* = *[-.]config* || -n ${BARNABAS_COMMAND_CONFIG:-}) ]]; then
+  elif [[ $1 =~ ^(produce|consume)$ && ($* = *[-.]config* || $* = *--profile* || -n ${BARNABAS_COMMAND_CONFIG:-}${BARNABAS_PROFILE:-}) ]]; then
     flags+=("${compiler_flags[@]}")
   else
     flags+=(-XX:TieredStopAtLevel=1)

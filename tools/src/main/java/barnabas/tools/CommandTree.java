@@ -3,6 +3,7 @@ package barnabas.tools;
 import barnabas.tools.admin.ConfigsCommand;
 import barnabas.tools.admin.GroupsCommand;
 import barnabas.tools.admin.ProducersCommand;
+import barnabas.tools.admin.ProfilesCommand;
 import barnabas.tools.admin.QuotasCommand;
 import barnabas.tools.admin.ResetCommand;
 import barnabas.tools.admin.TopicsCommand;
@@ -11,6 +12,7 @@ import barnabas.tools.admin.TrimCommand;
 import barnabas.tools.backup.BackupCommand;
 import barnabas.tools.backup.RestoreCommand;
 import barnabas.tools.cluster.ClusterCommand;
+import barnabas.tools.cluster.DoctorCommand;
 import barnabas.tools.cluster.ElectCommand;
 import barnabas.tools.cluster.FinalizeCommand;
 import barnabas.tools.cluster.ReleasesCommand;
@@ -35,6 +37,7 @@ import barnabas.tools.reassignment.MovesCommand;
 import barnabas.tools.reassignment.RemoveCommand;
 import barnabas.tools.reassignment.ReplaceCommand;
 import barnabas.tools.reassignment.ReplicateCommand;
+import barnabas.tools.records.BenchCommand;
 import barnabas.tools.records.ConsumeCommand;
 import barnabas.tools.records.ProduceCommand;
 import barnabas.tools.schemas.AdoptCommand;
@@ -81,6 +84,9 @@ final class CommandTree {
           "import",
           "backup",
           "restore",
+          "doctor",
+          "bench",
+          "profiles",
           "log",
           "secure",
           "completion",
@@ -149,6 +155,9 @@ final class CommandTree {
           List.of(new barnabas.tools.transfer.ImportCommand(terminal), new FinishCommand(terminal));
       case "backup" -> List.of(new BackupCommand(terminal));
       case "restore" -> List.of(new RestoreCommand(terminal));
+      case "doctor" -> List.of(new DoctorCommand(terminal));
+      case "bench" -> List.of(new BenchCommand(terminal));
+      case "profiles" -> List.of(new ProfilesCommand(terminal));
       case "log" -> List.of(new LogCommand(terminal), new DumpCommand(terminal));
       case "produce" -> List.of(new ProduceCommand(terminal));
       case "consume" -> List.of(new ConsumeCommand(terminal));

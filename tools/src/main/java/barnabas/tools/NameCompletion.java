@@ -83,6 +83,8 @@ final class NameCompletion {
       connecting.bootstrap = value;
     } else if (option.equals(ConnectionOptions.CONFIG)) {
       connecting.config = value;
+    } else if (option.equals(ConnectionOptions.PROFILE)) {
+      connecting.profile = value;
     } else if (option.equals(RegistryOptions.URL)) {
       registry.url = value;
     }

@@ -6,6 +6,7 @@ import barnabas.host.config.ListenerSetting;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.connect.RunningConnect;
+import barnabas.host.os.OpenFiles;
 import barnabas.host.sql.RunningSqlServer;
 import barnabas.host.sql.SqlRole;
 import barnabas.metadata.image.ClusterImage;
@@ -31,6 +32,8 @@ record Services(
     Service<SqlServer> sql)
     implements NodeProcess {
 
+  private static final int OPEN_FILES_MAX = OpenFiles.limit();
+
   Services(NodeProcess process, ServerSettings settings, LazyRegistry registry) {
     this(process, registry, new Connect(settings), new Sql(settings));
   }
@@ -44,6 +47,16 @@ record Services(
     for (Service<?> service : all()) {
       service.configure(configs, image);
     }
+  }
+
+  @Override
+  public int openFilesMax() {
+    return OPEN_FILES_MAX;
+  }
+
+  @Override
+  public long heapBytesMax() {
+    return Runtime.getRuntime().maxMemory();
   }
 
   @Override

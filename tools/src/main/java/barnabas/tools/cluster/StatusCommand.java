@@ -59,11 +59,8 @@ public final class StatusCommand implements Callable<Integer> {
       if (cluster.quorum().hasLeader() && HiddenTopics.arePossible(admin)) {
         terminal.message("cluster: " + HiddenTopics.MESSAGE);
       }
-      List<String> ofPeers = PeerAdvice.on(admin, cluster);
       DiskSnapshot disks = DiskSnapshot.remeasured(admin, cluster);
-      List<String> layout =
-          LayoutAdvice.on(cluster, disks, MoveThrottle.throttledTopics(admin, cluster));
-      var health = ClusterHealth.of(cluster, disks, activity(admin, cluster), ofPeers, layout);
+      ClusterHealth health = health(admin, cluster, disks);
       if (json) {
         printJson(cluster, disks, health.advice(), health.hints());
       } else {
@@ -72,6 +69,13 @@ public final class StatusCommand implements Callable<Integer> {
       }
       return health.available() ? 0 : ToolFailure.REFUSED;
     }
+  }
+
+  static ClusterHealth health(BlockingAdmin admin, ClusterSnapshot cluster, DiskSnapshot disks) {
+    List<String> ofPeers = PeerAdvice.on(admin, cluster);
+    List<String> layout =
+        LayoutAdvice.on(cluster, disks, MoveThrottle.throttledTopics(admin, cluster));
+    return ClusterHealth.of(cluster, disks, activity(admin, cluster), ofPeers, layout);
   }
 
   private static Activity.ClusterActivity activity(BlockingAdmin admin, ClusterSnapshot cluster) {
@@ -117,7 +121,7 @@ public final class StatusCommand implements Callable<Integer> {
     terminal.println(Json.of(object));
   }
 
-  private static Table nodes(ClusterSnapshot cluster) {
+  static Table nodes(ClusterSnapshot cluster) {
     var table =
         new Table("NODE", "ADDRESS", "STATE", "QUORUM", "BEHIND", "LEADS", "REPLICAS", "IN SYNC");
     QuorumSnapshot quorum = cluster.quorum();
@@ -159,7 +163,7 @@ public final class StatusCommand implements Callable<Integer> {
         .toList();
   }
 
-  private static Table table(List<Partition> partitions) {
+  static Table table(List<Partition> partitions) {
     var table = new Table("TOPIC", "PARTITION", "LEADER", "REPLICAS", "IN SYNC", "MIN ISR");
     for (Partition one : partitions) {
       table.add(

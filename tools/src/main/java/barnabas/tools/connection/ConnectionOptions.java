@@ -42,6 +42,12 @@ public final class ConnectionOptions {
   public static final String CONFIG = "--command-config";
 
   public static final String CONFIG_VARIABLE = "BARNABAS_COMMAND_CONFIG";
+
+  /// The option that names one of the [Profiles].
+  public static final String PROFILE = "--profile";
+
+  private static final String PROFILE_VARIABLE = "BARNABAS_PROFILE";
+
   public static final String SERVERS = "bootstrap.servers";
 
   @Option(
@@ -50,14 +56,20 @@ public final class ConnectionOptions {
       description =
           "A broker to ask, or a comma-separated list (default: BARNABAS_BOOTSTRAP_SERVER from"
               + " the environment, else that of --command-config, else 127.0.0.1:9092).")
-  public @Nullable String bootstrap = System.getenv("BARNABAS_BOOTSTRAP_SERVER");
+  public @Nullable String bootstrap;
 
   @Option(
       names = CONFIG,
       paramLabel = "FILE",
       description =
           "Kafka's client properties, for TLS and SASL (default: " + CONFIG_VARIABLE + ").")
-  public @Nullable String config = System.getenv(CONFIG_VARIABLE);
+  public @Nullable String config;
+
+  @Option(
+      names = PROFILE,
+      paramLabel = "NAME",
+      description = "A cluster from './barnabas profiles' (default: " + PROFILE_VARIABLE + ").")
+  public @Nullable String profile;
 
   @Option(
       names = {"-X", "--property"},
@@ -75,6 +87,7 @@ public final class ConnectionOptions {
   private String bootstrapOption = "-b";
 
   private String configOption = CONFIG;
+  private boolean defaultsApplied;
 
   /// For the source of an import, to which the environment's settings do not apply.
   public static ConnectionOptions ofSource(String servers, @Nullable String path) {
@@ -83,6 +96,7 @@ public final class ConnectionOptions {
     source.config = path;
     source.bootstrapOption = "--from";
     source.configOption = "--from-config";
+    source.defaultsApplied = true;
     return source;
   }
 
@@ -104,7 +118,25 @@ public final class ConnectionOptions {
     return given(Map.of());
   }
 
+  /// A profile replaces both variables, which may be those of another cluster.
+  private void applyDefaults() {
+    if (profile != null && config != null) {
+      throw ToolFailure.usage(PROFILE + ", " + CONFIG + ": give one of them");
+    }
+    String name = profile == null && config == null ? System.getenv(PROFILE_VARIABLE) : profile;
+    if (profile != null || (name != null && !name.isEmpty())) {
+      config = Profiles.ofUser().existing(String.valueOf(name)).toString();
+    } else {
+      config = config == null ? System.getenv(CONFIG_VARIABLE) : config;
+      bootstrap = bootstrap == null ? System.getenv("BARNABAS_BOOTSTRAP_SERVER") : bootstrap;
+    }
+    defaultsApplied = true;
+  }
+
   private SortedMap<String, String> given(Map<String, String> ofCommand) {
+    if (!defaultsApplied) {
+      applyDefaults();
+    }
     if (file == null && config != null && !config.isEmpty()) {
       file = PropertiesFile.of(Path.of(config));
       if (command != null) {

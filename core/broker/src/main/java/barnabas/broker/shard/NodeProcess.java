@@ -21,6 +21,16 @@ public interface NodeProcess {
   /// When the node was started, by the wall clock; -1 if that is not known.
   long startedMs();
 
+  /// Its limit of open files; -1 if that is not known.
+  default int openFilesMax() {
+    return -1;
+  }
+
+  /// The limit of its heap; -1 if that is not known.
+  default long heapBytesMax() {
+    return -1;
+  }
+
   /// Its Kafka Connect worker; null if it can have none.
   ///
   /// @param listener of the client that asks, which determines the host in the address

@@ -54,6 +54,9 @@ record DescribeNodeHandler(
         answer
             .withRelease(process.release())
             .withStartedMs(process.startedMs())
+            .withTimeMs(controller.loop().wallMs())
+            .withOpenFilesMax(process.openFilesMax())
+            .withHeapBytesMax(process.heapBytesMax())
             .withSchemaRegistry(schemaRegistry(context, seesSettings))
             .withConnectWorker(
                 seesSettings ? process.connectWorker(context.session().listener()) : null);

@@ -1,0 +1,117 @@
+package barnabas.tools.cluster;
+
+import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.facts.ClusterSnapshot;
+import barnabas.tools.facts.DiskSnapshot;
+import barnabas.tools.facts.QuorumSnapshot;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Checks a running cluster, and writes what it has learned to a support bundle.
+@Command(
+    name = "doctor",
+    description = {
+      "Checks a cluster's health, releases, limits, disks, clocks and settings. It changes nothing.",
+      "Exit code 1 if there is a warning."
+    },
+    footer = {"  ./barnabas doctor", "  ./barnabas doctor --bundle support.json"})
+public final class DoctorCommand implements Callable<Integer> {
+  private final Terminal terminal;
+
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+
+  @Option(
+      names = "--bundle",
+      paramLabel = "FILE",
+      description =
+          "Also write the nodes' state and settings to a new file, without secrets and records.")
+  @Nullable Path bundle;
+
+  @Option(names = "--json", description = "As a JSON list.")
+  boolean json;
+
+  public DoctorCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    try (var admin = new BlockingAdmin(connecting)) {
+      ClusterSnapshot cluster = ClusterSnapshot.of(admin, QuorumSnapshot.of(admin));
+      ClusterHealth health =
+          StatusCommand.health(admin, cluster, DiskSnapshot.remeasured(admin, cluster));
+      List<String> unchecked = new ArrayList<>();
+      List<BrokerFacts> brokers = brokers(admin, cluster, unchecked);
+      var diagnosis = new Diagnosis(brokers);
+      Map<String, List<String>> warnings = new LinkedHashMap<>();
+      warnings.put("health", Stream.concat(health.advice().stream(), unchecked.stream()).toList());
+      warnings.put("releases", diagnosis.ofReleases());
+      warnings.put("limits", diagnosis.ofLimits());
+      warnings.put("disks", diagnosis.ofDisks());
+      warnings.put("clocks", diagnosis.ofClocks());
+      warnings.put("settings", diagnosis.ofSettings());
+      var table = new Table("CHECK", "RESULT", "DETAIL");
+      warnings.forEach(
+          (check, lines) -> {
+            lines.forEach(line -> table.add(check, "warning", line));
+            if (lines.isEmpty()) {
+              table.add(check, brokers.isEmpty() ? "unchecked" : "ok", null);
+            }
+          });
+      health.hints().forEach(line -> table.add("health", "hint", line));
+      table.print(terminal.out(), json);
+      if (bundle instanceof Path file) {
+        write(file, cluster, brokers, table);
+      }
+      return warnings.values().stream().allMatch(List::isEmpty) ? 0 : ToolFailure.REFUSED;
+    }
+  }
+
+  /// @param unchecked gets a line for each broker that is up, but can't be asked
+  private static List<BrokerFacts> brokers(
+      BlockingAdmin admin, ClusterSnapshot cluster, List<String> unchecked) {
+    List<BrokerFacts> brokers = new ArrayList<>();
+    for (int id : cluster.brokers().keySet()) {
+      try {
+        if (cluster.state(id) == ClusterSnapshot.State.UP) {
+          brokers.add(BrokerFacts.of(admin, cluster, id));
+        }
+      } catch (ToolFailure failure) {
+        unchecked.add("Broker %d can't be checked: %s".formatted(id, failure.getMessage()));
+      }
+    }
+    return brokers;
+  }
+
+  private void write(Path file, ClusterSnapshot cluster, List<BrokerFacts> brokers, Table checks)
+      throws IOException {
+    var object = new LinkedHashMap<String, @Nullable Object>();
+    object.put("time", Instant.now().toString());
+    object.put("cluster", cluster.id());
+    object.put("checks", checks.objects());
+    object.put("nodes", StatusCommand.nodes(cluster).objects());
+    object.put("brokers", brokers.stream().map(BrokerFacts::object).toList());
+    object.put("partitions", StatusCommand.table(cluster.partitions()).objects());
+    Files.writeString(file, Json.of(object) + "\n", StandardOpenOption.CREATE_NEW);
+    terminal.out().flush();
+    terminal.message("doctor: wrote " + file + "; it names hosts, paths, users and topics");
+  }
+}

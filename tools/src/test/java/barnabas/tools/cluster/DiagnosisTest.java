@@ -1,0 +1,55 @@
+package barnabas.tools.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class DiagnosisTest {
+  private static final BrokerFacts SOUND =
+      new BrokerFacts(
+          1,
+          "0.3.0",
+          false,
+          900,
+          65_536,
+          1 << 30,
+          List.of(new BrokerFacts.Disk("/a", 1_000, 100)),
+          new TreeMap<>());
+
+  @Test
+  void eachCheckNamesTheBrokerThatDeviates() {
+    var odd =
+        new BrokerFacts(
+            2,
+            "0.2.0",
+            false,
+            -5_000,
+            1_024,
+            1 << 28,
+            List.of(new BrokerFacts.Disk("/b", 1_000, 99)),
+            new TreeMap<>(Map.of("log.retention.ms", "1", "broker.rack", "a")));
+
+    var diagnosis = new Diagnosis(List.of(SOUND, odd));
+
+    assertThat(diagnosis.ofReleases())
+        .containsExactly("The brokers differ in the release: 0.2.0 on [2]; 0.3.0 on [1].");
+    assertThat(diagnosis.ofLimits())
+        .hasSize(2)
+        .first()
+        .asString()
+        .startsWith("Broker 2 may open only 1024 files");
+    assertThat(diagnosis.ofDisks())
+        .singleElement()
+        .asString()
+        .startsWith("Broker 2")
+        .contains("/b");
+    assertThat(diagnosis.ofClocks()).singleElement().asString().contains("broker 2", "behind");
+    assertThat(diagnosis.ofSettings())
+        .containsExactly(
+            "The brokers differ in log.retention.ms: 1 on [2]; unset on [1].",
+            "Only some brokers have broker.rack.");
+  }
+}
