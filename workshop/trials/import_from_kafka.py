@@ -27,6 +27,8 @@ def fill(source):
     """The number of records written to `bulk`."""
     connection = source.connect()
     connection.create_topic("bulk", PARTITIONS)
+    # Kafka reports a leader before that accepts records.
+    records(f"127.0.0.1:{source.port}", "bulk", PARTITIONS)
     now = int(time.time() * 1000)
     parts = [(index, kafka.batch_of([os.urandom(RECORD_BYTES) for _ in range(BATCH_RECORDS)], now)) for index in range(PARTITIONS)]
     frame, requests = kafka.produce([("bulk", parts)]), int(GB * 1e9 / (PARTITIONS * BATCH_RECORDS * RECORD_BYTES))
@@ -51,14 +53,15 @@ def rate(there, here, count):
 
 
 def follow_ledger(address, seen, stop):
-    """A member of the group `auditors`, until `stop` is set."""
+    """A member of the group `auditors`, until `stop` is true. It commits only what it has seen, also when it closes."""
     consumer = Consumer({"bootstrap.servers": address, "group.id": "auditors", "auto.offset.reset": "earliest",
-                         "auto.commit.interval.ms": 200, "session.timeout.ms": 45_000, **QUIET})
+                         "auto.commit.interval.ms": 200, "enable.auto.offset.store": False, "session.timeout.ms": 45_000, **QUIET})
     consumer.subscribe(["ledger"])
     while not stop():
         record = consumer.poll(0.2)
         if record is not None and record.error() is None:
             seen.append((record.partition(), int(record.value())))
+            consumer.store_offsets(record)
     consumer.close()
 
 
@@ -95,11 +98,16 @@ def check(there, here, seen):
     began = time.monotonic()
     say(run(here, "import", "--from", there, "--verify") + f" in {time.monotonic() - began:.0f} s")
     assert records(here, "ledger", 3) == records(there, "ledger", 3), "librdkafka reads other records"
-    assert committed(here, "auditors", "ledger", 3) == committed(there, "auditors", "ledger", 3)
+    offsets = committed(there, "auditors", "ledger", 3)
+    assert committed(here, "auditors", "ledger", 3) == offsets
     count, later, before = check_ledger(here), [], set(seen)
     deadline = time.monotonic() + 30
     follow_ledger(here, later, lambda: len(before) + len(later) >= 3 * count or time.monotonic() > deadline)
-    assert later and sorted([*before, *later]) == [(index, number) for index in range(3) for number in range(count)]
+    expected = {(index, number) for index in range(3) for number in range(count)}
+    missing, again = sorted(expected - before - set(later)), sorted(before & set(later))
+    assert later and not missing and not again and len(before) + len(later) == len(expected), (
+        f"of {len(expected)} records, {len(before)} were read at Kafka and {len(later)} here, from {offsets}; "
+        f"missing: {missing[:9]}; read again: {again[:9]}")
     say(f"{count} transactions; the group read {len(before)} records at Kafka, and the other {len(later)} here")
 
 
