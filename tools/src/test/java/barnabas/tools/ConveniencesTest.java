@@ -55,7 +55,8 @@ class ConveniencesTest {
 
   @Test
   void theBenchReadsWhatItWroteAndLeavesNoTopic() {
-    assertThat(broker.run("bench", "--records", "500", "--rate", "10000").done())
+    assertThat(
+            broker.run("bench", "--records", "500", "--rate", "10000", "-X", "linger.ms=0").done())
         .anyMatch(line -> line.matches("produce( +[0-9.,]+){5}"))
         .anyMatch(line -> line.startsWith("consume"));
     assertThat(broker.run("bench", "-X", "max.request.size=100").refused())

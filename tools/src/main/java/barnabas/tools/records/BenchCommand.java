@@ -23,11 +23,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,6 +48,7 @@ import picocli.CommandLine.Option;
     })
 public final class BenchCommand implements Runnable {
   private static final int RECORD_BYTES_MAX = 1_000_000;
+  private static final String BATCH_BYTES = "262144";
   private static final int SAMPLES_MAX = 1_000_000;
 
   /// Records are slices of this many random bytes, so that they don't compress.
@@ -87,10 +90,12 @@ public final class BenchCommand implements Runnable {
           "--records, --partitions and --rate must be positive, and --size from 0 to "
               + RECORD_BYTES_MAX);
     }
-    var _ = connecting.settings(Map.of(), ProducerSettings::of, ProducerSettings::unknownKeys);
+    Map<String, String> defaults = Map.of("batch.size", BATCH_BYTES);
+    var _ = connecting.settings(defaults, ProducerSettings::of, ProducerSettings::unknownKeys);
+    Map<String, String> ofProducer = known(defaults, ProducerSettings::unknownKeys);
     String topic = "barnabas-bench-" + UUID.randomUUID();
     try (ToolLoop loop = connecting.loop();
-        Cluster cluster = Cluster.of(connecting.given())) {
+        Cluster cluster = Cluster.of(known(Map.of(), ClientSettings::unknownKeys))) {
       connecting.reach(loop, List.of());
       var admin =
           new BlockingAdmin(
@@ -114,7 +119,7 @@ public final class BenchCommand implements Runnable {
               admin.<DeleteTopicsResponse.DeletableTopicResult>change(
                   (one, reply) -> one.deleteTopic(topic, reply));
       try (var _ = new ShutdownHook(delete)) {
-        measure(cluster, topic).print(terminal.out(), json);
+        measure(cluster, ofProducer, topic).print(terminal.out(), json);
       } catch (Refused refused) {
         throw new ToolFailure(refused.code(), String.valueOf(refused.getMessage()));
       } finally {
@@ -123,13 +128,23 @@ public final class BenchCommand implements Runnable {
     }
   }
 
-  private Table measure(Cluster cluster, String topic) {
+  /// The given settings, without those that a file has for other kinds of clients.
+  private Map<String, String> known(
+      Map<String, String> defaults, Function<Map<String, String>, List<String>> unknown) {
+    Map<String, String> settings = new TreeMap<>(defaults);
+    settings.putAll(connecting.given());
+    List.copyOf(unknown.apply(settings)).forEach(settings::remove);
+    return settings;
+  }
+
+  private Table measure(Cluster cluster, Map<String, String> ofProducer, String topic) {
     var table =
         new Table("STEP", "RECORDS PER SECOND", "MB PER SECOND", "P50 MS", "P99 MS", "MAX MS");
     long step = Math.ceilDiv(records, SAMPLES_MAX);
     long[] latencies = new long[(int) Math.ceilDiv(records, step)];
-    try (Progress progress = terminal.progress()) {
-      double seconds = produce(cluster, topic, step, latencies, progress);
+    try (Producer producer = cluster.producer(ofProducer);
+        Progress progress = terminal.progress()) {
+      double seconds = produce(producer, topic, step, latencies, progress);
       Arrays.sort(latencies);
       table.add(
           "produce",
@@ -151,12 +166,14 @@ public final class BenchCommand implements Runnable {
   /// @param latencies gets that of every `step`-th record, until its acknowledgement
   /// @return the seconds until all were acknowledged
   private double produce(
-      Cluster cluster, String topic, long step, long[] latencies, Progress progress) {
+      Producer producer, String topic, long step, long[] latencies, Progress progress) {
     byte[] random = new byte[RANDOM_BYTES + recordBytes];
     new SplittableRandom().nextBytes(random);
     var done = new CompletableFuture<Long>();
     var left = new AtomicLong(records);
-    try (Producer producer = cluster.producer()) {
+    try {
+      // Connecting is not measured.
+      producer.send(ProducerRecord.of(topic, null, ByteBuffer.allocate(0))).join();
       long beganNanos = System.nanoTime();
       for (long i = 0; i < records && !done.isDone(); i++) {
         long dueNanos = rate == 0 ? System.nanoTime() : beganNanos + (long) (i * 1e9 / rate);
