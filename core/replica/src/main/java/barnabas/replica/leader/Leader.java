@@ -166,8 +166,14 @@ public final class Leader {
 
   /// See `Partition.importBatches`.
   public void importBatches(ImportRequest request, Consumer<ImportAnswer> answer) {
-    replica.requestHealthCheck();
-    new Importer(replica, log, commits).append(request, answer);
+    try {
+      replica.requestHealthCheck();
+      new Importer(replica, log, commits).append(request, answer);
+    } catch (RuntimeException bug) {
+      replica.failAfterBug(bug);
+      // The caller answers the request.
+      throw bug;
+    }
   }
 
   public Transactions transactions() {
