@@ -161,7 +161,7 @@ public record CopyAdmin(Admin admin) {
     }
   }
 
-  /// What a leader has returned for one partition.
+  /// A leader's fetch response for one partition.
   public record Fetched(FetchResponse.PartitionData data) {
     public boolean isOutOfRange() {
       return data.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code();

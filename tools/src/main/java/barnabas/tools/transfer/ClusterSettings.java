@@ -94,6 +94,23 @@ public record ClusterSettings(
         configs);
   }
 
+  /// The same without the quotas and configs for which `other` has any value.
+  public ClusterSettings withoutKeysOf(ClusterSettings other) {
+    Set<List<?>> keys = new HashSet<>();
+    other.quotas.forEach(each -> keys.add(List.of(each.entity(), each.key())));
+    SortedMap<String, SortedMap<String, String>> configs = new TreeMap<>();
+    groupConfigs.forEach(
+        (group, own) -> {
+          SortedMap<String, String> left = new TreeMap<>(own);
+          left.keySet().removeAll(other.groupConfigs.getOrDefault(group, new TreeMap<>()).keySet());
+          configs.put(group, left);
+        });
+    return new ClusterSettings(
+        acls,
+        quotas.stream().filter(each -> !keys.contains(List.of(each.entity(), each.key()))).toList(),
+        configs);
+  }
+
   /// Such as `2 ACLs, 1 quota and the configs of 0 groups`.
   public String summary() {
     return "%s, %s and the configs of %s"

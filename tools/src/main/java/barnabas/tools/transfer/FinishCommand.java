@@ -64,6 +64,7 @@ public final class FinishCommand implements Runnable {
       if (!copied.keySet().containsAll(TopicDefinition.partitionsOf(plan.sources().values()))) {
         throw new ToolFailure("the source has got new topics or partitions; finish again");
       }
+      options.kept.require(run.differingGroups());
       warn(context, plan, copied, run.groups());
       plan.importing().forEach(context.topics()::finish);
       terminal.println(

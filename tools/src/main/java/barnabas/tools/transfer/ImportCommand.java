@@ -50,7 +50,7 @@ public final class ImportCommand implements Callable<Integer> {
     try (ImportContext context = options.connect(terminal)) {
       ImportPlan plan = context.plan();
       if (verify) {
-        return new Verification(context, plan).run() ? 0 : ToolFailure.REFUSED;
+        return new Verification(context, plan, options.kept).run() ? 0 : ToolFailure.REFUSED;
       } else if (dryRun) {
         new DryRun(context, plan).print();
         return 0;

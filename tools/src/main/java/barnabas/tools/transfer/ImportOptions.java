@@ -11,6 +11,7 @@ import picocli.CommandLine.Option;
 final class ImportOptions {
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin TopicSelection selection = new TopicSelection();
+  @Mixin KeptGroups kept = new KeptGroups();
 
   @Option(
       names = "--from",

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -82,6 +83,11 @@ final class ImportRun implements AutoCloseable {
   /// The source's groups, as the last round has read them.
   List<GroupOffsets> groups() {
     return groups;
+  }
+
+  /// The groups whose offsets the target has refused, or that are further there.
+  SortedSet<String> differingGroups() {
+    return offsets.differing();
   }
 
   String status() {
@@ -192,25 +198,25 @@ final class ImportRun implements AutoCloseable {
 
   /// @param meanwhile runs once, on this thread
   private void copyRecords(Runnable meanwhile, BooleanSupplier isDone) {
-    List<Share> shares = new ArrayList<>();
+    List<Lane> lanes = new ArrayList<>();
     int next = 0;
     for (PartitionCopy copy : copies.values()) {
       int index = next++ % WorkQueue.THREADS;
       if (index == copiers.size()) {
         copiers.add(new RecordCopier(source, target, notes, copiedBytes));
       }
-      if (index == shares.size()) {
-        shares.add(new Share(copiers.get(index), new HashMap<>()));
+      if (index == lanes.size()) {
+        lanes.add(new Lane(copiers.get(index), new HashMap<>()));
       }
-      shares.get(index).copies.put(copy.partition, copy);
+      lanes.get(index).copies.put(copy.partition, copy);
     }
-    var queue = new WorkQueue<>(shares);
+    var queue = new WorkQueue<>(lanes);
     var begun = new AtomicBoolean();
     try (Progress progress = terminal.progress()) {
       queue.run(
           () -> {
-            if (queue.next() instanceof Share share) {
-              share.copier.follow(share.copies, queue::isStopped);
+            if (queue.next() instanceof Lane lane) {
+              lane.copier.follow(lane.copies, queue::isStopped);
             }
           },
           () -> {
@@ -228,14 +234,18 @@ final class ImportRun implements AutoCloseable {
   /// ACLs, quotas and group configs belong to the whole cluster, so single topics leave them out.
   private void copySettings(Set<String> names) {
     if (!selection.namesTopics()) {
-      ClusterSettings present =
-          ClusterSettings.of(source, line -> notes.add("not copied: " + line));
-      settings.without(present).removeFrom(target, notes);
+      List<String> denied = new ArrayList<>();
+      ClusterSettings present = ClusterSettings.of(source, denied::add);
+      denied.forEach(line -> notes.add("not copied: " + line));
       present.without(settings).addTo(target, notes);
-      settings = present;
+      // Settings that can't be read are not deleted ones.
+      if (denied.isEmpty()) {
+        settings.without(present).withoutKeysOf(present).removeFrom(target, notes);
+        settings = present;
+      }
     }
     groups = offsets.copy(names, this::copiedOffsets);
   }
 
-  private record Share(RecordCopier copier, Map<TopicPartition, PartitionCopy> copies) {}
+  private record Lane(RecordCopier copier, Map<TopicPartition, PartitionCopy> copies) {}
 }

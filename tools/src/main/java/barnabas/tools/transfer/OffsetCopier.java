@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /// Keeps the target's group offsets like the source's. Owned by the command's thread.
@@ -21,6 +23,9 @@ final class OffsetCopier {
   private final Endpoint target;
   private final Notes notes;
   private final Map<String, Map<TopicPartition, CommittedOffset>> copied = new HashMap<>();
+
+  private final SortedSet<String> ahead = new TreeSet<>();
+  private final SortedSet<String> refused = new TreeSet<>();
 
   OffsetCopier(Endpoint source, Endpoint target, Notes notes) {
     this.source = source;
@@ -34,6 +39,13 @@ final class OffsetCopier {
     List<GroupOffsets> all = GroupOffsets.of(source, topics);
     Map<TopicPartition, Long> copiedEnds = ends.get();
     all.forEach(each -> copy(each, each.within(copiedEnds)));
+    return all;
+  }
+
+  /// The groups whose offsets the target has refused, or that are further there.
+  SortedSet<String> differing() {
+    SortedSet<String> all = new TreeSet<>(ahead);
+    all.addAll(refused);
     return all;
   }
 
@@ -58,6 +70,7 @@ final class OffsetCopier {
                 changes.put(partition, offset);
               } else if (here.offset()
                   > requireNonNull(original.offsets().get(partition)).offset()) {
+                ahead.add(wanted.group());
                 notes.add(
                     "group %s is further here than at the source, and keeps its offsets"
                         .formatted(wanted.group()));
@@ -66,6 +79,9 @@ final class OffsetCopier {
     if (changes.isEmpty()
         || new GroupOffsets(wanted.group(), wanted.isQueue(), changes).commitTo(target, notes)) {
       copied.put(wanted.group(), wanted.offsets());
+      refused.remove(wanted.group());
+    } else {
+      refused.add(wanted.group());
     }
   }
 }

@@ -81,14 +81,27 @@ final class PartitionComparison {
           return "offsets %d to %d are deleted here".formatted(sourceStart, targetStart - 1);
         } else if (targetEnd < sourceEnd) {
           return "offsets %d to %d are not copied yet".formatted(targetEnd, sourceEnd - 1);
+        } else if (targetEnd > sourceEnd && !copy.importSource().isEmpty()) {
+          return "offsets %d to %d are missing at the source".formatted(sourceEnd, targetEnd - 1);
         }
-        // Later records of the copy may have replaced earlier ones.
-        return targetEnd == sourceEnd ? unreplaced() : null;
+        forgetReplaced(new BatchStream.Range(sourceEnd, targetEnd, true));
+        return unreplaced();
       } catch (BatchStream.Deleted _) {
         records = 0;
         onlyAtSource.clear();
         onlyHere.clear();
       }
+    }
+  }
+
+  /// Records that were written to the copy after its import may have replaced earlier ones.
+  private void forgetReplaced(BatchStream.Range later) throws BatchStream.Deleted {
+    var here = new BatchStream(target, partition, copy.topicId(), later);
+    while (!onlyAtSource.isEmpty() && here.record() instanceof Record record) {
+      if (record.key() instanceof ByteBuffer key) {
+        onlyAtSource.remove(hash(key));
+      }
+      here.skipRecord();
     }
   }
 

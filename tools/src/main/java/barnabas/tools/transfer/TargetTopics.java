@@ -84,8 +84,13 @@ public final class TargetTopics {
     topics.keySet().retainAll(sources.keySet());
     sources.forEach(
         (name, source) -> {
-          SortedMap<String, @Nullable String> changes =
-              new TreeMap<>(differences(source, requireNonNull(topics.get(name))));
+          TopicDefinition copy = requireNonNull(topics.get(name));
+          if (!copy.importSource().equals(origin.apply(source))) {
+            throw new ToolFailure(
+                ErrorCode.INVALID_REQUEST,
+                name + " was just created by a client; stop that, and delete it");
+          }
+          SortedMap<String, @Nullable String> changes = new TreeMap<>(differences(source, copy));
           if (!changes.isEmpty()) {
             alter(name, changes);
           }
@@ -161,7 +166,7 @@ public final class TargetTopics {
           (one, reply) ->
               one.createTopic(source.name(), source.partitionCount(), replicas, configs, reply));
     } catch (ToolFailure refused) {
-      // A response may have been lost. The broker refuses the records if the topic is another's.
+      // A response may have been lost.
       if (refused.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
         throw new ToolFailure(refused.code(), source.name() + ": " + refused.getMessage());
       }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /// The options that select topics by name.
@@ -26,6 +27,20 @@ public final class TopicSelection {
   /// Whether single topics were named, rather than the whole cluster.
   public boolean namesTopics() {
     return !included.isEmpty();
+  }
+
+  /// The options as a user would give them; empty for all topics.
+  public String text() {
+    return (option("--topics", included) + option("--exclude", excluded)).strip();
+  }
+
+  private static String option(String name, List<String> patterns) {
+    return patterns.isEmpty()
+        ? ""
+        : patterns.stream()
+            .map(String::strip)
+            .sorted()
+            .collect(Collectors.joining(",", " " + name + " ", ""));
   }
 
   public boolean has(String topic) {

@@ -19,14 +19,16 @@ import java.util.stream.Stream;
 final class Verification {
   private final ImportContext context;
   private final ImportPlan plan;
+  private final KeptGroups kept;
   private final Queue<String> differences = new ConcurrentLinkedQueue<>();
   private final LongAdder records = new LongAdder();
 
   /// The source's topics that the target has too.
   private final SortedMap<String, TopicDefinition> topics = new TreeMap<>();
 
-  Verification(ImportContext context, ImportPlan plan) {
+  Verification(ImportContext context, ImportPlan plan, KeptGroups kept) {
     this.context = context;
+    this.kept = kept;
     this.plan = plan;
   }
 
@@ -109,7 +111,9 @@ final class Verification {
         .forEach(
             (partition, offset) -> {
               CommittedOffset here = copy.offsets().get(partition);
-              if (here != null && here.offset() > offset.offset()) {
+              boolean mayHaveMoved =
+                  kept.has(source.group()) || plan.taken().containsKey(partition.topic());
+              if (here != null && here.offset() > offset.offset() && mayHaveMoved) {
                 context
                     .notes()
                     .add("group " + source.group() + " is further here than at the source");

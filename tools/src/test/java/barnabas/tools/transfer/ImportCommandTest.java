@@ -79,7 +79,9 @@ class ImportCommandTest extends TwoClusters {
     copy("--once").done();
     assertThat(run(target, "consume orders -g readers").done()).containsExactly("2");
 
-    assertThat(finish().err()).contains("group readers is further here");
+    assertThat(copy("--verify").out()).contains("offset 1 at the source, 2 here");
+    assertThat(finish().err()).contains("the groups readers have other offsets here");
+    copy("finish --quiet-time 0s --keep-offsets readers").done();
 
     assertThat(run(target, "consume orders -g readers").done()).isEmpty();
   }
