@@ -42,6 +42,16 @@ record BackupPoint(
         cluster.endOffsets(TopicDefinition.partitionsOf(earlier.values()));
     long timeMs = pause.begin();
     SortedMap<String, TopicDefinition> topics = topics(cluster, cluster.describe(), selection);
+    // An import has copied its partitions unevenly, so some of their transactions are not whole.
+    List<String> importing =
+        topics.values().stream()
+            .filter(each -> !each.importSource().isEmpty())
+            .map(TopicDefinition::name)
+            .toList();
+    if (!importing.isEmpty()) {
+      notes.add("left out until their import or restore is finished: " + Notes.list(importing));
+      importing.forEach(topics::remove);
+    }
     settled
         .keySet()
         .removeIf(
@@ -50,10 +60,7 @@ record BackupPoint(
                     && now.id().equals(requireNonNull(earlier.get(each.topic())).id())));
     List<TopicPartition> partitions = TopicDefinition.partitionsOf(topics.values());
     Map<TopicPartition, Long> starts = cluster.startOffsets(partitions);
-    // The transactions of an import have no coordinator here.
-    List<TopicDefinition> own =
-        topics.values().stream().filter(each -> each.importSource().isEmpty()).toList();
-    awaitMarkers(cluster, cluster.endOffsets(TopicDefinition.partitionsOf(own)), pause, notes);
+    awaitMarkers(cluster, cluster.endOffsets(partitions), notes);
     return new BackupPoint(
         String.valueOf(topology.clusterId()),
         timeMs,
@@ -78,8 +85,7 @@ record BackupPoint(
   }
 
   /// Waits until the transactions that are open before these offsets have ended.
-  private static void awaitMarkers(
-      Endpoint cluster, Map<TopicPartition, Long> open, CompactionPause pause, Notes notes) {
+  private static void awaitMarkers(Endpoint cluster, Map<TopicPartition, Long> open, Notes notes) {
     long beganNanos = System.nanoTime();
     boolean noted = false;
     while (true) {
@@ -97,7 +103,6 @@ record BackupPoint(
         noted = true;
         notes.add("waiting for open transactions in " + Notes.list(open.keySet()));
       }
-      pause.renew();
       cluster.pause(POLL_MS);
     }
   }

@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,7 +39,6 @@ final class BackupRun {
   private final Endpoint cluster;
   private final Repository repository;
   private final Notes notes;
-  private final CompactionPause pause;
   private final LongAdder readBytes = new LongAdder();
   private final LongAdder compactedLeft = new LongAdder();
   private final Map<TopicPartition, Manifest.StoredPartition> stored = new ConcurrentHashMap<>();
@@ -49,7 +49,6 @@ final class BackupRun {
     this.cluster = cluster;
     this.repository = repository;
     this.notes = notes;
-    pause = new CompactionPause(cluster, notes);
   }
 
   long readBytes() {
@@ -58,23 +57,29 @@ final class BackupRun {
 
   /// @param isFull whether to read all records again
   Manifest run(TopicSelection selection, boolean isFull, Progress progress) {
-    Manifest base = isFull ? null : base();
-    BackupPoint point = BackupPoint.take(cluster, selection, pause, notes);
-    Manifest empty = settings(point);
-    List<PartitionBackup> partitions = plan(point, base);
-    var queue = new WorkQueue<>(partitions);
-    queue.run(
-        () -> work(queue, empty.id()),
-        () -> {
-          progress.report(readBytes() >> 20, "MiB read", -1);
-          if (compactedLeft.sum() > 0) {
-            pause.renew();
-          }
-          if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
-            checkpointNanos = System.nanoTime();
-            repository.putUnfinished(withRecords(empty, point));
-          }
-        });
+    Manifest base = base(selection, isFull);
+    try (var pause = new CompactionPause(cluster)) {
+      BackupPoint point = BackupPoint.take(cluster, selection, pause, notes);
+      Manifest empty = settings(point, selection);
+      var queue = new WorkQueue<>(plan(point, base));
+      queue.run(
+          () -> work(queue, empty.id()),
+          () -> {
+            progress.report(readBytes() >> 20, "MiB read", -1);
+            if (compactedLeft.sum() == 0) {
+              pause.end();
+            }
+            if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
+              checkpointNanos = System.nanoTime();
+              repository.putUnfinished(withRecords(empty, point));
+            }
+          });
+      pause.end();
+      return complete(empty, point);
+    }
+  }
+
+  private Manifest complete(Manifest empty, BackupPoint point) {
     Manifest manifest = withRecords(empty, point);
     Set<String> packs = repository.packs().keySet();
     if (!manifest.pieces().map(Manifest.Piece::pack).allMatch(packs::contains)) {
@@ -84,9 +89,31 @@ final class BackupRun {
     return manifest;
   }
 
-  private @Nullable Manifest base() {
+  /// The newest backup is restored by default, and outlives pruning. So it must not have fewer
+  /// topics by accident.
+  private static void requireSameSelection(
+      Manifest newest, TopicSelection selection, boolean isFull) {
+    String before = Objects.requireNonNullElse(newest.selection(), "");
+    boolean narrows = selection.namesTopics() && !before.startsWith("--topics");
+    if (narrows || (!isFull && !before.equals(selection.text()))) {
+      throw new ToolFailure(
+          "the backups there are of %s; use another place%s"
+              .formatted(
+                  before.isEmpty() ? "all topics" : "'" + before + "'",
+                  narrows ? " for single topics" : ", or give --full to change that"));
+    }
+  }
+
+  private @Nullable Manifest base(TopicSelection selection, boolean isFull) {
     List<String> ids = repository.ids();
-    Manifest newest = ids.isEmpty() ? null : repository.manifest(ids.getLast());
+    boolean readsNewest = !ids.isEmpty() && (!isFull || selection.namesTopics());
+    Manifest newest = readsNewest ? repository.manifest(ids.getLast()) : null;
+    if (newest != null) {
+      requireSameSelection(newest, selection, isFull);
+    }
+    if (isFull) {
+      return null;
+    }
     Manifest unfinished = repository.unfinished();
     Manifest base =
         unfinished != null && (newest == null || unfinished.id().compareTo(newest.id()) > 0)
@@ -165,7 +192,7 @@ final class BackupRun {
   }
 
   /// The backup without its topics.
-  private Manifest settings(BackupPoint point) {
+  private Manifest settings(BackupPoint point, TopicSelection selection) {
     ClusterSettings settings =
         ClusterSettings.of(
             cluster,
@@ -191,6 +218,7 @@ final class BackupRun {
         repository.nextId(point.timeMs()),
         point.clusterId(),
         point.timeMs(),
+        selection.text().isEmpty() ? null : selection.text(),
         List.of(),
         settings,
         users.credentials().stream().map(Manifest.Credential::of).toList(),
@@ -213,6 +241,7 @@ final class BackupRun {
         empty.id(),
         empty.clusterId(),
         empty.timeMs(),
+        empty.selection(),
         topics,
         empty.settings(),
         empty.credentials(),

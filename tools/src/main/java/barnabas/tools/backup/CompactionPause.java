@@ -1,31 +1,41 @@
 package barnabas.tools.backup;
 
+import barnabas.client.Admin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.Reply;
 import barnabas.client.Topology;
 import barnabas.tools.output.Durations;
 import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
-import barnabas.tools.transfer.Notes;
 import barnabas.wire.ErrorCode;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /// Keeps the brokers from compacting while a backup reads compacted topics, and reads their clocks.
-/// Owned by the command's thread.
-final class CompactionPause {
+/// Owned by the command's thread. A thread of its own renews the pause, since that one may wait.
+final class CompactionPause implements AutoCloseable {
   private static final int PAUSE_MS = 30_000;
-  private static final long RENEWAL_NANOS = 2_000_000_000L;
+  private static final long RENEWAL_MS = 2_000;
   private static final long CLOCK_SKEW_MS_MAX = 10_000;
 
   private final Endpoint cluster;
-  private final Notes notes;
-  private long renewedNanos = System.nanoTime();
+  private final ScheduledExecutorService renewer =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
 
-  CompactionPause(Endpoint cluster, Notes notes) {
+  /// When each running broker's last confirmed pause was requested.
+  private final Map<Integer, Long> pausedNanos = new ConcurrentHashMap<>();
+
+  private volatile boolean lapsed;
+  private volatile String lastFailure = "this command was delayed";
+
+  CompactionPause(Endpoint cluster) {
     this.cluster = cluster;
-    this.notes = notes;
   }
 
   /// Begins the pause.
@@ -33,6 +43,7 @@ final class CompactionPause {
   /// @return a time that no broker's clock had passed before this call, and all have passed after
   long begin() {
     long timeMs = Collections.max(clocks());
+    var _ = renewer.scheduleWithFixedDelay(this::renew, 0, RENEWAL_MS, TimeUnit.MILLISECONDS);
     for (long lowestMs; (lowestMs = Collections.min(clocks())) <= timeMs; ) {
       if (timeMs - lowestMs > CLOCK_SKEW_MS_MAX) {
         throw new ToolFailure(
@@ -44,31 +55,59 @@ final class CompactionPause {
     return timeMs;
   }
 
-  /// Extends the pause, if that is due. It does not wait for the brokers, since one may be down.
-  void renew() {
-    if (System.nanoTime() - renewedNanos < RENEWAL_NANOS) {
-      return;
+  /// Ends the pause. Further calls do nothing.
+  ///
+  /// @throws ToolFailure if it was interrupted
+  void end() {
+    if (!renewer.isShutdown()) {
+      renewer.shutdown();
+      if (lapsed || pausedNanos.values().stream().anyMatch(CompactionPause::hasExpired)) {
+        throw new ToolFailure(
+            "compaction was not paused all the time (" + lastFailure + "); run the backup again");
+      }
     }
-    renewedNanos = System.nanoTime();
-    Set<Integer> brokers = brokers();
+  }
+
+  @Override
+  public void close() {
+    renewer.close();
+  }
+
+  /// It does not wait for the brokers, since one may be down.
+  private void renew() {
     cluster.<Boolean>ask(
         (one, reply) -> {
-          for (int id : brokers) {
-            new CopyAdmin(one)
-                .prepareBackup(
-                    id,
-                    PAUSE_MS,
-                    Reply.of(
-                        _ -> {},
-                        (_, message) ->
-                            notes.add(
-                                "the compaction of broker "
-                                    + id
-                                    + " can't be paused: "
-                                    + message)));
-          }
+          one.describe(
+              List.of(),
+              Reply.of(
+                  topology -> {
+                    pausedNanos.keySet().retainAll(topology.brokers().keySet());
+                    topology.brokers().keySet().forEach(id -> renew(one, id));
+                  },
+                  (_, message) -> lastFailure = message));
           reply.answered(true);
         });
+  }
+
+  private void renew(Admin admin, int brokerId) {
+    long askedNanos = System.nanoTime();
+    pausedNanos.putIfAbsent(brokerId, askedNanos);
+    new CopyAdmin(admin)
+        .prepareBackup(
+            brokerId,
+            PAUSE_MS,
+            Reply.of(
+                _ -> {
+                  if (hasExpired(pausedNanos.getOrDefault(brokerId, askedNanos))) {
+                    lapsed = true;
+                  }
+                  pausedNanos.merge(brokerId, askedNanos, Math::max);
+                },
+                (_, message) -> lastFailure = message));
+  }
+
+  private static boolean hasExpired(long sinceNanos) {
+    return System.nanoTime() - sinceNanos > PAUSE_MS * 1_000_000L;
   }
 
   private List<Long> clocks() {

@@ -11,16 +11,19 @@ import java.util.Base64;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// One backup: everything but the records, and where those are. It is stored as JSON with the names
 /// of these components (docs/format/backup.md).
 ///
 /// @param timeMs transactions that were decided later are restored as aborted
+/// @param selection the options that selected its topics; null for all
 /// @param clusterConfigs the dynamic configs of all brokers
 record Manifest(
     String id,
     String clusterId,
     long timeMs,
+    @Nullable String selection,
     List<StoredTopic> topics,
     ClusterSettings settings,
     List<Credential> credentials,

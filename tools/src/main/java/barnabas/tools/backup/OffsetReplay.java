@@ -112,7 +112,10 @@ final class OffsetReplay {
       if (event instanceof GroupEvent.OffsetStored stored) {
         var partition = new TopicPartition(stored.topic(), stored.partition());
         var offset = new CommittedOffset(stored.offset().offset(), -1, stored.offset().metadata());
-        found.add(new Commit(new Key(stored.groupId(), false, partition), record.offset(), offset));
+        Uuid id = stored.offset().topicId();
+        boolean isOfDeletedTopic = !id.isZero() && !topicNames.containsKey(id);
+        var key = new Key(stored.groupId(), false, partition);
+        found.add(new Commit(key, record.offset(), isOfDeletedTopic ? null : offset));
       } else if (event instanceof GroupEvent.OffsetRemoved removed) {
         var partition = new TopicPartition(removed.topic(), removed.partition());
         found.add(new Commit(new Key(removed.groupId(), false, partition), record.offset(), null));

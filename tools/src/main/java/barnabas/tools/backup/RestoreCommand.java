@@ -9,6 +9,7 @@ import barnabas.tools.output.Terminal;
 import barnabas.tools.output.Times;
 import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TargetTopics;
 import barnabas.tools.transfer.TopicDefinition;
@@ -16,12 +17,14 @@ import barnabas.tools.transfer.TopicSelection;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,6 +47,13 @@ public final class RestoreCommand implements Callable<Integer> {
   @Mixin RepositoryOptions place = new RepositoryOptions();
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin TopicSelection selection = new TopicSelection();
+  @Mixin KeptGroups kept = new KeptGroups();
+
+  @Option(
+      names = "--settings",
+      description =
+          "Restore users, ACLs, quotas and configs although the cluster has other topics.")
+  boolean settings;
 
   @Option(
       names = "--backup",
@@ -105,9 +115,18 @@ public final class RestoreCommand implements Callable<Integer> {
                   manifest.id(),
                   Instant.ofEpochMilli(point.timeMs()),
                   Counts.of(wanted.size(), "topic"),
-                  isWhole() ? ", " + users(manifest) + ", " + manifest.settings().summary() : ""));
+                  hasSettings(run)
+                      ? ", " + users(manifest) + ", " + manifest.settings().summary()
+                      : ""));
       terminal.out().flush();
+      if (isWhole() && !hasSettings(run)) {
+        notes.add(
+            "the cluster has other topics, so only --settings would restore users, ACLs, quotas and configs");
+      }
       warnOfRetention(wanted, notes);
+      if (point.isChosen()) {
+        warnOfEarlierRecords(repository, manifest, notes);
+      }
       terminal.println(dryRun ? "nothing was changed" : restore(run, existing));
       return 0;
     }
@@ -117,19 +136,58 @@ public final class RestoreCommand implements Callable<Integer> {
     return !selection.namesTopics() && prefix.isEmpty();
   }
 
+  /// In a cluster that is in use, they would bring back deleted users and revoked permissions.
+  private boolean hasSettings(RestoreRun run) {
+    return settings || (isWhole() && !run.hasOtherTopics());
+  }
+
+  /// Records that existed at the chosen time may have been deleted or compacted before this backup.
+  private void warnOfEarlierRecords(Repository repository, Manifest manifest, Notes notes) {
+    List<String> earlier =
+        repository.ids().stream().filter(each -> each.compareTo(manifest.id()) < 0).toList();
+    if (earlier.isEmpty()) {
+      return;
+    }
+    Map<String, Manifest.StoredTopic> now = new HashMap<>();
+    manifest.topics().forEach(topic -> now.put(topic.definition().id(), topic));
+    List<String> lacking =
+        repository.manifest(earlier.getLast()).topics().stream()
+            .filter(
+                before ->
+                    !(now.get(before.definition().id()) instanceof Manifest.StoredTopic later
+                        && continues(later, before)))
+            .map(before -> before.definition().name())
+            .filter(name -> selection.has(name) || InternalTopic.named(name) != null)
+            .toList();
+    if (!lacking.isEmpty()) {
+      notes.add(
+          "records of %s were deleted or compacted before this backup; --backup %s may have them"
+              .formatted(Notes.list(lacking), earlier.getLast()));
+    }
+  }
+
+  private static boolean continues(Manifest.StoredTopic later, Manifest.StoredTopic earlier) {
+    return IntStream.range(0, earlier.partitions().size())
+        .allMatch(
+            index -> {
+              Manifest.StoredPartition before = earlier.partitions().get(index);
+              Manifest.StoredPartition after = later.partitions().get(index);
+              return after.startOffset() == before.startOffset()
+                  && (before.pieces().isEmpty()
+                      || after.pieces().contains(before.pieces().getFirst()));
+            });
+  }
+
   private String restore(RestoreRun run, SortedMap<String, TopicDefinition> existing) {
     Map<TopicPartition, Long> ends;
     try (Progress progress = terminal.progress()) {
       ends = run.restoreRecords(existing, progress);
     }
-    long groups = prefix.isEmpty() ? run.restoreOffsets(ends) : 0;
-    if (isWhole()) {
+    long groups = prefix.isEmpty() ? run.restoreOffsets(ends, kept) : 0;
+    if (hasSettings(run)) {
       run.restoreSettings();
     }
-    run.finishTopics();
-    if (isWhole()) {
-      run.startServices();
-    }
+    run.finish(hasSettings(run));
     return "restored %s, and the offsets of %s"
         .formatted(Counts.partitions(ends.size()), Counts.of(groups, "group"));
   }

@@ -6,10 +6,13 @@ import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.client.UserAdmin;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.ToolFailure;
+import barnabas.tools.transfer.ClusterSettings;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.GroupOffsets;
+import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TargetTopics;
 import barnabas.tools.transfer.TopicDefinition;
@@ -21,6 +24,7 @@ import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceRespons
 import barnabas.wire.Uuid;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,6 +61,8 @@ final class RestoreRun {
   /// The selected topics, by their names in the target.
   private final SortedMap<String, Manifest.StoredTopic> wanted;
 
+  private boolean hasOtherTopics;
+
   RestoreRun(
       Endpoint target,
       Repository repository,
@@ -92,17 +98,36 @@ final class RestoreRun {
                     .formatted(name, topic.importSource()));
           }
         });
-    boolean wasFinishing = existing.size() == wanted.size() && ordinary.size() < existing.size();
+    boolean wasFinishing =
+        existing.size() == wanted.size()
+            && ordinary.size() < existing.size()
+            && ordinary.stream().allMatch(name -> isRestored(requireNonNull(existing.get(name))));
+    hasOtherTopics =
+        target.describe().topics().values().stream()
+            .anyMatch(topic -> !topic.internal() && !wanted.containsKey(topic.name()));
     if (!ordinary.isEmpty() && !wasFinishing) {
       throw new ToolFailure(
           "these topics exist: %s; delete them, or give --exclude or --prefix"
               .formatted(Notes.list(ordinary)));
-    } else if (!ordinary.isEmpty()) {
-      notes.add("already restored, or created by a client: " + Notes.list(ordinary));
     }
     ordinary.forEach(wanted::remove);
     ordinary.forEach(existing::remove);
     return existing;
+  }
+
+  /// Whether [#check] has found a cluster that is in use.
+  boolean hasOtherTopics() {
+    return hasOtherTopics;
+  }
+
+  private boolean isRestored(TopicDefinition topic) {
+    List<Manifest.StoredPartition> stored = requireNonNull(wanted.get(topic.name())).partitions();
+    return topic.partitionCount() == stored.size()
+        && target.endOffsets(topic.partitions()).entrySet().stream()
+            .allMatch(
+                end ->
+                    end.getValue()
+                        >= point.endOffset(stored.get(end.getKey().partition()), repository));
   }
 
   /// @return the partitions' end offsets
@@ -138,13 +163,21 @@ final class RestoreRun {
   }
 
   /// @return the number of groups
-  long restoreOffsets(Map<TopicPartition, Long> ends) {
+  long restoreOffsets(Map<TopicPartition, Long> ends, KeptGroups kept) {
     var replay = new OffsetReplay(manifest, repository, point);
     long count = 0;
+    List<String> refused = new ArrayList<>();
     for (GroupOffsets group : replay.groups()) {
       GroupOffsets own = group.within(ends);
-      count += !own.offsets().isEmpty() && own.commitTo(target, notes) ? 1 : 0;
+      if (own.offsets().isEmpty() || kept.has(own.group())) {
+        continue;
+      } else if (own.commitTo(target, notes)) {
+        count++;
+      } else {
+        refused.add(own.group());
+      }
     }
+    kept.require(refused);
     SortedSet<String> without = replay.groupsWithoutOffsets(ends.keySet());
     if (!without.isEmpty()) {
       notes.add(
@@ -170,14 +203,24 @@ final class RestoreRun {
       target.<ImportCredentialsResponse>ask(
           (one, reply) -> new UserAdmin(one).restore(new ImportCredentialsRequest(part), reply));
     }
-    manifest.settings().addTo(target, notes);
+    manifest.settings().withoutKeysOf(ClusterSettings.of(target, notes::add)).addTo(target, notes);
   }
 
-  void finishTopics() {
-    wanted.keySet().forEach(topics::finish);
+  /// One topic stays closed until the end, so that an interrupted run is recognized.
+  void finish(boolean startsServices) {
+    List<String> names =
+        wanted.keySet().stream()
+            .sorted(Comparator.comparing(name -> !InternalTopic.isOfService(name)))
+            .toList();
+    int last = Math.max(0, names.size() - 1);
+    names.subList(0, last).forEach(topics::finish);
+    if (startsServices) {
+      startServices();
+    }
+    names.subList(last, names.size()).forEach(topics::finish);
   }
 
-  void startServices() {
+  private void startServices() {
     setConfigs(SERVICE_KEYS::contains);
     if (wanted.containsKey("_barnabas_sql_progress")) {
       notes.add(

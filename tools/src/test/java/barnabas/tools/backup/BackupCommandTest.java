@@ -186,6 +186,48 @@ class BackupCommandTest extends TwoClusters {
         .contains("is not encrypted");
   }
 
+  @Test
+  void singleTopicsDoNotDisplaceTheBackupsOfAllAndAnImportIsLeftOut() {
+    produce("orders", "a:1\n");
+    logs.create("importing", 1, "delete");
+
+    assertThat(backup("").err())
+        .contains("left out until their import or restore is finished: importing");
+    assertThat(backup(" --topics orders --full").refused()).contains("are of all topics");
+    assertThat(backup(" --exclude orders").refused()).contains("--full");
+    assertThat(ids()).hasSize(1);
+  }
+
+  @Test
+  void aRestoreIntoAClusterInUseBringsNoRevokedPermissionBack() {
+    produce("orders", "a:1\n");
+    produce("other", "a:1\n");
+    addSettings("orders");
+    backup("").done();
+    run(source, "acls remove --user alice").done();
+    run(source, "topics delete orders").done();
+
+    CommandResult result = run(source, "restore " + place() + " --exclude other");
+
+    result.done();
+    assertThat(result.err()).contains("only --settings");
+    assertThat(run(source, "acls list").out()).doesNotContain("alice");
+    assertThat(records(source, "orders", "%s")).containsExactly("1");
+  }
+
+  @Test
+  void aRestoreUpToATimeNamesTheBackupThatHasDeletedRecords() {
+    produce("orders", "a:1\n");
+    backup("").done();
+    Instant beforeDeletion = Instant.ofEpochMilli(System.currentTimeMillis());
+    run(source, "topics trim orders --to-latest --execute").done();
+    backup("").done();
+
+    assertThat(
+            restore(" --dry-run --until " + beforeDeletion + " --backup " + ids().getLast()).err())
+        .contains("records of orders were deleted", "--backup " + ids().getFirst());
+  }
+
   private Path place() {
     return folder.resolve("backups");
   }
