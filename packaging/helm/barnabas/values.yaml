@@ -89,7 +89,7 @@ networkPolicy:
   # Who may connect as a client, as peers of a NetworkPolicy. Default: the pods of this namespace.
   clients:
     - podSelector: {}
-  # Who else may read metrics.
+  # Who may read metrics.
   monitoring: []
 
 # These need the resource definitions of the Prometheus operator.

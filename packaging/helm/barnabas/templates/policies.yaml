@@ -32,7 +32,6 @@ spec:
         {{- range include "barnabas.clientPorts" $ | fromYaml }}
         - port: {{ . }}
         {{- end }}
-        - port: 9404
     {{- end }}
     {{- with $policy.monitoring }}
     - from: {{- toYaml . | nindent 8 }}

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What `doctor` has learned of one broker.
+/// A broker's release, limits, disks, clock and settings, for `doctor`.
 ///
 /// @param clockAheadMs of this machine's clock, less the time that the answer may have taken
 /// @param configs those in force, with their secrets hidden
