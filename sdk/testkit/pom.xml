@@ -100,6 +100,17 @@
                     <exclude>barnabas/host/http/**</exclude>
                     <exclude>barnabas/host/logging/**</exclude>
                     <exclude>barnabas/host/metrics/**</exclude>
+                    <!-- Code that only the commands use, mostly on a stopped node's files. -->
+                    <exclude>barnabas/log/recovery/LogInspection*.class</exclude>
+                    <exclude>barnabas/quorum/Survivor*.class</exclude>
+                    <exclude>barnabas/quorum/StoredEntries*.class</exclude>
+                    <exclude>barnabas/metadata/QuorumRecovery*.class</exclude>
+                    <exclude>barnabas/metadata/image/StoredImage*.class</exclude>
+                    <exclude>barnabas/security/pki/AuthorityFolder*.class</exclude>
+                    <exclude>barnabas/host/disk/FolderCheck*.class</exclude>
+                    <exclude>barnabas/host/disk/OfflineDirectory*.class</exclude>
+                    <exclude>barnabas/host/disk/ReadOnlyFolder*.class</exclude>
+                    <exclude>barnabas/host/os/ProcessAge*.class</exclude>
                     <exclude>**/module-info.class</exclude>
                   </excludes>
                 </filter>
