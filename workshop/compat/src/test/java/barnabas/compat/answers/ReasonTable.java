@@ -33,6 +33,8 @@ final class ReasonTable {
         CreateTopics or DescribeConfigs | * | *flush.*messages].value | 9223372036854775807 | 1
       Barnabas has topic configs for schemas.
         CreateTopics or DescribeConfigs | * | *.configs[confluent.*] or *.configs[schema.*] | absent | there
+      Barnabas has a topic config for imports.
+        CreateTopics or DescribeConfigs | * | *.configs[import.source] | absent | there
       Apache Kafka sets min.insync.replicas for the cluster once it knows eligible leaders (KIP-966).
         CreateTopics | * | *.configs[min.insync.replicas].configSource | 3 | 5
         DescribeConfigs | * | *[min.insync.replicas].configSource or *[min.insync.replicas].source | 3 | 5

@@ -19,6 +19,8 @@ final class SecurityReasonTable {
         AlterShareGroupOffsets or DeleteShareGroupOffsets | * | errorCode | 69 | 0
       Barnabas has topic configs for schemas.
         CreateTopics | * | *.configs[confluent.*] or *.configs[schema.*] | absent | there
+      Barnabas has a topic config for imports.
+        CreateTopics | * | *.configs[import.source] | absent | there
       Barnabas takes both mechanisms of a user in one request (KIP-554).
         AlterUserScramCredentials | credentials: two of one user | *.errorCode | 92 | 0
         DescribeUserScramCredentials | credentials: * | results[erin] | absent | there
