@@ -129,6 +129,26 @@ class ImportRecordsTest {
   }
 
   @Test
+  void aProducerWithAnImportedIdLosesNoRecordsAsDuplicates() {
+    long producerId = newProducerId(1);
+    RecordBatch imported = at(0, "theirs");
+    imported.stampProducer(producerId, (short) 0, 0);
+    append(0, 0, imported);
+    nodes.kill(leader());
+    world.runFor(20_000);
+    setSource("");
+    RecordBatch own = at(0, "ours");
+    own.stampProducer(producerId, (short) 0, 0);
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      var request = OneNode.produce(TOPIC, 0, own.bytes());
+      var response = nodes.caller(leader()).call(request, 9, ProduceResponse.class);
+      assertThat(OneNode.only(response).baseOffset()).isOne();
+    }
+    assertThat(offsetsFrom(0)).containsExactly(0L, 1L);
+  }
+
+  @Test
   void allMarkersOfATransactionHaveTheSameTimestampEvenIfOneIsLate() {
     setSource("");
     var producer = new TransactionalCaller(nodes, "t", true);

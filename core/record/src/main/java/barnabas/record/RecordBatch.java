@@ -94,6 +94,20 @@ public final class RecordBatch extends BatchHeader {
     return buffer.slice(start + HEADER_BYTES, sizeInBytes() - HEADER_BYTES);
   }
 
+  /// Whether the other batch differs at most in its leader epoch and its sequence numbers.
+  public boolean hasSameContent(RecordBatch other) {
+    return baseOffset() == other.baseOffset()
+        && sizeInBytes() == other.sizeInBytes()
+        && hasSameBytes(other, ATTRIBUTES, BASE_SEQUENCE)
+        && hasSameBytes(other, RECORD_COUNT, sizeInBytes());
+  }
+
+  private boolean hasSameBytes(RecordBatch other, int from, int to) {
+    return buffer
+        .slice(start + from, to - from)
+        .equals(other.buffer.slice(other.start + from, to - from));
+  }
+
   /// The records in order of their offsets. A compressed batch is decompressed as a whole before
   /// the first one; the records' buffers are slices of the result or of this batch.
   ///

@@ -145,15 +145,11 @@ final class PartitionComparison {
     }
   }
 
-  /// Batches with the same bytes, but for their leader epochs, need not be decoded.
+  /// Batches with the same content need not be decoded.
   private boolean skipEqualBatches(BatchStream there, BatchStream here) throws BatchStream.Deleted {
     RecordBatch left = there.wholeBatch();
     RecordBatch right = here.wholeBatch();
-    int from = RecordBatch.BEFORE_CRC_BYTES;
-    if (left == null
-        || right == null
-        || left.baseOffset() != right.baseOffset()
-        || !left.bytes().position(from).equals(right.bytes().position(from))) {
+    if (left == null || right == null || !left.hasSameContent(right)) {
       return false;
     }
     records += left.recordCount();

@@ -87,11 +87,20 @@ record Importer(LocalReplica replica, PartitionLog log, CommitTracker commits) {
         }
         from = to;
       }
-      batch.assign(batch.baseOffset(), leaderEpoch());
+      adopt(batch);
       to += batch.sizeInBytes();
       nextOffset = Math.max(nextOffset, batch.nextOffset());
     }
     return appendRun(bytes.slice(from, to - from));
+  }
+
+  /// A producer of this cluster may have the batch's producer id. With the batch's sequence numbers
+  /// in the producer state, its records would be dropped as duplicates.
+  private void adopt(RecordBatch batch) {
+    batch.assign(batch.baseOffset(), leaderEpoch());
+    if (batch.baseSequence() != RecordBatch.NONE) {
+      batch.stampProducer(batch.producerId(), batch.producerEpoch(), RecordBatch.NONE);
+    }
   }
 
   /// @param timestampMs for retention
