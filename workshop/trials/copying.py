@@ -71,10 +71,11 @@ class Application(threading.Thread):
         self.join()
 
 
-def committed(address, group, topic, partitions):
+def committed(address, group, topic, partitions, field="offset"):
     consumer = Consumer({"bootstrap.servers": address, "group.id": group, **QUIET})
     try:
-        return [each.offset for each in consumer.committed([TopicPartition(topic, index) for index in range(partitions)], 30)]
+        found = consumer.committed([TopicPartition(topic, index) for index in range(partitions)], 30)
+        return [getattr(each, field) for each in found]
     finally:
         consumer.close()
 

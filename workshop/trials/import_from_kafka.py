@@ -100,6 +100,7 @@ def check(there, here, seen):
     assert records(here, "ledger", 3) == records(there, "ledger", 3), "librdkafka reads other records"
     offsets = committed(there, "auditors", "ledger", 3)
     assert committed(here, "auditors", "ledger", 3) == offsets
+    assert min(committed(here, "auditors", "ledger", 3, "leader_epoch")) >= 0, "an offset has no leader epoch"
     count, later, before = check_ledger(here), [], set(seen)
     deadline = time.monotonic() + 30
     follow_ledger(here, later, lambda: len(before) + len(later) >= 3 * count or time.monotonic() > deadline)

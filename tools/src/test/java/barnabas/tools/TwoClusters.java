@@ -65,6 +65,22 @@ public abstract class TwoClusters {
         .isEqualTo(CraftedLogs.records(source, topic, ALL_FIELDS));
   }
 
+  /// A broker whose user may do everything, except with its topic `secret`.
+  protected Broker withHiddenTopic() throws Exception {
+    var broker =
+        new Broker(
+            folder.resolve("hiding"),
+            Map.of(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "allow.everyone.if.no.acl.found", "true"));
+    Stream.of(
+            "topics create secret",
+            "topics create public",
+            "acls add --user alice --role producer --topic secret")
+        .forEach(command -> run(broker, command).done());
+    return broker;
+  }
+
   private Broker broker(String name) throws Exception {
     return new Broker(
         folder.resolve(name),

@@ -10,6 +10,9 @@ import barnabas.wire.FetchResponse;
 import barnabas.wire.ImportRecordsRequest;
 import barnabas.wire.ImportRecordsResponse;
 import barnabas.wire.ImportRecordsResponse.ImportResult;
+import barnabas.wire.OffsetForLeaderEpochRequest;
+import barnabas.wire.OffsetForLeaderEpochResponse;
+import barnabas.wire.OffsetForLeaderEpochResponse.EpochEndOffset;
 import barnabas.wire.Payload;
 import barnabas.wire.PrepareBackupRequest;
 import barnabas.wire.PrepareBackupResponse;
@@ -59,6 +62,15 @@ public record CopyAdmin(Admin admin) {
                     ImportRecordsResponse.class),
             response -> response.partitions().stream().map(CopyAdmin::appended).toList())
         .ask(batches.keySet(), outcome);
+  }
+
+  /// Finds each partition's latest leader epoch up to a given one, and the offset at which it ends.
+  public void epochEnds(
+      Map<TopicPartition, Integer> epochs,
+      Reply<SortedMap<TopicPartition, EpochEndOffset>> outcome) {
+    new LeaderRequest<OffsetForLeaderEpochResponse, EpochEndOffset>(
+            admin.cluster(), partitions -> epochCall(partitions, epochs), CopyAdmin::epochEndsIn)
+        .ask(epochs.keySet(), outcome);
   }
 
   /// Pauses a broker's compaction.
@@ -124,6 +136,37 @@ public record CopyAdmin(Admin admin) {
                 new TopicPartition(String.valueOf(name), data.partitionIndex()),
                 code == ErrorCode.OFFSET_OUT_OF_RANGE ? ErrorCode.NONE : code,
                 new Fetched(data)));
+      }
+    }
+    return parts;
+  }
+
+  private Call<OffsetForLeaderEpochResponse> epochCall(
+      List<TopicPartition> partitions, Map<TopicPartition, Integer> epochs) {
+    var topics =
+        ByTopic.of(
+            partitions,
+            each -> {
+              int current = admin.cluster().topology().leaderEpoch(each);
+              return new OffsetForLeaderEpochRequest.OffsetForLeaderPartition(
+                  each.partition(), current, Math.min(current, requireNonNull(epochs.get(each))));
+            },
+            OffsetForLeaderEpochRequest.OffsetForLeaderTopic::new);
+    return admin.call(
+        OffsetForLeaderEpochRequest.DEFAULT.withReplicaId(-1).withTopics(topics),
+        OffsetForLeaderEpochResponse.class);
+  }
+
+  private static List<LeaderRequest.Part<EpochEndOffset>> epochEndsIn(
+      OffsetForLeaderEpochResponse response) {
+    List<LeaderRequest.Part<EpochEndOffset>> parts = new ArrayList<>();
+    for (var topic : response.topics()) {
+      for (EpochEndOffset end : topic.partitions()) {
+        parts.add(
+            new LeaderRequest.Part<>(
+                new TopicPartition(topic.topic(), end.partition()),
+                ErrorCode.of(end.errorCode()),
+                end));
       }
     }
     return parts;

@@ -49,9 +49,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (place.location == null) {
-      throw ToolFailure.usage("name a folder, or s3://BUCKET/PREFIX");
-    }
+    place.requireLocation();
     try (Endpoint cluster = Endpoint.patient(connecting);
         Repository repository = place.open(true)) {
       var run = new BackupRun(cluster, repository, new Notes(terminal, "backup"));
@@ -86,7 +84,7 @@ public final class BackupCommand implements Callable<Integer> {
             manifest.ordinaryTopics().size(),
             Sizes.cell(manifest.bytes(), json));
       }
-      table.print(terminal.out(), json, "no backup there is complete");
+      table.print(terminal.out(), json, Repository.NO_BACKUP);
     }
   }
 
@@ -99,7 +97,7 @@ public final class BackupCommand implements Callable<Integer> {
           @Nullable String id)
       throws IOException {
     try (Repository repository = from.open(false)) {
-      List<String> ids = id == null ? repository.ids() : List.of(id);
+      List<String> ids = id == null ? repository.requireIds() : List.of(id);
       return new Maintenance(repository, terminal).verify(ids) ? 0 : ToolFailure.REFUSED;
     }
   }

@@ -36,6 +36,7 @@ record BackupPoint(
   static BackupPoint take(
       Endpoint cluster, TopicSelection selection, CompactionPause pause, Notes notes) {
     Topology topology = cluster.describe();
+    requireVisible(cluster, selection);
     selection.requireFound(topology.topics().keySet(), "the cluster");
     SortedMap<String, TopicDefinition> earlier = topics(cluster, topology, selection);
     Map<TopicPartition, Long> settled =
@@ -68,6 +69,20 @@ record BackupPoint(
         starts,
         settled,
         cluster.endOffsets(partitions));
+  }
+
+  private static void requireVisible(Endpoint cluster, TopicSelection selection) {
+    List<String> hidden =
+        cluster.hiddenTopics(
+            name ->
+                InternalTopic.named(name) instanceof InternalTopic internal
+                    ? internal == InternalTopic.CONSUMER_OFFSETS
+                    : selection.has(name));
+    if (!hidden.isEmpty()) {
+      throw new ToolFailure(
+          "this user may not read %s; allow that, or give --exclude or --topics"
+              .formatted(Notes.list(hidden)));
+    }
   }
 
   /// SQL's checkpoints and elections name topic ids and brokers, which a restore does not keep.

@@ -26,9 +26,6 @@ record Maintenance(Repository repository, Terminal terminal) {
   ///
   /// @return whether all can be restored
   boolean verify(List<String> ids) {
-    if (ids.isEmpty()) {
-      throw new ToolFailure("no backup there is complete");
-    }
     Set<Manifest.Piece> checked = new HashSet<>();
     Map<Manifest.Piece, String> faults = new ConcurrentHashMap<>();
     boolean allIntact = true;

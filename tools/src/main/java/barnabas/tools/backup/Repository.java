@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Its methods throw [UncheckedIOException] if the store fails, and [ToolFailure] for damage.
 final class Repository implements AutoCloseable {
+  static final String NO_BACKUP = "no backup there is complete";
+
   private static final int VERSION = 1;
   private static final String HEADER = "barnabas-backup.json";
   private static final String MANIFESTS = "backups/";
@@ -95,6 +97,15 @@ final class Repository implements AutoCloseable {
   /// The ids of the complete backups, oldest first.
   List<String> ids() {
     return io(() -> store.list(MANIFESTS)).keySet().stream().filter(ID.asMatchPredicate()).toList();
+  }
+
+  /// @throws ToolFailure if there is none
+  List<String> requireIds() {
+    List<String> ids = ids();
+    if (ids.isEmpty()) {
+      throw new ToolFailure(NO_BACKUP);
+    }
+    return ids;
   }
 
   /// An id after all others, even if a clock was set back.

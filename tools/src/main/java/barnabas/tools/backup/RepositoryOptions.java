@@ -35,10 +35,7 @@ final class RepositoryOptions {
 
   /// @param creates whether an empty place becomes a repository
   Repository open(boolean creates) throws IOException {
-    String place = location;
-    if (place == null || place.isBlank()) {
-      throw ToolFailure.usage("name a folder, or s3://BUCKET/PREFIX");
-    }
+    String place = requireLocation();
     Secret password = passwordFile == null ? null : Passwords.read(passwordFile);
     Store store = store(place);
     try {
@@ -47,6 +44,13 @@ final class RepositoryOptions {
       store.close();
       throw e;
     }
+  }
+
+  String requireLocation() {
+    if (location == null || location.isBlank()) {
+      throw ToolFailure.usage("name a folder, or s3://BUCKET/PREFIX");
+    }
+    return location;
   }
 
   private static Store store(String place) throws IOException {

@@ -7,7 +7,6 @@ import barnabas.tools.output.Counts;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
@@ -21,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -109,17 +109,19 @@ public final class RestoreCommand implements Callable<Integer> {
       var topics = new TargetTopics(target, notes, replicationFactor);
       var run = new RestoreRun(target, repository, manifest, point, wanted, topics, notes);
       SortedMap<String, TopicDefinition> existing = run.check();
+      // In a cluster that is in use, they would bring back deleted users and revoked permissions.
+      boolean hasSettings = settings || (isWhole() && !hasOtherTopics(target, wanted.keySet()));
       terminal.println(
           "backup %s, up to %s: %s%s"
               .formatted(
                   manifest.id(),
                   Instant.ofEpochMilli(point.timeMs()),
                   Counts.of(wanted.size(), "topic"),
-                  hasSettings(run)
+                  hasSettings
                       ? ", " + users(manifest) + ", " + manifest.settings().summary()
                       : ""));
       terminal.out().flush();
-      if (isWhole() && !hasSettings(run)) {
+      if (isWhole() && !hasSettings) {
         notes.add(
             "the cluster has other topics, so only --settings would restore users, ACLs, quotas and configs");
       }
@@ -127,7 +129,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (point.isChosen()) {
         warnOfEarlierRecords(repository, manifest, notes);
       }
-      terminal.println(dryRun ? "nothing was changed" : restore(run, existing));
+      terminal.println(dryRun ? "nothing was changed" : restore(run, existing, hasSettings));
       return 0;
     }
   }
@@ -136,9 +138,9 @@ public final class RestoreCommand implements Callable<Integer> {
     return !selection.namesTopics() && prefix.isEmpty();
   }
 
-  /// In a cluster that is in use, they would bring back deleted users and revoked permissions.
-  private boolean hasSettings(RestoreRun run) {
-    return settings || (isWhole() && !run.hasOtherTopics());
+  private static boolean hasOtherTopics(Endpoint target, Set<String> restored) {
+    return target.describe().topics().values().stream()
+        .anyMatch(topic -> !topic.internal() && !restored.contains(topic.name()));
   }
 
   /// Records that existed at the chosen time may have been deleted or compacted before this backup.
@@ -178,16 +180,17 @@ public final class RestoreCommand implements Callable<Integer> {
             });
   }
 
-  private String restore(RestoreRun run, SortedMap<String, TopicDefinition> existing) {
+  private String restore(
+      RestoreRun run, SortedMap<String, TopicDefinition> existing, boolean hasSettings) {
     Map<TopicPartition, Long> ends;
     try (Progress progress = terminal.progress()) {
       ends = run.restoreRecords(existing, progress);
     }
     long groups = prefix.isEmpty() ? run.restoreOffsets(ends, kept) : 0;
-    if (hasSettings(run)) {
+    if (hasSettings) {
       run.restoreSettings();
     }
-    run.finish(hasSettings(run));
+    run.finish(hasSettings);
     return "restored %s, and the offsets of %s"
         .formatted(Counts.partitions(ends.size()), Counts.of(groups, "group"));
   }
@@ -198,10 +201,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private static String choose(Repository repository, long untilMs) {
-    List<String> ids = repository.ids();
-    if (ids.isEmpty()) {
-      throw new ToolFailure("no backup there is complete");
-    }
+    List<String> ids = repository.requireIds();
     return ids.stream()
         .filter(each -> Repository.timeOf(each) >= untilMs)
         .findFirst()

@@ -18,6 +18,7 @@ import barnabas.tools.transfer.TargetTopics;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.tools.transfer.WorkQueue;
 import barnabas.wire.DescribeConfigsResponse;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.ImportCredentialsRequest;
 import barnabas.wire.ImportCredentialsResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
@@ -61,8 +62,6 @@ final class RestoreRun {
   /// The selected topics, by their names in the target.
   private final SortedMap<String, Manifest.StoredTopic> wanted;
 
-  private boolean hasOtherTopics;
-
   RestoreRun(
       Endpoint target,
       Repository repository,
@@ -102,9 +101,6 @@ final class RestoreRun {
         existing.size() == wanted.size()
             && ordinary.size() < existing.size()
             && ordinary.stream().allMatch(name -> isRestored(requireNonNull(existing.get(name))));
-    hasOtherTopics =
-        target.describe().topics().values().stream()
-            .anyMatch(topic -> !topic.internal() && !wanted.containsKey(topic.name()));
     if (!ordinary.isEmpty() && !wasFinishing) {
       throw new ToolFailure(
           "these topics exist: %s; delete them, or give --exclude or --prefix"
@@ -113,11 +109,6 @@ final class RestoreRun {
     ordinary.forEach(wanted::remove);
     ordinary.forEach(existing::remove);
     return existing;
-  }
-
-  /// Whether [#check] has found a cluster that is in use.
-  boolean hasOtherTopics() {
-    return hasOtherTopics;
   }
 
   private boolean isRestored(TopicDefinition topic) {
@@ -203,7 +194,19 @@ final class RestoreRun {
       target.<ImportCredentialsResponse>ask(
           (one, reply) -> new UserAdmin(one).restore(new ImportCredentialsRequest(part), reply));
     }
-    manifest.settings().withoutKeysOf(ClusterSettings.of(target, notes::add)).addTo(target, notes);
+    manifest
+        .settings()
+        .withoutKeysOf(ClusterSettings.of(target, notes::add))
+        .addTo(target, this::refused);
+  }
+
+  /// A cluster without an authorizer may get the records. One with an authorizer must not open them
+  /// without their ACLs.
+  private void refused(String message, ErrorCode code) {
+    if (code != ErrorCode.SECURITY_DISABLED) {
+      throw new ToolFailure(code, message + "; the topics stay closed until a restore succeeds");
+    }
+    notes.add(message);
   }
 
   /// One topic stays closed until the end, so that an interrupted run is recognized.

@@ -66,6 +66,11 @@ public record ClusterSettings(
   /// @param entity its components by type; null stands for the default
   public record Quota(SortedMap<String, @Nullable String> entity, String key, double value) {}
 
+  /// Receives the changes that a cluster has refused.
+  public interface Refusals {
+    void refused(String message, ErrorCode code);
+  }
+
   /// @param denied gets a message for each kind that the user may not read
   public static ClusterSettings of(Endpoint cluster, Consumer<String> denied) {
     return new ClusterSettings(
@@ -120,13 +125,13 @@ public record ClusterSettings(
             Counts.of(groupConfigs.size(), "group"));
   }
 
-  /// Sets them in a cluster, and notes those that it refuses. The ACLs of the cluster itself come
-  /// last, since they may end the permissions of this command.
-  public void addTo(Endpoint target, Notes notes) {
+  /// Sets them in a cluster. The ACLs of the cluster itself come last, since they may end the
+  /// permissions of this command.
+  public void addTo(Endpoint target, Refusals refusals) {
     groupConfigs.forEach(
         (group, configs) ->
-            configs.forEach((key, value) -> setGroupConfig(target, notes, group, key, value)));
-    quotas.forEach(quota -> setQuota(target, notes, quota, quota.value()));
+            configs.forEach((key, value) -> setGroupConfig(target, refusals, group, key, value)));
+    quotas.forEach(quota -> setQuota(target, refusals, quota, quota.value()));
     List<AclCreation> all =
         acls.stream()
             .sorted(Comparator.comparing(acl -> acl.resourceType() == CLUSTER))
@@ -135,22 +140,22 @@ public record ClusterSettings(
     for (List<AclCreation> part : parts(all)) {
       change(
           "ACLs",
-          notes,
+          refusals,
           () ->
               target.<AclCreationResult>ask((one, reply) -> new AclAdmin(one).create(part, reply)));
     }
   }
 
   /// Removes them from a cluster.
-  void removeFrom(Endpoint target, Notes notes) {
+  void removeFrom(Endpoint target, Refusals refusals) {
     groupConfigs.forEach(
         (group, configs) ->
-            configs.keySet().forEach(key -> setGroupConfig(target, notes, group, key, null)));
-    quotas.forEach(quota -> setQuota(target, notes, quota, null));
+            configs.keySet().forEach(key -> setGroupConfig(target, refusals, group, key, null)));
+    quotas.forEach(quota -> setQuota(target, refusals, quota, null));
     for (List<AclCreation> part : parts(acls.stream().map(Acl::creation).toList())) {
       change(
           "the deletion of ACLs",
-          notes,
+          refusals,
           () ->
               target.<DeleteAclsFilterResult>ask(
                   (one, reply) -> new AclAdmin(one).delete(part, reply)));
@@ -158,37 +163,38 @@ public record ClusterSettings(
   }
 
   private static void setGroupConfig(
-      Endpoint target, Notes notes, String group, String key, @Nullable String value) {
+      Endpoint target, Refusals refusals, String group, String key, @Nullable String value) {
     SortedMap<String, @Nullable String> change = new TreeMap<>();
     change.put(key, value);
     change(
         "the config " + key + " of group " + group,
-        notes,
+        refusals,
         () ->
             target.<AlterConfigsResourceResponse>ask(
                 (one, reply) ->
                     one.configs().alter(ConfigAdmin.Resource.group(group), change, reply)));
   }
 
-  private static void setQuota(Endpoint target, Notes notes, Quota quota, @Nullable Double value) {
+  private static void setQuota(
+      Endpoint target, Refusals refusals, Quota quota, @Nullable Double value) {
     SortedMap<String, @Nullable Double> change = new TreeMap<>();
     change.put(quota.key(), value);
     change(
         "the quota " + quota.key() + " of " + quota.entity(),
-        notes,
+        refusals,
         () ->
             target.<AlterClientQuotasResponse.EntryData>ask(
                 (one, reply) -> one.quotas().alter(quota.entity(), change, reply)));
   }
 
-  private static void change(String what, Notes notes, Runnable request) {
+  private static void change(String what, Refusals refusals, Runnable request) {
     try {
       request.run();
     } catch (ToolFailure refused) {
       if (Endpoint.isTemporary(refused)) {
         throw refused;
       }
-      notes.add("not copied: " + what + "; " + refused.getMessage());
+      refusals.refused("not copied: " + what + "; " + refused.getMessage(), refused.code());
     }
   }
 

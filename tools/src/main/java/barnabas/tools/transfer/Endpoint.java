@@ -1,6 +1,7 @@
 package barnabas.tools.transfer;
 
 import barnabas.client.Admin;
+import barnabas.client.ClusterAdmin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
@@ -10,6 +11,7 @@ import barnabas.record.RecordBatches;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.ToolFailure;
+import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ImportRecordsResponse;
 import java.nio.ByteBuffer;
@@ -22,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /// One side of a copy: blocking calls to a cluster, whose failures name that side. Its methods may
 /// be called by several threads.
@@ -30,6 +33,7 @@ public final class Endpoint implements AutoCloseable {
   private static final int FETCH_BYTES = 4 << 20;
 
   private static final int FETCH_BYTES_MIN = 1 << 20;
+  private static final int LOG_DIRS_WAIT_MS = 5_000;
   private static final int MAGIC_POSITION = 16;
 
   private final ConnectionOptions options;
@@ -85,6 +89,34 @@ public final class Endpoint implements AutoCloseable {
   /// The brokers and all topics.
   public Topology describe() {
     return ask((one, reply) -> one.describe(null, reply));
+  }
+
+  /// The topics that this user may not describe. Metadata leaves them out, but DescribeLogDirs
+  /// lists them if the user may describe the cluster.
+  public List<String> hiddenTopics(Predicate<String> wanted) {
+    Topology visible = describe();
+    SortedMap<Integer, DescribeLogDirsResponse> brokers =
+        ask(
+            (one, reply) ->
+                new ClusterAdmin(one).logDirs(visible.brokers().keySet(), LOG_DIRS_WAIT_MS, reply));
+    List<String> others =
+        brokers.values().stream()
+            .flatMap(broker -> broker.results().stream())
+            .flatMap(directory -> directory.topics().stream())
+            .map(DescribeLogDirsResponse.DescribeLogDirsTopic::name)
+            .filter(name -> visible.topic(name) == null && wanted.test(name))
+            .distinct()
+            .toList();
+    if (others.isEmpty()) {
+      return others;
+    }
+    return this.<Topology>ask((one, reply) -> one.describe(others, reply))
+        .topics()
+        .values()
+        .stream()
+        .filter(topic -> topic.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+        .map(Topology.Topic::name)
+        .toList();
   }
 
   public SortedMap<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions) {

@@ -1,6 +1,9 @@
 package barnabas.tools.transfer;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.client.CommittedOffset;
+import barnabas.client.CopyAdmin;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.Lookups;
@@ -8,6 +11,7 @@ import barnabas.tools.output.ToolFailure;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
+import barnabas.wire.OffsetForLeaderEpochResponse.EpochEndOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +21,8 @@ import java.util.TreeMap;
 
 /// The committed offsets of a consumer group, or the start offsets of a share group.
 ///
-/// The offsets have no leader epochs. Those of another cluster would make a consumer take the log
-/// for truncated (KIP-320).
+/// The offsets have no leader epochs until they are committed, and then get the target's. Those of
+/// another cluster would make a consumer take the log for truncated (KIP-320).
 public record GroupOffsets(
     String group, boolean isQueue, SortedMap<TopicPartition, CommittedOffset> offsets) {
 
@@ -91,7 +95,8 @@ public record GroupOffsets(
         target.<AlterShareGroupOffsetsResponse>ask(
             (one, reply) -> new ShareAdmin(one).reset(group, starts, reply));
       } else {
-        target.<String>ask((one, reply) -> one.groups().commit(group, offsets, reply));
+        SortedMap<TopicPartition, CommittedOffset> translated = withEpochsOf(target);
+        target.<String>ask((one, reply) -> one.groups().commit(group, translated, reply));
       }
       return true;
     } catch (ToolFailure refused) {
@@ -101,5 +106,31 @@ public record GroupOffsets(
       notes.add("not copied: the offsets of group " + group + "; " + refused.getMessage());
       return false;
     }
+  }
+
+  /// Gives each offset the leader epoch of the record before it, as a consumer does: the earliest
+  /// epoch that does not end before the offset.
+  SortedMap<TopicPartition, CommittedOffset> withEpochsOf(Endpoint target) {
+    SortedMap<TopicPartition, CommittedOffset> translated = new TreeMap<>(offsets);
+    Map<TopicPartition, Integer> epochsMax = new TreeMap<>();
+    offsets.keySet().forEach(partition -> epochsMax.put(partition, Integer.MAX_VALUE));
+    while (!epochsMax.isEmpty()) {
+      SortedMap<TopicPartition, EpochEndOffset> ends =
+          target.ask((one, reply) -> new CopyAdmin(one).epochEnds(epochsMax, reply));
+      epochsMax.clear();
+      ends.forEach(
+          (partition, end) -> {
+            CommittedOffset offset = requireNonNull(offsets.get(partition));
+            if (end.leaderEpoch() >= 0 && end.endOffset() >= offset.offset()) {
+              translated.put(
+                  partition,
+                  new CommittedOffset(offset.offset(), end.leaderEpoch(), offset.metadata()));
+              if (end.leaderEpoch() > 0) {
+                epochsMax.put(partition, end.leaderEpoch() - 1);
+              }
+            }
+          });
+    }
+    return translated;
   }
 }

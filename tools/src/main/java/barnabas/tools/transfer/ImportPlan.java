@@ -1,14 +1,12 @@
 package barnabas.tools.transfer;
 
 import barnabas.client.Topology;
-import barnabas.metadata.config.InternalTopic;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Compares the selected topics of the source with those of the target.
@@ -24,21 +22,18 @@ record ImportPlan(
     SortedMap<String, TopicDefinition> taken,
     SortedSet<String> conflicts) {
 
-  static ImportPlan of(Endpoint source, TargetTopics target, TopicSelection selection) {
+  static ImportPlan of(ImportContext context) {
+    Endpoint source = context.source();
     Topology topology = source.describe();
-    Predicate<String> selected =
-        name ->
-            selection.has(name)
-                && InternalTopic.named(name) == null
-                && !InternalTopic.isOfService(name);
     var plan =
         new ImportPlan(
             String.valueOf(topology.clusterId()),
             new TreeMap<>(),
-            target.find(selected),
+            context.topics().find(context::selects),
             new TreeMap<>(),
             new TreeSet<>());
-    TopicDefinition.of(source, topology, topic -> !topic.internal() && selected.test(topic.name()))
+    TopicDefinition.of(
+            source, topology, topic -> !topic.internal() && context.selects(topic.name()))
         .forEach(
             (name, topic) -> {
               TopicDefinition here = plan.targets.get(name);

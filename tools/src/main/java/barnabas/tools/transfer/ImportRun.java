@@ -31,10 +31,9 @@ final class ImportRun implements AutoCloseable {
   private static final long ROUND_NANOS = 10_000_000_000L;
   private static final long RETRY_MS = 1_000;
 
+  private final ImportContext context;
   private final Endpoint source;
   private final Endpoint target;
-  private final TargetTopics topics;
-  private final TopicSelection selection;
   private final Terminal terminal;
   private final Notes notes;
   private final OffsetCopier offsets;
@@ -48,10 +47,9 @@ final class ImportRun implements AutoCloseable {
   private String lastStatus = "";
 
   ImportRun(ImportContext context) {
+    this.context = context;
     source = context.source();
     target = context.target();
-    topics = context.topics();
-    selection = context.selection();
     terminal = context.terminal();
     notes = context.notes();
     offsets = new OffsetCopier(source, target, notes);
@@ -134,10 +132,11 @@ final class ImportRun implements AutoCloseable {
   /// @param isLast whether it lasts until the source's present records are copied
   /// @return whether any topic is being imported
   private boolean round(boolean isLast) {
-    ImportPlan plan = ImportPlan.of(source, topics, selection);
+    ImportPlan plan = ImportPlan.of(context);
     plan.noteSkipped(notes, imported);
     imported.addAll(plan.sources().keySet());
-    updateCopies(plan.sources(), topics.prepare(plan.sources(), plan.targets(), plan::origin));
+    updateCopies(
+        plan.sources(), context.topics().prepare(plan.sources(), plan.targets(), plan::origin));
     if (copies.isEmpty()) {
       return false;
     }
@@ -233,14 +232,15 @@ final class ImportRun implements AutoCloseable {
 
   /// ACLs, quotas and group configs belong to the whole cluster, so single topics leave them out.
   private void copySettings(Set<String> names) {
-    if (!selection.namesTopics()) {
+    if (!context.selection().namesTopics()) {
       List<String> denied = new ArrayList<>();
       ClusterSettings present = ClusterSettings.of(source, denied::add);
       denied.forEach(line -> notes.add("not copied: " + line));
-      present.without(settings).addTo(target, notes);
+      ClusterSettings.Refusals refusals = (message, _) -> notes.add(message);
+      present.without(settings).addTo(target, refusals);
       // Settings that can't be read are not deleted ones.
       if (denied.isEmpty()) {
-        settings.without(present).withoutKeysOf(present).removeFrom(target, notes);
+        settings.without(present).withoutKeysOf(present).removeFrom(target, refusals);
         settings = present;
       }
     }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /// A topic without its records. A backup stores the components by their names.
@@ -55,11 +56,14 @@ public record TopicDefinition(
   /// Those of a cluster, by name. A topic that is deleted meanwhile is left out.
   public static SortedMap<String, TopicDefinition> of(
       Endpoint cluster, Topology topology, Predicate<Topology.Topic> wanted) {
-    List<String> names =
-        topology.topics().values().stream().filter(wanted).map(Topology.Topic::name).toList();
+    List<List<String>> parts =
+        topology.topics().values().stream()
+            .filter(wanted)
+            .map(Topology.Topic::name)
+            .gather(Gatherers.windowFixed(TOPICS_PER_REQUEST))
+            .toList();
     SortedMap<String, TopicDefinition> all = new TreeMap<>();
-    for (int from = 0; from < names.size(); from += TOPICS_PER_REQUEST) {
-      List<String> part = names.subList(from, Math.min(names.size(), from + TOPICS_PER_REQUEST));
+    for (List<String> part : parts) {
       List<DescribeConfigsResult> results =
           cluster.ask(
               (one, reply) -> one.configs().describeAll(ConfigAdmin.Kind.TOPIC, part, reply));

@@ -4,6 +4,8 @@ import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
@@ -23,6 +25,8 @@ public final class TopicSelection {
       paramLabel = "NAME",
       description = "Not these topics; * stands for any text.")
   List<String> excluded = new ArrayList<>();
+
+  private final Map<String, Pattern> compiled = new ConcurrentHashMap<>();
 
   /// Whether single topics were named, rather than the whole cluster.
   public boolean namesTopics() {
@@ -58,7 +62,11 @@ public final class TopicSelection {
     }
   }
 
-  private static boolean matches(String pattern, String topic) {
-    return topic.matches(Pattern.quote(pattern.strip()).replace("*", "\\E.*\\Q"));
+  private boolean matches(String pattern, String topic) {
+    return compiled.computeIfAbsent(pattern, TopicSelection::compile).matcher(topic).matches();
+  }
+
+  private static Pattern compile(String pattern) {
+    return Pattern.compile(Pattern.quote(pattern.strip()).replace("*", "\\E.*\\Q"));
   }
 }

@@ -6,6 +6,7 @@ import static barnabas.tools.CraftedLogs.marker;
 import static barnabas.tools.CraftedLogs.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
 import barnabas.tools.CraftedLogs;
 import barnabas.tools.TwoClusters;
@@ -84,6 +85,18 @@ class ImportCommandTest extends TwoClusters {
     copy("finish --quiet-time 0s --keep-offsets readers").done();
 
     assertThat(run(target, "consume orders -g readers").done()).isEmpty();
+  }
+
+  @Test
+  void topicsThatTheUserCannotSeeAreNotLeftOutSilently() throws Exception {
+    try (Broker hiding = withHiddenTopic()) {
+      String command = "import --once --from " + hiding.address;
+
+      assertThat(run(target, command).refused()).contains("may not read secret");
+      assertThat(run(hiding, "backup " + folder.resolve("backups")).refused())
+          .contains("may not read secret");
+      run(target, command + " --exclude secret").done();
+    }
   }
 
   @Test

@@ -61,7 +61,6 @@ public final class LogRegistry {
   /// The log that was compacted last, or is being.
   private @Nullable LogCompaction compacting;
 
-  private boolean paused;
   private long pausedUntilNanos;
 
   LogRegistry(
@@ -77,6 +76,7 @@ public final class LogRegistry {
     this.directory = directory;
     this.repairs = meter.counter("log_repairs");
     this.settings = settings;
+    this.pausedUntilNanos = loop.nanos();
     this.creations = new CreationQueue(loop, disk);
     this.producerLimit = new ProducerLimit(loop, logs.values(), settings.producersMax());
     this.environment =
@@ -276,14 +276,13 @@ public final class LogRegistry {
   /// Begins no compaction for some time. A running pass goes on, but looks at no newer records.
   public void pauseCompaction(long ms) {
     long untilNanos = loop().nanos() + ms * 1_000_000;
-    if (!isCompactionPaused() || untilNanos - pausedUntilNanos > 0) {
+    if (untilNanos - pausedUntilNanos > 0) {
       pausedUntilNanos = untilNanos;
-      paused = true;
     }
   }
 
   private boolean isCompactionPaused() {
-    return paused && loop().nanos() - pausedUntilNanos < 0;
+    return loop().nanos() - pausedUntilNanos < 0;
   }
 
   /// Compacts a log, if it still exists.
