@@ -6,6 +6,7 @@ image:
   # Default: the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
+  # The names of secrets, such as [regcred].
   pullSecrets: []
 
 replicas: 3

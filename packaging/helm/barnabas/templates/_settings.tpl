@@ -49,7 +49,7 @@ listener.name.{{ . }}.sasl.enabled.mechanisms=SCRAM-SHA-512
 listener.name.{{ . }}.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="node" password="${directory:/etc/barnabas-passwords:node-password}";
 {{- end }}
 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-super.users=User:admin{{ range .Values.security.superUsers }};User:{{ . }}{{ end }}
+super.users=User:admin{{ range .Values.security.superUsers }};User:{{ trimPrefix "User:" . }}{{ end }}
 initial.users.file=/run/barnabas/users
 connect.client.config=/run/barnabas/admin.properties
 sql.client.config=/run/barnabas/admin.properties
