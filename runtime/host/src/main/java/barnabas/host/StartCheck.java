@@ -12,6 +12,7 @@ import barnabas.host.os.MemoryLimit;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
+import barnabas.process.text.SecretKeys;
 import barnabas.quorum.Identity;
 import barnabas.sockets.ConnectionLimits;
 import barnabas.sockets.HostNetwork;
@@ -82,7 +83,8 @@ final class StartCheck {
     for (Setting setting : given.settings().values()) {
       ConfigKey key = catalogue.broker(setting.key());
       if (key != null) {
-        String value = key.sensitive() ? "[hidden]" : setting.value();
+        String value =
+            key.sensitive() ? "[hidden]" : SecretKeys.shown(setting.key(), setting.value());
         out.printf(
             ROW,
             setting.key() + "=" + value,

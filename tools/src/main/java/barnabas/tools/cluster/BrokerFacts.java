@@ -45,7 +45,9 @@ record BrokerFacts(
     SortedMap<String, String> configs = new TreeMap<>();
     for (var config : admin.configs(ConfigAdmin.Resource.broker(id))) {
       if (!config.isSensitive() && config.value() instanceof String value) {
-        configs.put(config.name(), SecretKeys.shown(config.name(), value));
+        // A system property of any name may be a secret.
+        String shown = SecretKeys.shown(config.name(), value);
+        configs.put(config.name(), shown.replaceAll("(-D[^=\\s]+=)\\S+", "$1[hidden]"));
       }
     }
     return new BrokerFacts(

@@ -58,6 +58,9 @@ class ConnectorSettingsTest {
           key.converter | a.B | a.B
           primary.key.mode | record_key | record_key
           connection.url | jdbc:x://h:5432/db?user=a&password=pencil&b=c | jdbc:x://h:5432/db?user=a&password=[hidden]&b=c
+          jvm.options | -Ds3.secret-key=pencil -Xmx1g | -Ds3.secret-key=[hidden] -Xmx1g
+          jwks.url | https://h/keys?key=pencil&a=b | https://h/keys?key=[hidden]&a=b
+          query | select * from t where key=5 | select * from t where key=5
           connection.uri | mongodb://me:pencil@h:1/db | mongodb://me:[hidden]@h:1/db
           connection.uri | mongodb://me:${env:PW}@h:1/db | mongodb://me:${env:PW}@h:1/db
           sasl.jaas.config | M required password="pen cil"; | M required password="[hidden]";

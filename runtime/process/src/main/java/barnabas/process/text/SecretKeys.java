@@ -18,11 +18,13 @@ public final class SecretKeys {
   private static final Pattern PARTLY_SECRET =
       Pattern.compile("(?i).*(" + JAAS + "|connect[._]repositories)");
 
-  /// A password inside a JAAS line, a query or a URL.
+  /// A secret inside a JAAS line, JVM options, a query or a URL.
   private static final Pattern SECRET_PART =
       Pattern.compile(
-          "(?i)((?:password|pwd|secret)\\s*=\\s*+[\"']?+)(?!\\$\\{)(?:(?<=\")[^\"]+|[^\"'&;\\s]+)"
-              + "|(//(?!\\$\\{)[^/:@\\s]+:)(?!\\$\\{)[^/\\s]+(?=@)");
+          "(?i)(?<name>(?:pwd|[?&](?:key|sig|signature)|"
+              + ENDINGS
+              + ")\\s*=\\s*+[\"']?+)(?!\\$\\{)(?:(?<=\")[^\"]+|[^\"'&;\\s]+)"
+              + "|(?<user>//(?!\\$\\{)[^/:@\\s]+:)(?!\\$\\{)[^/\\s]+(?=@)");
 
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
 
@@ -46,6 +48,6 @@ public final class SecretKeys {
     if (WHOLLY_SECRET.matcher(key).matches() && !value.matches("|true|false")) {
       return REFERENCE.matcher(value).find() ? value : HIDDEN;
     }
-    return SECRET_PART.matcher(value).replaceAll("$1$2" + HIDDEN);
+    return SECRET_PART.matcher(value).replaceAll("${name}${user}" + HIDDEN);
   }
 }
