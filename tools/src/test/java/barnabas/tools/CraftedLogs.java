@@ -25,7 +25,7 @@ public final class CraftedLogs implements AutoCloseable {
     this.broker = broker;
     var options = new ConnectionOptions();
     options.bootstrap = broker.address;
-    endpoint = Endpoint.patient(options);
+    endpoint = Endpoint.patient(options, _ -> {});
   }
 
   /// Creates a topic without retention.

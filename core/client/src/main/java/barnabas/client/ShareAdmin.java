@@ -49,6 +49,16 @@ public record ShareAdmin(Admin admin) {
 
   /// A group's start offsets: all records before them are finished.
   public void offsets(String group, Reply<SortedMap<TopicPartition, Long>> outcome) {
+    offsets(group, false, outcome);
+  }
+
+  /// The same for only those partitions whose records are all finished.
+  public void offsetsWithoutLag(String group, Reply<SortedMap<TopicPartition, Long>> outcome) {
+    offsets(group, true, outcome);
+  }
+
+  private void offsets(
+      String group, boolean withoutLag, Reply<SortedMap<TopicPartition, Long>> outcome) {
     var request =
         new DescribeShareGroupOffsetsRequest(
             List.of(new DescribeShareGroupOffsetsRequest.WantedGroup(group, null)));
@@ -58,16 +68,16 @@ public record ShareAdmin(Admin admin) {
             group,
             admin.call(request, DescribeShareGroupOffsetsResponse.class),
             Admin.Part.whole(),
-            outcome.after(response -> outcome.answered(startOffsets(response))));
+            outcome.after(response -> outcome.answered(startOffsets(response, withoutLag))));
   }
 
   private static SortedMap<TopicPartition, Long> startOffsets(
-      DescribeShareGroupOffsetsResponse response) {
+      DescribeShareGroupOffsetsResponse response, boolean withoutLag) {
     SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
     for (var group : response.groups()) {
       for (var topic : group.topics()) {
         for (var each : topic.partitions()) {
-          if (each.startOffset() >= 0) {
+          if (each.startOffset() >= 0 && (!withoutLag || each.lag() == 0)) {
             offsets.put(
                 new TopicPartition(topic.topicName(), each.partitionIndex()), each.startOffset());
           }

@@ -12,6 +12,8 @@ import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicSelection;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -49,10 +51,15 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    place.requireLocation();
-    try (Endpoint cluster = Endpoint.patient(connecting);
+    String location = place.requireLocation();
+    if (location.matches("[a-z]+") && !Files.exists(Path.of(location))) {
+      throw ToolFailure.usage(
+          "there is no subcommand %s; for a new folder, write ./%s".formatted(location, location));
+    }
+    var notes = new Notes(terminal, "backup");
+    try (Endpoint cluster = Endpoint.patient(connecting, notes::add);
         Repository repository = place.open(true)) {
-      var run = new BackupRun(cluster, repository, new Notes(terminal, "backup"));
+      var run = new BackupRun(cluster, repository, notes);
       Manifest manifest;
       try (Progress progress = terminal.progress()) {
         manifest = run.run(selection, full, progress);
@@ -69,22 +76,29 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   @Command(description = "Lists the backups.", footer = "  ./barnabas backup list /backups/main")
-  void list(
+  int list(
       @Mixin RepositoryOptions from,
       @Option(names = "--json", description = "As a JSON list.") boolean json)
       throws IOException {
     try (Repository repository = from.open(false)) {
       var table = new Table("ID", "TIME", "CLUSTER", "TOPICS", "SIZE");
+      int exitCode = 0;
       for (String id : repository.ids()) {
-        Manifest manifest = repository.manifest(id);
-        table.add(
-            id,
-            Table.time(manifest.timeMs(), json),
-            manifest.clusterId(),
-            manifest.ordinaryTopics().size(),
-            Sizes.cell(manifest.bytes(), json));
+        try {
+          Manifest manifest = repository.manifest(id);
+          table.add(
+              id,
+              Table.time(manifest.timeMs(), json),
+              manifest.clusterId(),
+              manifest.ordinaryTopics().size(),
+              Sizes.cell(manifest.bytes(), json));
+        } catch (ToolFailure damaged) {
+          terminal.message("backup: " + damaged.getMessage());
+          exitCode = ToolFailure.REFUSED;
+        }
       }
       table.print(terminal.out(), json, Repository.NO_BACKUP);
+      return exitCode;
     }
   }
 

@@ -105,9 +105,10 @@ final class BackupRun {
   }
 
   private @Nullable Manifest base(TopicSelection selection, boolean isFull) {
-    List<String> ids = repository.ids();
-    boolean readsNewest = !ids.isEmpty() && (!isFull || selection.namesTopics());
-    Manifest newest = readsNewest ? repository.manifest(ids.getLast()) : null;
+    if (isFull && !selection.namesTopics()) {
+      return null;
+    }
+    Manifest newest = newest();
     if (newest != null) {
       requireSameSelection(newest, selection, isFull);
     }
@@ -123,6 +124,18 @@ final class BackupRun {
       requireSameCluster(base);
     }
     return base;
+  }
+
+  /// The newest backup whose manifest can be read.
+  private @Nullable Manifest newest() {
+    for (String id : repository.ids().reversed()) {
+      try {
+        return repository.manifest(id);
+      } catch (ToolFailure damaged) {
+        notes.add(damaged.getMessage() + "; this backup does not depend on it");
+      }
+    }
+    return null;
   }
 
   /// After a disaster, a scheduled backup of the empty cluster would become the one that is

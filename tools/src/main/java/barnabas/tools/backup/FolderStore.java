@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -22,6 +23,28 @@ record FolderStore(Path root) implements Store {
   @Override
   public void put(String name, ByteBuffer bytes) throws IOException {
     Path file = root.resolve(name).toAbsolutePath();
+    Files.move(writeBeside(file, bytes), file, StandardCopyOption.ATOMIC_MOVE);
+    sync(requireNonNull(file.getParent()));
+  }
+
+  @Override
+  public void putIfAbsent(String name, ByteBuffer bytes) throws IOException {
+    Path file = root.resolve(name).toAbsolutePath();
+    Path unfinished = writeBeside(file, bytes);
+    try {
+      Files.createLink(file, unfinished);
+    } catch (FileSystemException | UnsupportedOperationException _) {
+      // Either the file exists, or its file system has no hard links.
+      if (!Files.exists(file)) {
+        Files.move(unfinished, file);
+      }
+    }
+    Files.deleteIfExists(unfinished);
+    sync(requireNonNull(file.getParent()));
+  }
+
+  /// @return a synced temporary file in the same folder
+  private static Path writeBeside(Path file, ByteBuffer bytes) throws IOException {
     Path folder = requireNonNull(file.getParent());
     create(folder);
     Path unfinished = Files.createTempFile(folder, file.getFileName() + ".", ".tmp");
@@ -34,8 +57,7 @@ record FolderStore(Path root) implements Store {
       Files.deleteIfExists(unfinished);
       throw new IOException(file + " can't be written: " + e.getMessage(), e);
     }
-    Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-    sync(folder);
+    return unfinished;
   }
 
   @Override

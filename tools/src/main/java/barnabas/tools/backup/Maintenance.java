@@ -29,6 +29,7 @@ record Maintenance(Repository repository, Terminal terminal) {
     Set<Manifest.Piece> checked = new HashSet<>();
     Map<Manifest.Piece, String> faults = new ConcurrentHashMap<>();
     boolean allIntact = true;
+    boolean newestIsDamaged = false;
     for (String id : ids) {
       SortedSet<String> found = new TreeSet<>();
       try {
@@ -48,8 +49,9 @@ record Maintenance(Repository repository, Terminal terminal) {
       terminal.println(id + (found.isEmpty() ? " is intact" : " is damaged"));
       found.forEach(line -> terminal.println("  " + line));
       allIntact &= found.isEmpty();
+      newestIsDamaged = !found.isEmpty();
     }
-    if (!faults.isEmpty()) {
+    if (newestIsDamaged && !faults.isEmpty()) {
       terminal.println("later backups would share the damage; make the next one with --full");
     }
     return allIntact;

@@ -74,7 +74,8 @@ final class Repository implements AutoCloseable {
         throw new ToolFailure(location + " is not empty, and has no backups; name an empty place");
       }
       var header = new Header(VERSION, password == null ? null : Encryption.newKey(password));
-      store.put(HEADER, ByteBuffer.wrap(JSON.writeValueAsBytes(header)));
+      // Of two first backups at once, both must use the same key.
+      store.putIfAbsent(HEADER, ByteBuffer.wrap(JSON.writeValueAsBytes(header)));
     }
     Header header;
     try {

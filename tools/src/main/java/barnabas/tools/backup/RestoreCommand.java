@@ -7,6 +7,7 @@ import barnabas.tools.output.Counts;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.Times;
+import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
@@ -101,7 +102,7 @@ public final class RestoreCommand implements Callable<Integer> {
     TargetTopics.requireValid(configs);
     var notes = new Notes(terminal, "restore");
     try (Repository repository = place.open(false);
-        Endpoint target = Endpoint.patient(connecting)) {
+        Endpoint target = Endpoint.patient(connecting, notes::add)) {
       Manifest manifest = repository.manifest(id == null ? choose(repository, untilMs) : id);
       var point =
           new RestorePoint(Math.min(untilMs, manifest.timeMs()), untilMs < manifest.timeMs());
@@ -128,6 +129,11 @@ public final class RestoreCommand implements Callable<Integer> {
       warnOfRetention(wanted, notes);
       if (point.isChosen()) {
         warnOfEarlierRecords(repository, manifest, notes);
+        if (wanted.values().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .allMatch(each -> point.endOffset(each, repository) <= each.startOffset())) {
+          throw new ToolFailure("--until: the backup has no records up to that time");
+        }
       }
       terminal.println(dryRun ? "nothing was changed" : restore(run, existing, hasSettings));
       return 0;

@@ -9,6 +9,9 @@ public interface Store extends AutoCloseable {
   /// Creates or replaces an object, atomically and durably.
   void put(String name, ByteBuffer bytes) throws IOException;
 
+  /// As [#put], but an existing object stays as it is.
+  void putIfAbsent(String name, ByteBuffer bytes) throws IOException;
+
   /// @throws NoSuchFileException if there is no such object
   byte[] get(String name) throws IOException;
 

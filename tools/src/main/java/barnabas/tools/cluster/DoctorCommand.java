@@ -1,5 +1,6 @@
 package barnabas.tools.cluster;
 
+import barnabas.client.Topology;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.facts.ClusterSnapshot;
@@ -9,6 +10,9 @@ import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +72,7 @@ public final class DoctorCommand implements Callable<Integer> {
       warnings.put("disks", diagnosis.ofDisks());
       warnings.put("clocks", diagnosis.ofClocks());
       warnings.put("settings", diagnosis.ofSettings());
+      warnings.put("imports", unfinishedImports());
       var table = new Table("CHECK", "RESULT", "DETAIL");
       warnings.forEach(
           (check, lines) -> {
@@ -82,6 +87,24 @@ public final class DoctorCommand implements Callable<Integer> {
         write(file, cluster, brokers, table);
       }
       return warnings.values().stream().allMatch(List::isEmpty) ? 0 : ToolFailure.REFUSED;
+    }
+  }
+
+  private List<String> unfinishedImports() {
+    try (Endpoint cluster = Endpoint.of(connecting, "", terminal::message)) {
+      Topology topology = cluster.describe();
+      List<String> closed =
+          TopicDefinition.of(cluster, topology, _ -> true).values().stream()
+              .filter(topic -> !topic.importSource().isEmpty())
+              .map(TopicDefinition::name)
+              .toList();
+      return closed.isEmpty()
+          ? List.of()
+          : List.of(
+              "These topics refuse producers until their import or restore is finished: %s."
+                  .formatted(Notes.list(closed)));
+    } catch (ToolFailure failure) {
+      return List.of("The topics can't be checked: " + failure.getMessage());
     }
   }
 

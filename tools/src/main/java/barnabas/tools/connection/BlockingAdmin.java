@@ -118,6 +118,19 @@ public final class BlockingAdmin implements AutoCloseable {
     return loop.await(promise -> question.accept(admin, completing(promise, "")));
   }
 
+  /// The same with a warning.
+  ///
+  /// @param slow called after `slowMs` without a response, with the connection's error if any
+  public <R> R probe(
+      BiConsumer<Admin, Reply<R>> question, long slowMs, Consumer<@Nullable String> slow) {
+    return loop.await(
+        promise -> {
+          var timer = loop.loop().after(slowMs, () -> slow.accept(admin.cluster().trouble()));
+          var _ = promise.whenComplete((_, _) -> timer.cancel());
+          question.accept(admin, completing(promise, ""));
+        });
+  }
+
   /// The same for one node. The failure says whether it [ToolFailure#isConnectionRefused].
   public <R> R probe(int id, Network.Address address, BiConsumer<NodeAdmin, Reply<R>> question) {
     var node = new NodeAdmin(admin, id, address);
@@ -234,6 +247,7 @@ public final class BlockingAdmin implements AutoCloseable {
       case SECURITY_DISABLED -> said + "; ACLs need authorizer.class.name in the broker's settings";
       case LEADER_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS, NOT_CONTROLLER, COORDINATOR_NOT_AVAILABLE ->
           said + "; './barnabas cluster' says what to do";
+      case KAFKA_STORAGE_ERROR -> said + "; a disk is full or has failed, see './barnabas doctor'";
       case REQUEST_TIMED_OUT -> said + "; './barnabas cluster' shows whether there is a quorum";
       default -> said;
     };

@@ -78,7 +78,7 @@ public final class Passwords {
 
   private static Secret checked(String text) {
     if (text.isEmpty()) {
-      throw new ToolFailure("the password is empty; --generate makes one");
+      throw new ToolFailure("the password is empty");
     }
     if (text.chars().anyMatch(letter -> Character.isISOControl(letter) || letter == '\uFFFD')) {
       throw new ToolFailure("a password is one line of UTF-8 without control characters");

@@ -90,7 +90,8 @@ public final class BenchCommand implements Runnable {
           "--records, --partitions and --rate must be positive, and --size from 0 to "
               + RECORD_BYTES_MAX);
     }
-    Map<String, String> defaults = Map.of("batch.size", BATCH_BYTES);
+    // After Ctrl-C, the producer must not create the deleted topic again.
+    var defaults = Map.of("batch.size", BATCH_BYTES, "allow.auto.create.topics", "false");
     var _ = connecting.settings(defaults, ProducerSettings::of, ProducerSettings::unknownKeys);
     Map<String, String> ofProducer = known(defaults, ProducerSettings::unknownKeys);
     String topic = "barnabas-bench-" + UUID.randomUUID();

@@ -92,7 +92,7 @@ record DryRun(ImportContext context, ImportPlan plan) {
         groups.stream().filter(GroupOffsets::isQueue).map(GroupOffsets::group).toList();
     if (!queues.isEmpty()) {
       notes.add(
-          "the share groups %s begin at their first unfinished record, and get all later ones again"
+          "the share groups %s may get finished records again, unless their lag is 0 at the end"
               .formatted(Notes.list(queues)));
     }
     if (!plan.sources().containsKey(TargetTopics.SCHEMAS)) {

@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// One side of a copy: blocking calls to a cluster, whose failures name that side. Its methods may
@@ -33,15 +34,19 @@ public final class Endpoint implements AutoCloseable {
   private static final int FETCH_BYTES = 4 << 20;
 
   private static final int FETCH_BYTES_MIN = 1 << 20;
+  private static final int SLOW_MS = 10_000;
   private static final int LOG_DIRS_WAIT_MS = 5_000;
   private static final int MAGIC_POSITION = 16;
 
   private final ConnectionOptions options;
   private final String label;
   private final BlockingAdmin admin;
+  private final Consumer<String> warnings;
   private final AtomicLong fetches = new AtomicLong();
 
-  private Endpoint(ConnectionOptions options, String label, BlockingAdmin admin) {
+  private Endpoint(
+      ConnectionOptions options, String label, BlockingAdmin admin, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.options = options;
     this.label = label;
     this.admin = admin;
@@ -50,9 +55,9 @@ public final class Endpoint implements AutoCloseable {
   /// For callers that retry by themselves.
   ///
   /// @param label begins its error messages
-  static Endpoint of(ConnectionOptions options, String label) {
+  public static Endpoint of(ConnectionOptions options, String label, Consumer<String> warnings) {
     try {
-      return new Endpoint(options, label, new BlockingAdmin(options));
+      return new Endpoint(options, label, new BlockingAdmin(options), warnings);
     } catch (ToolFailure unreachable) {
       throw unreachable.exitCode() == ToolFailure.USAGE
           ? unreachable
@@ -61,8 +66,10 @@ public final class Endpoint implements AutoCloseable {
   }
 
   /// Each call outlasts the restart of a broker.
-  public static Endpoint patient(ConnectionOptions options) {
-    return new Endpoint(options, "", BlockingAdmin.patient(options));
+  ///
+  /// @param warnings gets a line when a call is slow
+  public static Endpoint patient(ConnectionOptions options, Consumer<String> warnings) {
+    return new Endpoint(options, "", BlockingAdmin.patient(options), warnings);
   }
 
   /// Whether waiting may help.
@@ -75,12 +82,21 @@ public final class Endpoint implements AutoCloseable {
     return new Endpoint(
         options,
         label,
-        admin.isPatient() ? BlockingAdmin.patient(options) : BlockingAdmin.forSingleNodes(options));
+        admin.isPatient() ? BlockingAdmin.patient(options) : BlockingAdmin.forSingleNodes(options),
+        warnings);
   }
 
   public <R> R ask(BiConsumer<Admin, Reply<R>> question) {
     try {
-      return admin.probe(question);
+      return admin.probe(
+          question,
+          SLOW_MS,
+          trouble ->
+              warnings.accept(
+                  label
+                      + "waiting for the brokers; "
+                      + Objects.requireNonNullElse(
+                          trouble, "a disk may be full, or a partition without a leader")));
     } catch (ToolFailure failure) {
       throw new ToolFailure(failure.code(), label + failure.getMessage());
     }

@@ -1,5 +1,7 @@
 package barnabas.tools.transfer;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.client.TopicPartition;
 import barnabas.tools.output.Counts;
 import barnabas.tools.output.Terminal;
@@ -53,6 +55,7 @@ public final class FinishCommand implements Runnable {
       } else if (!before.conflicts().isEmpty()) {
         throw new ToolFailure(before.conflictMessage());
       }
+      requireAllBegun(context, before);
       List<TopicPartition> partitions = TopicDefinition.partitionsOf(before.sources().values());
       SortedMap<TopicPartition, Long> ends = context.source().endOffsets(partitions);
       context.source().pause(quietMs);
@@ -77,6 +80,49 @@ public final class FinishCommand implements Runnable {
             "the source has just got records that are not here, in " + Notes.list(late));
       }
     }
+  }
+
+  /// A finished import tells the user to move all clients, so no selected topic may be left out.
+  private static void requireAllBegun(ImportContext context, ImportPlan plan) {
+    List<String> notBegun =
+        plan.sources().keySet().stream().filter(name -> !plan.targets().containsKey(name)).toList();
+    if (!notBegun.isEmpty()) {
+      throw new ToolFailure(
+          "no import has begun %s; import them, or give --topics or --exclude"
+              .formatted(Notes.list(notBegun)));
+    }
+    List<String> others =
+        plan.taken().values().stream()
+            .filter(
+                topic ->
+                    !isCopied(context, topic, requireNonNull(plan.targets().get(topic.name()))))
+            .map(TopicDefinition::name)
+            .toList();
+    if (!others.isEmpty()) {
+      throw new ToolFailure(
+          "the topics %s exist here, but lack records of the source; delete them here and import again, or give --exclude"
+              .formatted(Notes.list(others)));
+    }
+  }
+
+  /// Whether an ordinary topic has the source's last records, as after an earlier import.
+  private static boolean isCopied(
+      ImportContext context, TopicDefinition original, TopicDefinition copy) {
+    if (copy.partitionCount() < original.partitionCount()) {
+      return false;
+    }
+    Endpoint source = context.source();
+    Map<TopicPartition, Long> starts = source.startOffsets(original.partitions());
+    Map<TopicPartition, Long> ends = source.endOffsets(original.partitions());
+    Map<TopicPartition, Long> endsHere = context.target().endOffsets(original.partitions());
+    return ends.entrySet().stream()
+        .allMatch(
+            end ->
+                requireNonNull(endsHere.get(end.getKey())) >= end.getValue()
+                    && new PartitionComparison(
+                                source, context.target(), end.getKey(), original, copy)
+                            .ofLastRecords(requireNonNull(starts.get(end.getKey())), end.getValue())
+                        == null);
   }
 
   private static void requireIdle(Endpoint source, SortedMap<TopicPartition, Long> ends) {

@@ -33,7 +33,7 @@ public record GroupOffsets(
       GroupOffsets found = of(cluster, listed.groupId(), Lookups.isQueue(listed));
       found.offsets.keySet().removeIf(partition -> !topics.contains(partition.topic()));
       if (!found.offsets.isEmpty()) {
-        all.add(found);
+        all.add(found.isQueue ? found.afterFinishedRecords(cluster) : found);
       }
     }
     return all;
@@ -106,6 +106,22 @@ public record GroupOffsets(
       notes.add("not copied: the offsets of group " + group + "; " + refused.getMessage());
       return false;
     }
+  }
+
+  /// Kafka's start offset of a share group may stay before records that are finished. Without a
+  /// lag, all are finished that the partition had before the lag was read.
+  private GroupOffsets afterFinishedRecords(Endpoint cluster) {
+    Map<TopicPartition, Long> ends = cluster.stableOffsets(offsets.keySet());
+    SortedMap<TopicPartition, Long> finished =
+        cluster.ask((one, reply) -> new ShareAdmin(one).offsetsWithoutLag(group, reply));
+    SortedMap<TopicPartition, CommittedOffset> advanced = new TreeMap<>(offsets);
+    finished.forEach(
+        (partition, start) -> {
+          if (ends.get(partition) instanceof Long end) {
+            advanced.put(partition, CommittedOffset.of(Math.max(start, end)));
+          }
+        });
+    return new GroupOffsets(group, true, advanced);
   }
 
   /// Gives each offset the leader epoch of the record before it, as a consumer does: the earliest

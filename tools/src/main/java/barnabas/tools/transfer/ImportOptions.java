@@ -37,10 +37,11 @@ final class ImportOptions {
       throw ToolFailure.usage("give the source with --from HOST:PORT");
     }
     var notes = new Notes(terminal, "import");
-    Endpoint source = Endpoint.of(ConnectionOptions.ofSource(from, fromConfig), "the source: ");
+    Endpoint source =
+        Endpoint.of(ConnectionOptions.ofSource(from, fromConfig), "the source: ", notes::add);
     Endpoint target = null;
     try {
-      target = Endpoint.of(connecting, "");
+      target = Endpoint.of(connecting, "", notes::add);
       requireDistinct(source, target);
       var topics = new TargetTopics(target, notes, replicationFactor);
       return new ImportContext(source, target, topics, selection, terminal, notes);
@@ -57,7 +58,7 @@ final class ImportOptions {
   private static void requireDistinct(Endpoint source, Endpoint target) {
     if (source.describe().brokers().equals(target.describe().brokers())) {
       throw ToolFailure.usage(
-          "--from names the cluster that is imported into; name that one with -b HOST:PORT");
+          "source and target are the same cluster; --from names Kafka, and -b HOST:PORT Barnabas");
     }
   }
 }

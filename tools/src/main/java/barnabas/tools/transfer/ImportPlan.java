@@ -72,7 +72,7 @@ record ImportPlan(
         taken.keySet().stream().filter(name -> !finished.contains(name)).toList();
     if (!existing.isEmpty()) {
       notes.add(
-          "not copied: %s, since such topics exist here; unless their import is finished, delete them here first"
+          "not copied: %s, since such topics exist here. To import one, delete it here"
               .formatted(Notes.list(existing)));
     }
     if (!conflicts.isEmpty()) {

@@ -119,7 +119,12 @@ final class ImportRun implements AutoCloseable {
         copies.clear();
         String message = String.valueOf(failure.getMessage());
         if (!message.equals(lastFailure) && Endpoint.isTemporary(failure)) {
-          terminal.message("import: " + message + "; retrying");
+          boolean isOfTopic = failure.code() == ErrorCode.LEADER_NOT_AVAILABLE;
+          terminal.message(
+              "import: %s; retrying%s"
+                  .formatted(
+                      message,
+                      isOfTopic ? ", and all topics wait unless you --exclude this one" : ""));
         } else if (message.equals(lastFailure) && !Endpoint.isTemporary(failure)) {
           throw failure;
         }

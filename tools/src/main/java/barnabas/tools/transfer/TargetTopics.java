@@ -6,6 +6,7 @@ import barnabas.client.ConfigAdmin;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
+import barnabas.tools.output.Counts;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
@@ -134,7 +135,10 @@ public final class TargetTopics {
 
   /// @return -1 for the target's default
   int replicationFactorOf(TopicDefinition source, int brokers) {
-    if (replicationFactor > 0) {
+    if (replicationFactor > brokers) {
+      throw new ToolFailure(
+          "--replication-factor: this cluster has only " + Counts.of(brokers, "broker"));
+    } else if (replicationFactor > 0) {
       return replicationFactor;
     } else if (source.replicationFactor() > brokers) {
       notes.add(

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -169,6 +170,36 @@ class BackupCommandTest extends TwoClusters {
   }
 
   @Test
+  void aDamagedManifestHidesNoOtherBackup() throws IOException {
+    produce("orders", "a:1\n");
+    backup("").done();
+    backup("").done();
+    List<String> ids = ids();
+    Files.writeString(Path.of(place() + "/backups/" + ids.getLast()), "damaged");
+
+    CommandResult listed = offline("list");
+    assertThat(listed.code()).isOne();
+    assertThat(listed.out()).contains(ids.getFirst());
+    assertThat(listed.err()).contains(ids.getLast() + " is damaged");
+    backup("").done();
+    assertThat(restore(" --until 2001-01-01T00:00:00Z").refused()).contains("no records up to");
+    restore("").done();
+    assertSameRecords("orders");
+  }
+
+  @Test
+  void twoFirstBackupsAtOnceUseTheSameKey() throws IOException {
+    String password = " --password-file " + Files.writeString(folder.resolve("password"), "secret");
+    produce("orders", "a:1\n");
+
+    var other = CompletableFuture.supplyAsync(() -> backup(password));
+    backup(password).done();
+    other.join().done();
+
+    offline("verify", password.strip().split(" ", -1)).done();
+  }
+
+  @Test
   void neitherCommandReplacesWhatExists() throws IOException {
     produce("orders", "a:1\n");
     backup("").done();
@@ -260,7 +291,7 @@ class BackupCommandTest extends TwoClusters {
   private static List<Manifest.Credential> credentials(Broker broker) {
     var options = new ConnectionOptions();
     options.bootstrap = broker.address;
-    try (Endpoint endpoint = Endpoint.patient(options)) {
+    try (Endpoint endpoint = Endpoint.patient(options, _ -> {})) {
       ExportCredentialsResponse all =
           endpoint.ask((one, reply) -> new UserAdmin(one).export(reply));
       return all.credentials().stream().map(Manifest.Credential::of).toList();

@@ -12,6 +12,7 @@ import barnabas.tools.CraftedLogs;
 import barnabas.tools.TwoClusters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// `import` between two real brokers. `workshop/trials/import_from_kafka.py` uses Apache Kafka.
@@ -71,6 +72,20 @@ class ImportCommandTest extends TwoClusters {
 
     finish().done();
     assertSameRecords("orders");
+  }
+
+  @Test
+  void finishLeavesOutNoTopicUnlessItWasImportedBefore() {
+    Stream.of("early", "orders", "taken").forEach(topic -> produce(topic, "a:1\n"));
+    target.input("other\n", "produce", "taken").done();
+    copy("--once --topics early").done();
+
+    assertThat(run(target, "doctor").out()).containsPattern("imports +warning .*: early");
+    assertThat(finish().refused()).contains("no import has begun orders");
+    copy("finish --quiet-time 0s --topics early").done();
+    copy("--once").done();
+    assertThat(finish().refused()).contains("the topics taken exist here");
+    copy("finish --quiet-time 0s --exclude taken").done();
   }
 
   @Test

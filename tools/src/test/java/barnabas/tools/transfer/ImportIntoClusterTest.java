@@ -35,7 +35,7 @@ class ImportIntoClusterTest {
     options.bootstrap = nodes.bootstrapServers();
     List<Server> running = new ArrayList<>(Server.start(nodes, folder, Map.of(), failures::add));
     try (var source = new Broker(folder.resolve("source"), Map.of("num.partitions", "1"));
-        Endpoint target = Endpoint.patient(options)) {
+        Endpoint target = Endpoint.patient(options, _ -> {})) {
       String[] copy = {"import", "--once", "--from", source.address, "-b", options.bootstrap};
       source.input("a\nb\n", "produce", "orders").done();
       CommandResult.of("", copy).done();

@@ -3,29 +3,39 @@ package barnabas.backup.s3;
 import barnabas.tools.backup.Store;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /// A [Store] below a prefix of an S3 bucket. Credentials, region and endpoint come from AWS's usual
 /// variables and files.
 public final class S3Store implements Store {
+  private static final int PRECONDITION_FAILED = 412;
   private static final int RANGE_NOT_SATISFIABLE = 416;
+  private static final int NOT_IMPLEMENTED = 501;
 
   private final String bucket;
   private final String prefix;
+  private final boolean isOtherServer;
   private final S3Client client;
 
   /// @param prefix ends with `/`, or is empty
@@ -33,7 +43,7 @@ public final class S3Store implements Store {
     this.bucket = bucket;
     this.prefix = prefix;
     // Other servers than AWS's rarely have a host name for each bucket, or its newer checksums.
-    boolean isOtherServer = isSet("AWS_ENDPOINT_URL") || isSet("AWS_ENDPOINT_URL_S3");
+    isOtherServer = isSet("AWS_ENDPOINT_URL") || isSet("AWS_ENDPOINT_URL_S3");
     var builder =
         S3Client.builder()
             .httpClientBuilder(UrlConnectionHttpClient.builder())
@@ -47,21 +57,27 @@ public final class S3Store implements Store {
       builder.region(
           isSet("AWS_DEFAULT_REGION")
               ? Region.of(System.getenv("AWS_DEFAULT_REGION"))
-              : Region.US_EAST_1);
+              : regionOfOtherServer());
     }
     client = call("", builder::build);
   }
 
   @Override
   public void put(String name, ByteBuffer bytes) throws IOException {
-    RequestBody body =
-        RequestBody.fromContentProvider(
-            () ->
-                new ByteArrayInputStream(
-                    bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining()),
-            bytes.remaining(),
-            "application/octet-stream");
-    call(name, () -> client.putObject(put -> put.bucket(bucket).key(prefix + name), body));
+    put(name, bytes, null);
+  }
+
+  @Override
+  public void putIfAbsent(String name, ByteBuffer bytes) throws IOException {
+    try {
+      put(name, bytes, "*");
+    } catch (IOException e) {
+      if (hasStatus(e, NOT_IMPLEMENTED)) {
+        put(name, bytes);
+      } else if (!hasStatus(e, PRECONDITION_FAILED)) {
+        throw e;
+      }
+    }
   }
 
   @Override
@@ -81,8 +97,7 @@ public final class S3Store implements Store {
                       get -> get.bucket(bucket).key(prefix + name).range(range)))
           .asByteArrayUnsafe();
     } catch (IOException e) {
-      if (e.getCause() instanceof S3Exception cause
-          && cause.statusCode() == RANGE_NOT_SATISFIABLE) {
+      if (hasStatus(e, RANGE_NOT_SATISFIABLE)) {
         return new byte[0];
       }
       throw e;
@@ -120,6 +135,38 @@ public final class S3Store implements Store {
     client.close();
   }
 
+  private void put(String name, ByteBuffer bytes, @Nullable String ifNoneMatch) throws IOException {
+    Supplier<InputStream> content =
+        () ->
+            new ByteArrayInputStream(
+                bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+    // Buckets with Object Lock require a checksum.
+    var request =
+        PutObjectRequest.builder()
+            .bucket(bucket)
+            .key(prefix + name)
+            .ifNoneMatch(ifNoneMatch)
+            .contentMD5(isOtherServer ? Md5Utils.md5AsBase64(content.get()) : null)
+            .build();
+    var body =
+        RequestBody.fromContentProvider(
+            content::get, bytes.remaining(), "application/octet-stream");
+    call(name, () -> client.putObject(request, body));
+  }
+
+  private static boolean hasStatus(IOException e, int status) {
+    return e.getCause() instanceof S3Exception cause && cause.statusCode() == status;
+  }
+
+  /// Without asking EC2's metadata service, which other servers have nothing to do with.
+  private static Region regionOfOtherServer() {
+    try {
+      return new AwsProfileRegionProvider().getRegion();
+    } catch (SdkClientException _) {
+      return Region.US_EAST_1;
+    }
+  }
+
   private static boolean isSet(String variable) {
     return !System.getenv().getOrDefault(variable, "").isBlank();
   }
@@ -131,10 +178,16 @@ public final class S3Store implements Store {
     } catch (NoSuchKeyException _) {
       throw new NoSuchFileException(url);
     } catch (S3Exception e) {
-      throw new IOException(
-          "%s: %s (status %d)".formatted(url, e.awsErrorDetails().errorMessage(), e.statusCode()),
-          e);
+      String text =
+          Objects.requireNonNullElse(e.awsErrorDetails().errorMessage(), "no answer of S3");
+      throw new IOException("%s: %s (status %d)".formatted(url, text, e.statusCode()), e);
     } catch (SdkException | UncheckedIOException | IllegalArgumentException e) {
+      if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) {
+        throw new IOException(
+            url
+                + ": no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or check your profile with 'aws sts get-caller-identity'",
+            e);
+      }
       throw new IOException(url + ": " + e.getMessage(), e);
     }
   }
