@@ -126,6 +126,14 @@ final class DirectoryIdentities {
             || !known.directories().contains(Objects.requireNonNull(found.get(number)).id()));
   }
 
+  /// Whether all directories are new, and the node's last registration is from before a recovery.
+  /// The recovery has given up its earlier disks.
+  boolean replacesLostNode() {
+    return known != null
+        && RecoveredImage.predatesRecovery(node.image(), known)
+        && Collections.disjoint(known.directories(), ids());
+  }
+
   /// The epoch of the registration that they were last compared with, -1 if there was none.
   long comparedEpoch() {
     return known == null ? -1 : known.epoch();

@@ -58,7 +58,7 @@ record LogLosses(
       return new LogLosses(
           partitions(shortened), partitions(absent.ids()), partitions(stale), Set.of());
     }
-    boolean mayReturn = own.outdated().isEmpty();
+    boolean mayReturn = own.outdated().isEmpty() && !own.replacesLostNode();
     AbsentLogs offline =
         AbsentLogs.of(
             image,

@@ -39,8 +39,12 @@ public final class LostQuorum {
   private final Random random;
 
   LostQuorum(long seed, int count) {
+    this(seed, count, Map.of());
+  }
+
+  LostQuorum(long seed, int count, Map<String, String> settings) {
     world = new SimWorld(seed, SimTuning.CALM);
-    nodes = new Nodes(world, count, 3, Map.of());
+    nodes = new Nodes(world, count, 3, settings);
     random = new Random(world.random().nextLong());
   }
 

@@ -88,6 +88,37 @@ final class QuorumRecoveryTest {
   }
 
   @Test
+  void anOpenTransactionIsAbortedAndAnUnreplicatedPartitionCanStartAgainEmpty() {
+    LostQuorum cluster = new LostQuorum(5, 3, Map.of("transaction.state.log.num.partitions", "1"));
+    Nodes nodes = cluster.nodes;
+    cluster.create(TOPIC, 1, 2, 3);
+    cluster.create("single", 1);
+    var producer = new TransactionalCaller(nodes, "t", true);
+    assertThat(producer.init()).isEqualTo(ErrorCode.NONE);
+    assertThat(producer.send(0, 0)).isEqualTo(ErrorCode.NONE);
+    cluster.world.runFor(200);
+    cluster.end(1, 2, 3);
+    List.of(1, 2).forEach(id -> cluster.disk(id).become(SimMedium.Image.EMPTY));
+
+    cluster.recover(3);
+    nodes.start(3);
+    nodes.start(1, 2);
+    cluster.awaitInSync(TOPIC, 3);
+    cluster.world.runFor(5_000);
+    producer.reconnect();
+
+    assertThat(producer.end(true))
+        .isIn(
+            ErrorCode.INVALID_PRODUCER_EPOCH,
+            ErrorCode.PRODUCER_FENCED,
+            ErrorCode.INVALID_TXN_STATE);
+    assertThat(nodes.state("single", 0).leaderless()).isTrue();
+    nodes.submit(new ElectLeaders(true, null));
+    cluster.world.runFor(1_000);
+    assertThat(nodes.produce("single", 0, "a")).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
   void aPartitionThatWasAddedOnBothSidesDoesNotMixTheirRecords() {
     LostQuorum cluster = new LostQuorum(3, 3);
     Nodes nodes = cluster.nodes;

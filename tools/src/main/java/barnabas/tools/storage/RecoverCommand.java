@@ -31,6 +31,7 @@ public final class RecoverCommand implements Runnable {
         2. On every other node that has its data: './barnabas cluster rejoin DIRECTORY --execute',
            and start it.
         3. Replace the lost nodes. './barnabas cluster' shows what is left to do.
+        4. Restart the producers, and run './barnabas transactions find-hanging'.
       """;
 
   private final Terminal terminal;

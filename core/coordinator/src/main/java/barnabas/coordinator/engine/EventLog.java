@@ -23,6 +23,11 @@ public interface EventLog<E> {
     return false;
   }
 
+  /// Whether all its events are from before the cluster's recovery from a lost quorum (ADR 29).
+  default boolean predatesRecovery() {
+    return false;
+  }
+
   /// Receives the events of a replay. Called on the engine's loop, possibly before [#replay]
   /// returns.
   interface Replay<E> {

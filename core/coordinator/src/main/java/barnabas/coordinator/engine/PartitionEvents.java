@@ -2,6 +2,7 @@ package barnabas.coordinator.engine;
 
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
+import barnabas.metadata.image.RecoveredImage;
 import barnabas.record.BatchBuilder;
 import barnabas.record.ControlMarker;
 import barnabas.record.MalformedBatchException;
@@ -75,6 +76,13 @@ public final class PartitionEvents<E> implements EventLog<E> {
   @Override
   public boolean isReplicated() {
     return partition.leadership().replicas().size() > 1;
+  }
+
+  @Override
+  public boolean predatesRecovery() {
+    return partition.log() instanceof PartitionLog log
+        && RecoveredImage.isRecoveryBetween(
+            log.epochs().latest(), partition.leadership().leaderEpoch());
   }
 
   /// Markers move the log's end while it is being read.

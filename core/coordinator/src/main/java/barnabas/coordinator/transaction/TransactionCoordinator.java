@@ -114,8 +114,16 @@ public final class TransactionCoordinator implements Coordinator {
           all.size(),
           open.size());
     }
+    // The lost nodes may have had records of an ongoing transaction, so it must not commit.
+    boolean mayLackRecords = log.predatesRecovery();
     for (String id : open) {
-      follow(id);
+      if (mayLackRecords
+          && find(id) instanceof Transaction known
+          && known.state() == TransactionState.ONGOING) {
+        abort(id, known, "the cluster was recovered from a lost quorum");
+      } else {
+        follow(id);
+      }
     }
   }
 
@@ -398,6 +406,10 @@ public final class TransactionCoordinator implements Coordinator {
   }
 
   private void timeOut(String id, Transaction begun) {
+    abort(id, begun, "it exceeded its transaction.timeout.ms of " + begun.timeoutMs());
+  }
+
+  private void abort(String id, Transaction begun, String reason) {
     abortAfter(ABORT_AGAIN_MS, id, begun);
     abortUnconfirmed = true;
     submitWithSpareId(
@@ -409,11 +421,10 @@ public final class TransactionCoordinator implements Coordinator {
             abortUnconfirmed = false;
             timedOut++;
             LOG.warn(
-                "{}: aborted the transaction of {}: it exceeded its transaction.timeout.ms"
-                    + " of {}",
+                "{}: aborted the transaction of {}: {}",
                 context.nameOf(id),
                 begun.producer(),
-                begun.timeoutMs());
+                reason);
           }
         });
   }

@@ -59,6 +59,11 @@ public final class RecoveredImage {
     return partition.leaderEpoch() >= EPOCH_SKIP;
   }
 
+  /// Whether the cluster was recovered between two leader epochs of a partition.
+  public static boolean isRecoveryBetween(int earlierEpoch, int laterEpoch) {
+    return earlierEpoch / EPOCH_SKIP < laterEpoch / EPOCH_SKIP;
+  }
+
   /// The replicas that have all committed records, as far as this state knows.
   public static List<Integer> complete(PartitionState partition) {
     return partition.replicas().stream()

@@ -38,7 +38,7 @@ record Importer(LocalReplica replica, PartitionLog log, CommitTracker commits) {
       refusal = appendAll(request.batches().bytes());
     }
     if (refusal == null) {
-      refusal = fill(request.logStartOffset(), 0);
+      refusal = fill(request.logStartOffset(), RecordBatch.NONE);
     }
     if (refusal != null) {
       answer.accept(ImportAnswer.refused(refusal));
