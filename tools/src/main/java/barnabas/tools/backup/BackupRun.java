@@ -81,9 +81,13 @@ final class BackupRun {
 
   private Manifest complete(Manifest empty, BackupPoint point) {
     Manifest manifest = withRecords(empty, point);
-    Set<String> packs = repository.packs().keySet();
-    if (!manifest.pieces().map(Manifest.Piece::pack).allMatch(packs::contains)) {
-      throw new ToolFailure("files of earlier backups are missing; --full reads everything again");
+    Map<String, Long> sizes = repository.packs();
+    if (manifest
+        .pieces()
+        .anyMatch(
+            piece -> sizes.getOrDefault(piece.pack(), 0L) < piece.position() + piece.length())) {
+      throw new ToolFailure(
+          "files of earlier backups are missing or cut short; --full reads everything again");
     }
     repository.put(manifest);
     return manifest;

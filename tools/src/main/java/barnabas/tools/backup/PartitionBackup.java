@@ -42,7 +42,9 @@ final class PartitionBackup {
     topic = requireNonNull(point.topics().get(partition.topic()));
     long start = requireNonNull(point.starts().get(partition));
     restartAt(start);
-    if (before.endOffset() > start && before.endOffset() <= targetOffset() && !isOutdated(before)) {
+    if (before.endOffset() > targetOffset()) {
+      throw lostRecords();
+    } else if (before.endOffset() > start && !isOutdated(before)) {
       before.pieces().stream().filter(each -> each.endOffset() > start).forEach(pieces::add);
       endOffset = before.endOffset();
       lastEpoch = before.lastEpoch();
@@ -65,7 +67,11 @@ final class PartitionBackup {
       isChecked = true;
       List<RecordBatch> batches = Endpoint.batchesOf(partition, fetched);
       if (fetched.hasDiverged() || fetched.isOutOfRange()) {
-        restartAt(requireNonNull(cluster.startOffsets(List.of(partition)).get(partition)));
+        long start = requireNonNull(cluster.startOffsets(List.of(partition)).get(partition));
+        if (start <= endOffset && !pieces.isEmpty()) {
+          throw lostRecords();
+        }
+        restartAt(start);
       } else if (!batches.isEmpty()) {
         ByteBuffer read = checked(Endpoint.bytesOf(batches, fetched));
         pieces.add(packs.add(this, batches, read));
@@ -91,6 +97,13 @@ final class PartitionBackup {
         copiedMs,
         fullBytes,
         List.copyOf(pieces));
+  }
+
+  /// Otherwise this backup would become the newest, and pruning would delete the only copy.
+  private ToolFailure lostRecords() {
+    return new ToolFailure(
+        "%s has lost records that the last backup has, as after an unclean election; restore them first, or give --full to go on without them"
+            .formatted(partition));
   }
 
   private long targetOffset() {

@@ -129,11 +129,7 @@ public final class RestoreCommand implements Callable<Integer> {
       warnOfRetention(wanted, notes);
       if (point.isChosen()) {
         warnOfEarlierRecords(repository, manifest, notes);
-        if (wanted.values().stream()
-            .flatMap(topic -> topic.partitions().stream())
-            .allMatch(each -> point.endOffset(each, repository) <= each.startOffset())) {
-          throw new ToolFailure("--until: the backup has no records up to that time");
-        }
+        checkCuts(wanted, point, repository, notes);
       }
       terminal.println(dryRun ? "nothing was changed" : restore(run, existing, hasSettings));
       return 0;
@@ -171,6 +167,33 @@ public final class RestoreCommand implements Callable<Integer> {
       notes.add(
           "records of %s were deleted or compacted before this backup; --backup %s may have them"
               .formatted(Notes.list(lacking), earlier.getLast()));
+    }
+  }
+
+  private static void checkCuts(
+      Map<String, Manifest.StoredTopic> wanted,
+      RestorePoint point,
+      Repository repository,
+      Notes notes) {
+    List<String> disordered = new ArrayList<>();
+    boolean hasRecords = false;
+    for (Manifest.StoredTopic topic : wanted.values()) {
+      for (TopicPartition partition : topic.definition().partitions()) {
+        Manifest.StoredPartition stored = topic.partitions().get(partition.partition());
+        long end = point.endOffset(stored, repository);
+        hasRecords |= end > stored.startOffset();
+        if (point.cutsEarlierRecords(stored, repository)) {
+          disordered.add(partition + " at offset " + end);
+        }
+      }
+    }
+    if (!disordered.isEmpty()) {
+      notes.add(
+          "timestamps are out of order, so records from before that time are left out of %s; an earlier --backup without --until has all its records"
+              .formatted(Notes.list(disordered)));
+    }
+    if (!hasRecords) {
+      throw new ToolFailure("--until: the backup has no records up to that time");
     }
   }
 

@@ -5,12 +5,16 @@ import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.record.RecordReader;
+import java.util.List;
 
 /// The time up to which a backup is restored. All markers of a transaction have the same timestamp,
 /// so it decides alike in all partitions whether a transaction counts.
 ///
 /// @param isChosen whether the user has named a time before the backup's own
 record RestorePoint(long timeMs, boolean isChosen) {
+  /// The timestamps of different producers are out of order by up to this much.
+  private static final long DISORDER_MS = 10_000;
+
   static boolean isCommit(RecordBatch batch) {
     return batch.isControl()
         && ControlMarker.in(batch).filter(ControlMarker::committed).isPresent();
@@ -40,6 +44,30 @@ record RestorePoint(long timeMs, boolean isChosen) {
       }
     }
     return end;
+  }
+
+  /// Whether records up to the chosen time follow one that is much later, and so are left out.
+  boolean cutsEarlierRecords(Manifest.StoredPartition partition, Repository repository) {
+    long end = endOffset(partition, repository);
+    List<Manifest.Piece> rest =
+        partition.pieces().stream().filter(piece -> piece.endOffset() > end).limit(2).toList();
+    boolean passedLater = false;
+    for (Manifest.Piece piece : rest) {
+      for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
+        if (batch.isControl() || batch.nextOffset() <= end) {
+          continue;
+        }
+        try (RecordReader record = RecordReader.of(batch, ByteInput.of(batch.recordBytes()))) {
+          while (record.next()) {
+            if (passedLater && record.timestampMs() >= 0 && record.timestampMs() <= timeMs) {
+              return true;
+            }
+            passedLater |= record.offset() >= end && record.timestampMs() > timeMs + DISORDER_MS;
+          }
+        }
+      }
+    }
+    return false;
   }
 
   private long firstLater(Manifest.StoredPartition partition, Repository repository) {

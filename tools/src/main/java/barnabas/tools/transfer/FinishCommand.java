@@ -68,7 +68,13 @@ public final class FinishCommand implements Runnable {
         throw new ToolFailure("the source has got new topics or partitions; finish again");
       }
       options.kept.require(run.differingGroups());
-      warn(context, plan, copied, run.groups());
+      List<TopicPartition> hanging = moved(copied, context.target().stableOffsets(copied.keySet()));
+      if (!hanging.isEmpty()) {
+        throw new ToolFailure(
+            "transactions hang here in %s, since the source removed their markers before they were copied; delete those topics here, and import them again"
+                .formatted(Notes.list(hanging)));
+      }
+      warn(context, plan, run.groups());
       plan.importing().forEach(context.topics()::finish);
       terminal.println(
           "finished %s; point the clients to this cluster"
@@ -147,22 +153,12 @@ public final class FinishCommand implements Runnable {
         .toList();
   }
 
-  private static void warn(
-      ImportContext context,
-      ImportPlan plan,
-      SortedMap<TopicPartition, Long> copied,
-      List<GroupOffsets> groups) {
+  private static void warn(ImportContext context, ImportPlan plan, List<GroupOffsets> groups) {
     Notes notes = context.notes();
     List<String> deleted =
         plan.importing().stream().filter(name -> !plan.sources().containsKey(name)).toList();
     if (!deleted.isEmpty()) {
       notes.add("the source has deleted " + Notes.list(deleted) + "; the copies are kept");
-    }
-    List<TopicPartition> hanging = moved(copied, context.target().stableOffsets(copied.keySet()));
-    if (!hanging.isEmpty()) {
-      notes.add(
-          "transactions hang here in %s, since the source removed their markers before they were copied; import those topics again"
-              .formatted(Notes.list(hanging)));
     }
     Set<String> reading = groups.stream().map(GroupOffsets::group).collect(Collectors.toSet());
     List<String> active =

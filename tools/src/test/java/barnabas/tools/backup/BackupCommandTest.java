@@ -188,6 +188,50 @@ class BackupCommandTest extends TwoClusters {
   }
 
   @Test
+  void aClusterThatHasLostRecordsDoesNotReplaceTheirBackup() throws Exception {
+    Path data = folder.resolve("data");
+    Path older = folder.resolve("older");
+    try (var first = new Broker(data)) {
+      first.input("a\n", "produce", "orders", "-p", "0").done();
+    }
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, older.resolve(data.relativize(file)));
+      }
+    }
+    try (var second = new Broker(data)) {
+      second.input("b\n", "produce", "orders", "-p", "0").done();
+      run(second, "backup " + place()).done();
+    }
+
+    try (var behind = new Broker(older)) {
+      assertThat(run(behind, "backup " + place()).refused()).contains("orders-0 has lost records");
+      run(behind, "backup --full " + place()).done();
+    }
+  }
+
+  @Test
+  void aBackupDoesNotBuildOnAPackThatWasCutShort() throws IOException {
+    produce("orders", "a:1\n");
+    backup("").done();
+    Files.write(packs().getLast(), new byte[1]);
+
+    assertThat(backup("").refused()).contains("cut short");
+  }
+
+  @Test
+  void aRestoreUpToATimeWarnsOfATimestampFromTheFuture() {
+    logs.create("orders", 1, "delete");
+    logs.append(
+        "orders", 0, 0, batch(0, 1_000, "a:1"), batch(1, 99_000, "b:2"), batch(2, 2_000, "c:3"));
+    logs.finish("orders");
+    backup("").done();
+
+    assertThat(restore(" --dry-run --until 1970-01-01T00:00:03Z").err())
+        .contains("left out of orders-0 at offset 1");
+  }
+
+  @Test
   void twoFirstBackupsAtOnceUseTheSameKey() throws IOException {
     String password = " --password-file " + Files.writeString(folder.resolve("password"), "secret");
     produce("orders", "a:1\n");
