@@ -289,7 +289,12 @@ launch() {
   flags+=("${common_flags[@]}")
   # Tools are quicker without the optimizing compiler, unless they may move records over TLS, or hash them.
   if [[ $1 =~ ^(import|backup|restore|bench)$ ]]; then
-    flags+=("${compiler_flags[@]}" -Dbarnabas.s3="$lib/s3" -Xmn128m)
+    flags+=("${compiler_flags[@]}" -Dbarnabas.s3="$lib/s3")
+    # These hold several large batches, and may run alone in a small container.
+    if [[ ${BARNABAS_OPTS:-} != *-Xm[xn]* && ${BARNABAS_OPTS:-} != *MaxRAM* ]]; then
+      find_memory
+      flags+=(-XX:MaxRAMPercentage=60 "-Xmn$((memory_mib >= 1024 ? 128 : memory_mib / 8))m")
+    fi
   elif [[ $1 =~ ^(produce|consume)$ && ($* = *[-.]config* || $* = *--profile* || -n ${BARNABAS_COMMAND_CONFIG:-}${BARNABAS_PROFILE:-}) ]]; then
     flags+=("${compiler_flags[@]}")
   else

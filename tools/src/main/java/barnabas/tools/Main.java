@@ -60,6 +60,11 @@ public final class Main {
     } catch (CommandLine.ParameterException hint) {
       printError(hint.getCommandLine(), hint.getMessage() + seeHelp(hint.getCommandLine()));
       code = ToolFailure.USAGE;
+    } catch (OutOfMemoryError e) {
+      terminal.message(
+          "barnabas: out of memory (%s); give the command more, as with BARNABAS_OPTS=-Xmx4g"
+              .formatted(e.getMessage()));
+      code = ToolFailure.REFUSED;
     }
     commands.getOut().flush();
     String trouble = terminal.out().writeError();

@@ -139,7 +139,7 @@ public final class Cluster {
 
   /// Includes a topic in metadata requests from now on.
   public void want(String topic) {
-    if (wanted.add(topic)) {
+    if (wanted.add(topic) && !(allTopics && topology.topic(topic) != null)) {
       refresh();
     }
   }

@@ -3,11 +3,13 @@ package barnabas.tools.backup;
 import barnabas.auth.Secret;
 import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -45,7 +47,9 @@ final class Repository implements AutoCloseable {
   private static final DateTimeFormatter ID_FORMAT =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final ObjectMapper JSON =
-      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+      new ObjectMapper()
+          .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   private final Store store;
   private final String location;
@@ -225,7 +229,9 @@ final class Repository implements AutoCloseable {
     }
     // Reading to the end compares gzip's checksum.
     try (var in = new GZIPInputStream(new ByteArrayInputStream(unseal(name, stored)))) {
-      return JSON.readValue(in.readAllBytes(), Manifest.class);
+      Manifest manifest = JSON.readValue(in, Manifest.class);
+      in.transferTo(OutputStream.nullOutputStream());
+      return manifest;
     } catch (IOException e) {
       throw damaged(name);
     }

@@ -47,16 +47,17 @@ final class BatchStream {
     nextOffset = range.from();
   }
 
-  /// The next batch, if all its records are in the range and none was taken; else null.
+  /// The next batch, if none of its records was taken; else null. It may exceed the range.
   @Nullable RecordBatch wholeBatch() throws Deleted {
-    RecordBatch next = records.isEmpty() ? nextBatch() : null;
-    return next != null && next.baseOffset() >= range.from() && next.nextOffset() <= range.until()
-        ? next
-        : null;
+    return records.isEmpty() ? nextBatch() : null;
   }
 
-  void skipBatch() {
-    batches.remove();
+  /// @return the number of its records in the range; at most that, if it has gaps
+  long skipBatch() {
+    RecordBatch batch = batches.remove();
+    long offsets =
+        Math.min(batch.nextOffset(), range.until()) - Math.max(batch.baseOffset(), range.from());
+    return Math.clamp(offsets, 0, batch.recordCount());
   }
 
   /// The next record; null at the end.

@@ -79,11 +79,15 @@ public final class Endpoint implements AutoCloseable {
 
   /// The same cluster with further connections, since those of one client serve requests in order.
   public Endpoint another() {
-    return new Endpoint(
-        options,
-        label,
-        admin.isPatient() ? BlockingAdmin.patient(options) : BlockingAdmin.forSingleNodes(options),
-        warnings);
+    BlockingAdmin own =
+        admin.isPatient() ? BlockingAdmin.patient(options) : BlockingAdmin.forSingleNodes(options);
+    // Otherwise each further topic would request the metadata of all earlier ones.
+    own.<Boolean>probe(
+        (one, reply) -> {
+          one.cluster().wantAll();
+          reply.answered(true);
+        });
+    return new Endpoint(options, label, own, warnings);
   }
 
   public <R> R ask(BiConsumer<Admin, Reply<R>> question) {

@@ -152,9 +152,7 @@ final class PartitionComparison {
     if (left == null || right == null || !left.hasSameContent(right)) {
       return false;
     }
-    records += left.recordCount();
-    there.skipBatch();
-    here.skipBatch();
+    records += Math.min(there.skipBatch(), here.skipBatch());
     return true;
   }
 

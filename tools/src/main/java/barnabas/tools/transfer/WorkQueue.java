@@ -53,6 +53,7 @@ public final class WorkQueue<T> {
     switch (failure.get()) {
       case null -> {}
       case RuntimeException thrown -> throw thrown;
+      case Error thrown -> throw thrown;
       case Throwable thrown -> throw new IllegalStateException(thrown);
     }
   }
