@@ -100,6 +100,11 @@
                     <exclude>barnabas/host/http/**</exclude>
                     <exclude>barnabas/host/logging/**</exclude>
                     <exclude>barnabas/host/metrics/**</exclude>
+                    <exclude>barnabas/broker/MetricsCollector*.class</exclude>
+                    <exclude>barnabas/broker/measure/*Metrics*.class</exclude>
+                    <exclude>barnabas/broker/measure/ByteRate*.class</exclude>
+                    <exclude>barnabas/broker/measure/ShardScan*.class</exclude>
+                    <exclude>barnabas/broker/measure/Trouble*.class</exclude>
                     <!-- Code that only the commands use, mostly on a stopped node's files. -->
                     <exclude>barnabas/log/recovery/LogInspection*.class</exclude>
                     <exclude>barnabas/quorum/Survivor*.class</exclude>

@@ -197,8 +197,9 @@ groups:
         expr: sum by (topic, partition) (rate(barnabas_partition_in_bytes_total{topic!~"__.*|_barnabas_.*"}[5m]))
       - record: topic:other_partitions_in_bytes:rate5m
         expr: >
-          (sum by (topic) (partition:in_bytes:rate5m) - max by (topic) (partition:in_bytes:rate5m))
-          / (count by (topic) (partition:in_bytes:rate5m) - 1 > 0)
+          (sum by (topic) (rate(barnabas_topic_in_bytes_total[5m])) - max by (topic) (partition:in_bytes:rate5m))
+          / (sum by (topic) (barnabas_topic_partitions_led
+          or on (instance, topic) count by (instance, topic) (barnabas_partition_in_bytes_total)) - 1 > 0)
       - alert: BarnabasHotPartition
         expr: >
           partition:in_bytes:rate5m >= on (topic) group_left 3 * topic:other_partitions_in_bytes:rate5m

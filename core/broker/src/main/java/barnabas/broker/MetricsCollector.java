@@ -2,29 +2,35 @@ package barnabas.broker;
 
 import barnabas.broker.measure.ClusterMetrics;
 import barnabas.broker.measure.LagReport;
+import barnabas.broker.measure.MetricsQuery;
 import barnabas.broker.measure.NodeMetrics;
 import barnabas.broker.measure.NodeMonitors;
 import barnabas.broker.measure.ShardMetrics;
+import barnabas.broker.measure.ShardScan;
 import barnabas.broker.measure.TransactionReport;
+import barnabas.broker.shard.ResultCollector;
 import barnabas.broker.shard.Shard;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Collects a snapshot of a node's metrics, with one message to each loop and one back. Created on
-/// the quorum's loop, then owned by the node's first loop.
+/// Collects a snapshot of a node's metrics, which each loop reads for itself. Created on the
+/// quorum's loop, then owned by the node's first loop.
 final class MetricsCollector {
   private final Node node;
+  private final MetricsQuery query;
   private final Shard asking;
   private final @Nullable ShardMetrics[] shards;
   private final Consumer<NodeMetrics> done;
   private final ClusterMetrics cluster;
   private @Nullable LagReport lag;
   private TransactionReport transactions = TransactionReport.NONE;
+  private boolean large;
   private int open;
 
-  private MetricsCollector(Node node, Consumer<NodeMetrics> done) {
+  private MetricsCollector(Node node, MetricsQuery query, Consumer<NodeMetrics> done) {
     this.node = node;
+    this.query = query;
     this.asking = node.shards().getFirst();
     this.shards = new ShardMetrics[node.shards().size()];
     this.done = done;
@@ -37,31 +43,45 @@ final class MetricsCollector {
   }
 
   /// @param done called on the node's first loop
-  static void of(Node node, Consumer<NodeMetrics> done) {
+  static void of(Node node, MetricsQuery query, Consumer<NodeMetrics> done) {
     node.ports()
         .quorumLoop()
         .post(
             () -> {
-              MetricsCollector snapshot = new MetricsCollector(node, done);
-              snapshot.asking.loop().post(snapshot::begin);
+              MetricsCollector snapshot = new MetricsCollector(node, query, done);
+              snapshot.asking.loop().post(snapshot::countReplicas);
             });
+  }
+
+  private void countReplicas() {
+    ResultCollector.<Shard, Integer>all(
+        node.shards(),
+        (shard, answer) ->
+            asking.query(
+                shard,
+                () -> {
+                  int count = shard.partitions().all().size();
+                  shard.query(asking, () -> answer.accept(count));
+                }),
+        counts -> {
+          large = counts.stream().mapToInt(Integer::intValue).sum() > query.replicasMax();
+          begin();
+        });
   }
 
   private void begin() {
     open = shards.length + 2;
     for (Shard shard : node.shards()) {
-      asking.query(
-          shard,
-          () -> {
-            ShardMetrics reading =
-                ShardMetrics.of(shard, node.listenerContexts(shard), node.settings().configs());
-            shard.query(
-                asking,
-                () -> {
-                  shards[shard.number()] = reading;
-                  arrived();
-                });
-          });
+      ShardScan scan = new ShardScan(shard, query, large);
+      Consumer<ShardMetrics> back =
+          reading ->
+              shard.query(
+                  asking,
+                  () -> {
+                    shards[shard.number()] = reading;
+                    arrived();
+                  });
+      asking.query(shard, () -> scan.run(node.listenerContexts(shard), back));
     }
     NodeMonitors watches = node.watches();
     watches
@@ -83,7 +103,8 @@ final class MetricsCollector {
   private void arrived() {
     LagReport report = lag;
     if (--open == 0 && report != null) {
-      done.accept(new NodeMetrics(node.id(), cluster, List.of(shards), report, transactions));
+      done.accept(
+          new NodeMetrics(node.id(), large, cluster, List.of(shards), report, transactions));
     }
   }
 }

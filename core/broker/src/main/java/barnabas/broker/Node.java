@@ -7,6 +7,7 @@ import barnabas.broker.activity.ActivityMonitor;
 import barnabas.broker.api.ApiTable;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.coordination.Coordinators;
+import barnabas.broker.measure.MetricsQuery;
 import barnabas.broker.measure.NodeMetrics;
 import barnabas.broker.measure.NodeMonitors;
 import barnabas.broker.quota.Quotas;
@@ -335,15 +336,15 @@ public final class Node {
   /// Collects a snapshot of the node's metrics. Callable from any thread.
   ///
   /// @param done called on the first loop
-  public void collectMetrics(Consumer<NodeMetrics> done) {
-    MetricsCollector.of(this, done);
+  public void collectMetrics(MetricsQuery query, Consumer<NodeMetrics> done) {
+    MetricsCollector.of(this, query, done);
   }
 
   /// Finds out why the node is not ready, see [Readiness]. Callable anywhere.
   ///
   /// @param obstacle called on the quorum's loop; empty if it is ready
   public void checkReadiness(Consumer<String> obstacle) {
-    ports.quorumLoop().post(() -> obstacle.accept(readiness.obstacle()));
+    ports.quorumLoop().post(() -> readiness.check(obstacle));
   }
 
   Readiness readiness() {

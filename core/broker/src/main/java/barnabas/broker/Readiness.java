@@ -1,7 +1,11 @@
 package barnabas.broker;
 
+import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Move;
 import barnabas.metadata.image.PartitionState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 
 /// The readiness check: whether a node serves clients and its replicas have caught up since it
 /// started. A rolling restart may then stop the next node. Owned by the quorum's loop.
@@ -10,6 +14,7 @@ import barnabas.metadata.image.PartitionState;
 /// all nodes out of service at once.
 final class Readiness {
   private final Node node;
+  private final List<Consumer<String>> waiting = new ArrayList<>();
   private boolean serving;
   private boolean ready;
 
@@ -21,21 +26,44 @@ final class Readiness {
     serving = true;
   }
 
-  /// Why it is not ready; empty if it is.
-  String obstacle() {
+  /// Finds out why it is not ready; empty if it is. A caller during a running scan of the image
+  /// gets that scan's result.
+  void check(Consumer<String> obstacle) {
     if (!serving) {
-      return node.metadata().hasCaughtUp()
-          ? "recovering its logs"
-          : "waiting for the metadata quorum";
+      obstacle.accept(
+          node.metadata().hasCaughtUp()
+              ? "recovering its logs"
+              : "waiting for the metadata quorum");
+    } else if (ready) {
+      obstacle.accept("");
+    } else {
+      waiting.add(obstacle);
+      if (waiting.size() == 1) {
+        scan(node.image(), node.id());
+      }
     }
-    long behind = ready ? 0 : node.image().partitions().filter(this::isBehind).count();
+  }
+
+  /// A worker reads the image, since a million partitions would delay the quorum's heartbeats.
+  private void scan(ClusterImage image, int id) {
+    node.ports()
+        .work()
+        .run(
+            node.ports().quorumLoop(),
+            () -> image.partitions().filter(each -> isBehind(each, id)).count(),
+            this::scanned);
+  }
+
+  private void scanned(long behind) {
     ready = behind == 0;
-    return ready ? "" : "replicas that are not in sync yet: " + behind;
+    List<Consumer<String>> callers = List.copyOf(waiting);
+    waiting.clear();
+    callers.forEach(
+        each -> each.accept(ready ? "" : "replicas that are not in sync yet: " + behind));
   }
 
   /// A replica without a leader can't catch up, and one that a reassignment adds is not needed yet.
-  private boolean isBehind(PartitionState partition) {
-    int id = node.id();
+  private static boolean isBehind(PartitionState partition, int id) {
     Move move = partition.move();
     return partition.leader() >= 0
         && partition.replicas().contains(id)

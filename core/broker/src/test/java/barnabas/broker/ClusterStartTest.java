@@ -19,6 +19,7 @@ import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -259,15 +260,24 @@ class ClusterStartTest {
     three.stop(3);
     three.launch(3);
     Readiness readiness = three.node(3).readiness();
-    assertThat(readiness.obstacle()).contains("quorum");
+    List<String> obstacles = new ArrayList<>();
+    readiness.check(obstacles::add);
+    assertThat(obstacles.getFirst()).contains("quorum");
 
-    three.await("ready", () -> readiness.obstacle().isEmpty());
+    three.await(
+        "ready",
+        () -> {
+          readiness.check(obstacles::add);
+          return obstacles.getLast().isEmpty();
+        });
 
     assertThat(three.node(3).image().topic("flights").partitions())
         .allMatch(each -> each.isr().contains(3));
     three.kill(1);
     three.kill(2);
     three.world.runFor(10_000);
-    assertThat(readiness.obstacle()).isEmpty();
+    obstacles.clear();
+    readiness.check(obstacles::add);
+    assertThat(obstacles).containsExactly("");
   }
 }

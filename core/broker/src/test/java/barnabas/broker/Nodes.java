@@ -2,6 +2,7 @@ package barnabas.broker;
 
 import barnabas.auth.InitialUser;
 import barnabas.auth.ListenerSecurity;
+import barnabas.broker.measure.MetricsQuery;
 import barnabas.broker.measure.NodeMetrics;
 import barnabas.broker.session.Interception;
 import barnabas.broker.session.SessionLimits;
@@ -233,7 +234,7 @@ public final class Nodes {
 
   public NodeMetrics snapshot(int id) {
     List<NodeMetrics> reported = new ArrayList<>();
-    node(id).collectMetrics(reported::add);
+    node(id).collectMetrics(MetricsQuery.FIRST, reported::add);
     await("a survey of node " + id, () -> !reported.isEmpty());
     return reported.getFirst();
   }

@@ -1,6 +1,7 @@
 package barnabas.broker;
 
 import barnabas.auth.ListenerSecurity;
+import barnabas.broker.measure.MetricsQuery;
 import barnabas.broker.measure.NodeMetrics;
 import barnabas.broker.session.Interception;
 import barnabas.broker.session.SessionLimits;
@@ -205,8 +206,12 @@ public final class OneNode {
 
   /// What the broker tells of itself.
   NodeMetrics snapshot() {
+    return snapshot(MetricsQuery.FIRST);
+  }
+
+  NodeMetrics snapshot(MetricsQuery query) {
     List<NodeMetrics> reported = new ArrayList<>(1);
-    node.collectMetrics(reported::add);
+    node.collectMetrics(query, reported::add);
     if (!world.runUntil(() -> !reported.isEmpty(), 60_000)) {
       throw new AssertionError("tells nothing of itself");
     }

@@ -33,11 +33,10 @@ public final class TopicReads {
     return counts == null ? 0 : counts.bytes;
   }
 
-  /// As they are now.
-  public Map<Uuid, Read> read() {
-    Map<Uuid, Read> readings = new HashMap<>();
-    topics.forEach((topic, counts) -> readings.put(topic, new Read(counts.bytes, counts.records)));
-    return readings;
+  /// A topic's counters as they are now.
+  public Read read(Uuid topicId) {
+    Counts counts = topics.get(topicId);
+    return counts == null ? new Read(0, 0) : new Read(counts.bytes, counts.records);
   }
 
   /// The data that was fetched from one topic.

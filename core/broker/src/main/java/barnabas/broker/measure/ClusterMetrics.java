@@ -4,6 +4,7 @@ import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Cordons;
 import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
 import barnabas.quorum.QuorumStatus;
 import java.util.List;
 
@@ -26,24 +27,28 @@ public record ClusterMetrics(
     return image.leaders().of(PartitionState.NO_LEADER);
   }
 
-  /// Partitions that another than their first replica leads.
-  public long displacedLeaders() {
-    return image
-        .partitions()
-        .filter(each -> !each.leaderless() && each.leader() != each.replicas().getFirst())
-        .count();
-  }
-
-  public long movingPartitions() {
-    return image.partitions().filter(each -> each.move() != null).count();
-  }
-
-  /// Replicas that were added, and have not been in sync yet.
-  public long addingReplicas() {
-    return image.partitions().mapToLong(each -> each.adding().size()).sum();
+  /// Reads every partition of the cluster, so it must not be called on a loop.
+  public Placements placements() {
+    long displaced = 0;
+    long moving = 0;
+    long adding = 0;
+    for (Topic topic : image.topics().values()) {
+      for (PartitionState each : topic.partitions()) {
+        displaced += !each.leaderless() && each.leader() != each.replicas().getFirst() ? 1 : 0;
+        moving += each.move() != null ? 1 : 0;
+        adding += each.adding().size();
+      }
+    }
+    return new Placements(displaced, moving, adding);
   }
 
   public long cordonedBrokers() {
     return image.brokers().values().stream().filter(each -> Cordons.covers(image, each)).count();
   }
+
+  /// The numbers of partitions and replicas that are not in their final place.
+  ///
+  /// @param displacedLeaders partitions that another than their first replica leads
+  /// @param addingReplicas replicas that were added, and have not been in sync yet
+  public record Placements(long displacedLeaders, long movingPartitions, long addingReplicas) {}
 }

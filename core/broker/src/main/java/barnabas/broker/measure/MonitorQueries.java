@@ -10,6 +10,7 @@ import barnabas.broker.shard.ResultCollector;
 import barnabas.broker.shard.Shard;
 import barnabas.link.Service;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -61,15 +62,21 @@ final class MonitorQueries {
 
   /// Runs a read-only query on each loop of this broker.
   static <A> void askLoops(Shard asking, Function<Shard, A> question, Consumer<List<A>> done) {
+    MonitorQueries.<A>scanLoops(
+        asking, (shard, found) -> found.accept(question.apply(shard)), done);
+  }
+
+  /// The same for a query that takes several turns.
+  static <A> void scanLoops(
+      Shard asking, BiConsumer<Shard, Consumer<A>> question, Consumer<List<A>> done) {
     ResultCollector.<Shard, A>all(
         asking.shards(),
         (shard, answer) ->
             asking.query(
                 shard,
-                () -> {
-                  A found = question.apply(shard);
-                  shard.query(asking, () -> answer.accept(found));
-                }),
+                () ->
+                    question.accept(
+                        shard, found -> shard.query(asking, () -> answer.accept(found)))),
         done);
   }
 

@@ -1,16 +1,19 @@
 package barnabas.broker.measure;
 
 import barnabas.log.PartitionLog;
+import barnabas.metadata.image.MinIsr;
 import barnabas.replica.Partition;
 import barnabas.replica.model.OpenTransaction;
 import barnabas.replica.model.PartitionCounts;
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /// A snapshot of the metrics of one partition on this broker.
 ///
 /// @param offline whether it is unavailable because of its log or its disk
 /// @param settledReplicas the replicas without those being added: as in Kafka, a reassignment
 ///   raises no alert
+/// @param inSyncMin the effective `min.insync.replicas`; 0 while all replicas are in sync
 /// @param replicaLag by how many records this replica is behind its leader
 /// @param startOffset the log start offset, -1 while the log is not open
 /// @param highWatermark -1 while this broker is not the leader
@@ -37,7 +40,10 @@ public record PartitionMetrics(
     int segments,
     PartitionCounts.Reading appended) {
 
-  static PartitionMetrics of(Partition partition, int inSyncMin) {
+  /// @param minIsr resolves a topic's setting, which is too slow to do for every topic
+  static PartitionMetrics of(Partition partition, ToIntFunction<String> minIsr) {
+    int settled = partition.leadership().settledReplicas();
+    int inSync = partition.leadership().inSync().size();
     PartitionLog log = partition.log();
     List<OpenTransaction> open = partition.openTransactions();
     return new PartitionMetrics(
@@ -46,9 +52,9 @@ public record PartitionMetrics(
         partition.isLeading(),
         partition.isOffline(),
         partition.leadership().replicas().size(),
-        partition.leadership().settledReplicas(),
-        partition.leadership().inSync().size(),
-        inSyncMin,
+        settled,
+        inSync,
+        inSync < settled ? MinIsr.effective(minIsr.applyAsInt(partition.topic()), settled) : 0,
         partition.replicaLag(),
         log == null ? -1 : log.startOffset(),
         partition.highWatermark(),

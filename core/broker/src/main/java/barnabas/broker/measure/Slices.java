@@ -1,6 +1,8 @@
 package barnabas.broker.measure;
 
 import barnabas.broker.shard.Shard;
+import barnabas.replica.Partition;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.function.Consumer;
 
@@ -11,6 +13,11 @@ public final class Slices {
   static final int ITEMS_PER_TURN = 256;
 
   private Slices() {}
+
+  /// Visits the partitions that the shard has now. Some may be deleted before their turn.
+  public static void visitPartitions(Shard shard, Consumer<Partition> visitor, Runnable done) {
+    visit(shard, new ArrayList<>(shard.partitions().all()).iterator(), visitor, done);
+  }
 
   /// Visits the items and then runs `done`, at once if they are few. On the shard's loop.
   public static <T> void visit(Shard shard, Iterator<T> items, Consumer<T> visitor, Runnable done) {

@@ -107,21 +107,23 @@ public final class TransactionMonitor {
   }
 
   private void askPartitions(Consumer<List<Hold>> done) {
-    MonitorQueries.askLoops(
+    MonitorQueries.scanLoops(
         asking,
         TransactionMonitor::holds,
         all -> done.accept(all.stream().flatMap(List::stream).toList()));
   }
 
-  private static List<Hold> holds(Shard shard) {
+  private static void holds(Shard shard, Consumer<List<Hold>> done) {
     List<Hold> holds = new ArrayList<>();
-    for (Partition partition : shard.partitions().all()) {
-      for (OpenTransaction open : partition.openTransactions()) {
-        Start start = new Start(partition.topic(), partition.id().partition(), open.firstOffset());
-        long records = Math.max(0, partition.highWatermark() - open.firstOffset());
-        holds.add(new Hold(open.producerId(), start, records, open.openMs()));
-      }
+    Slices.visitPartitions(
+        shard, partition -> addHolds(partition, holds), () -> done.accept(holds));
+  }
+
+  private static void addHolds(Partition partition, List<Hold> holds) {
+    for (OpenTransaction open : partition.openTransactions()) {
+      Start start = new Start(partition.topic(), partition.id().partition(), open.firstOffset());
+      long records = Math.max(0, partition.highWatermark() - open.firstOffset());
+      holds.add(new Hold(open.producerId(), start, records, open.openMs()));
     }
-    return holds;
   }
 }

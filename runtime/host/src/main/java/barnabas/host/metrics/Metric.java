@@ -27,6 +27,21 @@ enum Metric {
       "topic",
       "Records sent to consumers, counted by offsets; an upper bound for a compacted" + " topic."),
   TOPIC_REFUSED_APPENDS(COUNTER, "topic", "Batches rejected before anything was written."),
+  TOPIC_SIZE_BYTES(GAUGE, "topic", "Bytes of a topic's segments; only on a large node."),
+  TOPIC_SEGMENTS(GAUGE, "topic", "Segment files of a topic; only on a large node."),
+  TOPIC_PARTITIONS_LED(
+      GAUGE, "topic", "A topic's partitions that this broker leads; only on a large node."),
+  TOPIC_RETAINED_RECORDS(
+      GAUGE,
+      "topic",
+      "Offsets from log start to high watermark in the partitions led here; only on a large node."),
+  PARTITION_TROUBLE(
+      GAUGE,
+      "topic partition reason",
+      "A partition that is offline, under_replicated, lagging or held_back: 1; only on a large"
+          + " node."),
+  PARTITIONS_TROUBLED_LEFT_OUT(
+      GAUGE, "Partitions in trouble that are too many to be listed; only on a large node."),
   PARTITION_IN_BYTES(
       COUNTER,
       "topic partition",

@@ -2,6 +2,7 @@ package barnabas.host.metrics;
 
 import barnabas.broker.HttpAccess.RequiredPermission;
 import barnabas.broker.HttpAccess.Verdict;
+import barnabas.broker.measure.MetricsQuery;
 import barnabas.broker.measure.NodeMetrics;
 import barnabas.broker.shard.TelemetrySink;
 import barnabas.host.http.HttpGuard;
@@ -18,7 +19,6 @@ import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -33,7 +33,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,22 +46,23 @@ import org.slf4j.LoggerFactory;
 /// unauthenticated probes `/health` and `/ready`. The state that its virtual threads share is
 /// guarded by this object.
 ///
-/// Frequent scrapes are cheap: the node is polled at most once a second, all clients get the same
-/// cached page, and connections are few and closed when slow.
+/// Frequent scrapes are cheap: the node is polled at most once a second for each kind of page, all
+/// clients get the same values, and connections are few and closed when slow. A page's text is
+/// streamed, and never in memory as a whole.
 public final class MetricsEndpoint implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
 
   private static final long READING_TIMEOUT_MS = 10_000;
   private static final long PAGE_NANOS = 1_000_000_000;
 
-  /// Pages being built or sent concurrently; each holds its memory until it is sent.
+  /// Pages being built or sent concurrently; each holds its values until it is sent.
   private static final int ANSWERS_MAX = 4;
 
   private static final long TURN_TIMEOUT_MS = 5_000;
 
   private final HttpServer server;
   private final @Nullable HttpGuard guard;
-  private final Consumer<Consumer<NodeMetrics>> node;
+  private final BiConsumer<MetricsQuery, Consumer<NodeMetrics>> node;
   private final Consumer<Consumer<String>> readiness;
   private final HttpRules rules;
   private final HostMeter meter;
@@ -67,11 +71,10 @@ public final class MetricsEndpoint implements AutoCloseable {
   private final Semaphore turns = new Semaphore(ANSWERS_MAX);
   private final ExpositionFormats formats = ExpositionFormats.init();
   private @Nullable PrometheusRegistry jvm;
-  private @Nullable MetricSnapshots last;
-  private long lastMadeNanos;
+  private MetricsQuery nextQuery = MetricsQuery.FIRST;
 
-  /// The last page in the formats that were asked for.
-  private final Map<String, byte[]> bodies = new HashMap<>();
+  /// The fresh pages, by whether all partitions were asked for.
+  private final Map<Boolean, Page> pages = new HashMap<>();
 
   private MetricsEndpoint(
       HttpServer server,
@@ -94,7 +97,7 @@ public final class MetricsEndpoint implements AutoCloseable {
   /// @param readiness gives the reason why it is not ready; empty if it is
   /// @param hosts its own host names
   public record Subject(
-      Consumer<Consumer<NodeMetrics>> snapshot,
+      BiConsumer<MetricsQuery, Consumer<NodeMetrics>> snapshot,
       Consumer<Consumer<String>> readiness,
       Set<String> hosts) {}
 
@@ -214,53 +217,62 @@ public final class MetricsEndpoint implements AutoCloseable {
   }
 
   private void answer(HttpExchange exchange) throws IOException {
-    Headers asked = exchange.getRequestHeaders();
-    ExpositionFormatWriter writer = formats.findWriter(asked.getFirst("Accept"));
-    String encodings = asked.getFirst("Accept-Encoding");
-    boolean zipped = encodings != null && encodings.contains("gzip");
-    byte[] body;
+    String query = exchange.getRequestURI().getQuery();
+    List<String> selections =
+        Stream.of(query == null ? new String[0] : query.split("&", -1))
+            .filter(parameter -> parameter.startsWith("partitions="))
+            .toList();
+    if (!selections.stream().allMatch("partitions=all"::equals)) {
+      say(exchange, 400, "the only value of the parameter partitions is all\n");
+      return;
+    }
+    Page page;
     try {
-      body = body(writer, zipped);
+      page = page(!selections.isEmpty());
     } catch (TimeoutException _) {
       say(exchange, 503, "the broker did not answer in time\n");
       return;
     }
+    send(exchange, page);
+  }
+
+  private void send(HttpExchange exchange, Page page) throws IOException {
+    Headers asked = exchange.getRequestHeaders();
+    ExpositionFormatWriter writer = formats.findWriter(asked.getFirst("Accept"));
+    String encodings = asked.getFirst("Accept-Encoding");
+    boolean zipped = encodings != null && encodings.contains("gzip");
     exchange.getResponseHeaders().set("Content-Type", writer.getContentType());
     if (zipped) {
       exchange.getResponseHeaders().set("Content-Encoding", "gzip");
     }
-    HttpServers.send(exchange, 200, body);
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      exchange.sendResponseHeaders(200, -1);
+      return;
+    }
+    exchange.sendResponseHeaders(200, 0);
+    OutputStream body = exchange.getResponseBody();
+    try (OutputStream out = zipped ? new FastGzip(body) : body) {
+      boolean openMetrics = writer.getContentType().startsWith("application/openmetrics-text");
+      page.logs().write(new SeriesWriter(out, openMetrics));
+      // The library is last, since it ends a page of OpenMetrics.
+      writer.write(out, page.others(), EscapingScheme.UNDERSCORE_ESCAPING);
+    }
   }
 
-  /// The page in a format, rebuilt if the cached one is too old. Concurrent callers wait.
-  private synchronized byte[] body(ExpositionFormatWriter writer, boolean zipped)
-      throws IOException, TimeoutException {
-    MetricSnapshots page = page();
-    String kind = writer.getContentType() + zipped;
-    byte[] known = bodies.get(kind);
+  /// The page's values, collected again if the cached ones are too old. Concurrent callers wait.
+  private synchronized Page page(boolean allPartitions) throws TimeoutException {
+    pages.values().removeIf(each -> System.nanoTime() - each.madeNanos() >= pageNanos);
+    Page known = pages.get(allPartitions);
     if (known != null) {
       return known;
     }
-    var bytes = new ByteArrayOutputStream(64 << 10);
-    try (OutputStream out = zipped ? new GZIPOutputStream(bytes) : bytes) {
-      writer.write(out, page, EscapingScheme.UNDERSCORE_ESCAPING);
-    }
-    byte[] made = bytes.toByteArray();
-    bodies.put(kind, made);
-    return made;
-  }
-
-  private MetricSnapshots page() throws TimeoutException {
-    MetricSnapshots known = last;
-    if (known != null && System.nanoTime() - lastMadeNanos < pageNanos) {
-      return known;
-    }
-    List<MetricSnapshot> all = new ArrayList<>(MetricsPage.of(await(node), meter, clients));
-    jvm().scrape().forEach(all::add);
-    MetricSnapshots made = new MetricSnapshots(all);
-    bodies.clear();
-    last = made;
-    lastMadeNanos = System.nanoTime();
+    MetricsQuery query = nextQuery.withAllPartitions(allPartitions);
+    NodeMetrics metrics = await(done -> node.accept(query, done));
+    nextQuery = query.after(metrics);
+    List<MetricSnapshot> others = new ArrayList<>(MetricsPage.of(metrics, meter, clients));
+    jvm().scrape().forEach(others::add);
+    Page made = new Page(new LogSeries(metrics), new MetricSnapshots(others), System.nanoTime());
+    pages.put(allPartitions, made);
     return made;
   }
 
@@ -285,5 +297,15 @@ public final class MetricsEndpoint implements AutoCloseable {
       jvm = registry;
     }
     return registry;
+  }
+
+  private record Page(LogSeries logs, MetricSnapshots others, long madeNanos) {}
+
+  /// A gzip stream at the fastest level, since each scrape compresses for itself.
+  private static final class FastGzip extends GZIPOutputStream {
+    FastGzip(OutputStream out) throws IOException {
+      super(out, 8 << 10);
+      def.setLevel(Deflater.BEST_SPEED);
+    }
   }
 }

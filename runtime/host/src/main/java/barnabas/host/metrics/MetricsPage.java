@@ -6,7 +6,6 @@ import barnabas.broker.measure.ClusterMetrics;
 import barnabas.broker.measure.Lag;
 import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeMetrics;
-import barnabas.broker.measure.PartitionMetrics;
 import barnabas.broker.measure.ShardMetrics;
 import barnabas.broker.measure.TransactionReport;
 import barnabas.coordinator.GroupSnapshot;
@@ -16,10 +15,9 @@ import barnabas.host.os.HostMeter;
 import barnabas.quorum.QuorumStatus;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
-import java.util.function.Predicate;
 
-/// Converts a node's metrics snapshot and its meter into Prometheus samples. Owned by the thread
-/// that builds the page.
+/// Converts a node's metrics snapshot and its meter into Prometheus samples, except for the
+/// [LogSeries]. Owned by the thread that builds the page.
 final class MetricsPage {
   private static final String VERSION = version();
 
@@ -35,7 +33,7 @@ final class MetricsPage {
     page.node(node);
     page.quorum(node);
     node.shards().forEach(page::shard);
-    page.partitions(node);
+    node.shards().forEach(shard -> page.partitions(shard.totals(), node.large()));
     page.lag(node.lag());
     page.transactions(node.transactions());
     page.meter(meter);
@@ -55,9 +53,10 @@ final class MetricsPage {
     families.add(Metric.CLUSTER_BROKERS, cluster.image().brokers().size());
     families.add(Metric.CLUSTER_BROKERS_FENCED, cluster.fencedBrokers());
     families.add(Metric.CLUSTER_PARTITIONS_LEADERLESS, cluster.leaderlessPartitions());
-    families.add(Metric.CLUSTER_LEADERS_NOT_PREFERRED, cluster.displacedLeaders());
-    families.add(Metric.CLUSTER_PARTITIONS_REASSIGNING, cluster.movingPartitions());
-    families.add(Metric.CLUSTER_REPLICAS_ADDING, cluster.addingReplicas());
+    ClusterMetrics.Placements placements = cluster.placements();
+    families.add(Metric.CLUSTER_LEADERS_NOT_PREFERRED, placements.displacedLeaders());
+    families.add(Metric.CLUSTER_PARTITIONS_REASSIGNING, placements.movingPartitions());
+    families.add(Metric.CLUSTER_REPLICAS_ADDING, placements.addingReplicas());
     families.add(Metric.CLUSTER_BROKERS_CORDONED, cluster.cordonedBrokers());
   }
 
@@ -97,13 +96,6 @@ final class MetricsPage {
     families.add(Metric.REQUEST_MEMORY_BYTES, shard.requestBytes());
     families.add(Metric.RESPONSE_MEMORY_BYTES, shard.answerBytes());
     shard.apis().forEach(this::api);
-    shard
-        .read()
-        .forEach(
-            (topic, read) -> {
-              families.add(Metric.TOPIC_OUT_BYTES, read.bytes(), topic);
-              families.add(Metric.TOPIC_OUT_RECORDS, read.records(), topic);
-            });
   }
 
   private void api(ApiMetrics api) {
@@ -121,54 +113,15 @@ final class MetricsPage {
     families.add(Metric.REQUEST_SEND_SECONDS, api.send(), name);
   }
 
-  private void partitions(NodeMetrics node) {
-    List<PartitionMetrics> all =
-        node.shards().stream().flatMap(shard -> shard.partitions().stream()).toList();
-    all.forEach(this::partition);
-    all.stream().filter(each -> each.replicas() > 1).forEach(this::replica);
-    families.add(Metric.PARTITIONS, all.size());
-    count(Metric.PARTITIONS_LED, all, PartitionMetrics::leading);
-    count(Metric.PARTITIONS_OFFLINE, all, PartitionMetrics::offline);
-    count(Metric.PARTITIONS_UNDER_REPLICATED, all, PartitionMetrics::underReplicated);
-    count(Metric.PARTITIONS_AT_MIN_ISR, all, PartitionMetrics::atMinIsr);
-    count(Metric.PARTITIONS_UNDER_MIN_ISR, all, PartitionMetrics::underMinIsr);
-  }
-
-  private void count(
-      Metric metric, List<PartitionMetrics> all, Predicate<PartitionMetrics> counts) {
-    families.add(metric, all.stream().filter(counts).count());
-  }
-
-  private void replica(PartitionMetrics partition) {
-    String topic = partition.topic();
-    families.add(Metric.ISR_SHRINKS, partition.appended().isrShrinks(), topic);
-    families.add(Metric.ISR_EXPANDS, partition.appended().isrExpands(), topic);
-    families.add(Metric.REPLICA_LAG_RECORDS, partition.replicaLag(), topic);
-    families.add(Metric.REPLICA_COPIED_BYTES, partition.appended().copiedBytes(), topic);
-    families.add(Metric.REPLICA_TRUNCATED_RECORDS, partition.appended().truncatedRecords(), topic);
-  }
-
-  private void partition(PartitionMetrics partition) {
-    String topic = partition.topic();
-    String index = "" + partition.partition();
-    families.add(Metric.TOPIC_IN_BYTES, partition.appended().bytes(), topic);
-    families.add(Metric.TOPIC_IN_RECORDS, partition.appended().records(), topic);
-    families.add(Metric.TOPIC_REFUSED_APPENDS, partition.appended().refused(), topic);
-    if (partition.startOffset() >= 0) {
-      families.add(Metric.PARTITION_START_OFFSET, partition.startOffset(), topic, index);
-      families.add(Metric.PARTITION_END_OFFSET, partition.endOffset(), topic, index);
-      families.add(Metric.PARTITION_SIZE_BYTES, partition.sizeBytes(), topic, index);
-      families.add(Metric.PARTITION_SEGMENTS, partition.segments(), topic, index);
-    }
-    if (partition.highWatermark() >= 0) {
-      families.add(Metric.PARTITION_HIGH_WATERMARK, partition.highWatermark(), topic, index);
-      families.add(Metric.PARTITION_IN_BYTES, partition.appended().bytes(), topic, index);
-      long heldBack = partition.highWatermark() - partition.lastStableOffset();
-      families.add(Metric.PARTITION_LAST_STABLE_OFFSET_LAG, heldBack, topic, index);
-    }
-    if (partition.openTransactionMs() >= 0) {
-      double seconds = partition.openTransactionMs() / 1_000.0;
-      families.add(Metric.PARTITION_OPEN_TRANSACTION_SECONDS, seconds, topic, index);
+  private void partitions(ShardMetrics.Totals totals, boolean large) {
+    families.add(Metric.PARTITIONS, totals.partitions());
+    families.add(Metric.PARTITIONS_LED, totals.led());
+    families.add(Metric.PARTITIONS_OFFLINE, totals.offline());
+    families.add(Metric.PARTITIONS_UNDER_REPLICATED, totals.underReplicated());
+    families.add(Metric.PARTITIONS_AT_MIN_ISR, totals.atMinIsr());
+    families.add(Metric.PARTITIONS_UNDER_MIN_ISR, totals.underMinIsr());
+    if (large) {
+      families.add(Metric.PARTITIONS_TROUBLED_LEFT_OUT, totals.troubledLeftOut());
     }
   }
 

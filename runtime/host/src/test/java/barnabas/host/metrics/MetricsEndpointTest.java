@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.measure.ClusterMetrics;
 import barnabas.broker.measure.LagReport;
+import barnabas.broker.measure.MetricsQuery;
 import barnabas.broker.measure.NodeMetrics;
 import barnabas.broker.measure.TransactionReport;
 import barnabas.host.os.HostMeter;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /// than one metrics collection per second, and Prometheus-style requests are answered.
 class MetricsEndpointTest {
   private final AtomicInteger asked = new AtomicInteger();
+  private final List<MetricsQuery> queries = new CopyOnWriteArrayList<>();
   private MetricsEndpoint endpoint;
 
   @BeforeEach
@@ -37,6 +40,7 @@ class MetricsEndpointTest {
     NodeMetrics nothing =
         new NodeMetrics(
             1,
+            false,
             ClusterMetrics.NONE,
             List.of(),
             new LagReport(List.of(), Map.of(), 0, 0, 0, 0),
@@ -46,7 +50,8 @@ class MetricsEndpointTest {
             new InetSocketAddress(address, 0),
             null,
             new MetricsEndpoint.Subject(
-                answer -> {
+                (query, answer) -> {
+                  queries.add(query);
                   asked.incrementAndGet();
                   answer.accept(nothing);
                 },
@@ -68,6 +73,24 @@ class MetricsEndpointTest {
     }
 
     assertThat(asked).hasValue(1);
+  }
+
+  @Test
+  void allPartitionsAreCollectedOnlyWhenAskedFor() {
+    for (String query : List.of("", "?partitions=all", "?a=b", "?a=b&partitions=all")) {
+      assertThat(answer("GET /metrics" + query + " HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200");
+    }
+
+    assertThat(queries).map(MetricsQuery::allPartitions).containsExactly(false, true);
+    assertThat(answer("GET /metrics?partitions=1 HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 400");
+  }
+
+  @Test
+  void aPageIsStreamed() {
+    assertThat(answer("GET /metrics HTTP/1.1\r\nAccept: application/openmetrics-text\r\n\r\n"))
+        .contains("Transfer-encoding: chunked")
+        .containsOnlyOnce("# EOF")
+        .endsWith("0\r\n\r\n");
   }
 
   @Test

@@ -48,7 +48,7 @@ class MetricsPageTest {
     var transactions =
         new TransactionReport(TransactionReport.NONE.coordinated(), blocking, 40_000);
     return MetricsPage.of(
-            new NodeMetrics(1, ClusterMetrics.NONE, List.of(), lag, transactions),
+            new NodeMetrics(1, false, ClusterMetrics.NONE, List.of(), lag, transactions),
             new HostMeter(),
             new ClientMetrics())
         .stream()
