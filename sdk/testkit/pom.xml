@@ -88,6 +88,7 @@
                     <exclude>barnabas/host/disk/HugePages.class</exclude>
                     <exclude>barnabas/host/os/CLibrary.class</exclude>
                     <exclude>barnabas/host/disk/HeldFile.class</exclude>
+                    <exclude>barnabas/host/disk/FileSystemSync*.class</exclude>
                     <exclude>barnabas/host/disk/GradualDeletion*.class</exclude>
                     <exclude>barnabas/host/disk/NativeFileOptimizations*.class</exclude>
                     <exclude>barnabas/host/Connect*.class</exclude>

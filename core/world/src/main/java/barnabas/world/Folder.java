@@ -77,6 +77,22 @@ public interface Folder {
     }
   }
 
+  /// Syncs the content of these files and the names in these folders, in no order. Hundreds of them
+  /// may cost little more than one. After a failure none of them can be trusted.
+  default void syncAll(List<String> files, List<String> folders) throws IOException {
+    for (String path : files) {
+      DiskFile file = open(path);
+      try {
+        file.sync();
+      } finally {
+        file.close();
+      }
+    }
+    for (String path : folders) {
+      sync(path);
+    }
+  }
+
   /// When a file was created and last written to, by the clock of the system.
   Times times(String path) throws IOException;
 

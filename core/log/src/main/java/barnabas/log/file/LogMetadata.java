@@ -120,10 +120,7 @@ public record LogMetadata(
   /// for tagged fields, and a full disk may not let it grow.
   public void store(Folder folder, LogId log) throws IOException {
     if (!folder.exists(path(log))) {
-      ByteBuffer copy = encode(ChecksummedFile.VERSION, log);
-      ByteBuffer both = ByteBuffer.allocate(FILE_BYTES);
-      both.put(0, copy, 0, copy.remaining()).put(SECOND_COPY, copy, 0, copy.remaining());
-      ChecksummedFile.replace(folder, log.folderName(), LogFiles.METADATA, both);
+      ChecksummedFile.replace(folder, log.folderName(), LogFiles.METADATA, newFile(log));
       return;
     }
     DiskFile file = folder.open(path(log));
@@ -140,6 +137,14 @@ public record LogMetadata(
     }
   }
 
+  /// The bytes of a new file with both copies.
+  public ByteBuffer newFile(LogId log) {
+    ByteBuffer copy = encode(ChecksummedFile.VERSION, log);
+    return ByteBuffer.allocate(FILE_BYTES)
+        .put(0, copy, 0, copy.remaining())
+        .put(SECOND_COPY, copy, 0, copy.remaining());
+  }
+
   private ByteBuffer encode(int version, LogId log) {
     return ChecksummedFile.encode(MAGIC, version, out -> encode(version, out, log));
   }
@@ -153,7 +158,7 @@ public record LogMetadata(
     ChecksummedFile.tail(version, out, tags);
   }
 
-  private static String path(LogId log) {
+  public static String path(LogId log) {
     return log.folderName() + "/" + LogFiles.METADATA;
   }
 

@@ -1,6 +1,7 @@
 package barnabas.log.recovery;
 
 import barnabas.log.file.Checkpoint;
+import barnabas.log.file.ChecksummedFile;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
@@ -9,33 +10,73 @@ import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.producer.ProducerStates;
+import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
-/// Creates the folder of a new, empty log. The metadata file is written last: recovery deletes a
-/// folder that has neither metadata nor records. Runs in a disk task.
-public final class LogCreation {
-  private LogCreation() {}
+/// The creation of a new, empty log's folder. The metadata file gets its name last: recovery
+/// deletes a folder that has neither metadata nor records.
+///
+/// @param journalFloor entries of earlier journal groups are ignored for this log
+public record LogCreation(LogId log, long journalFloor) {
 
-  /// Durably creates the log, and returns it as recovery would.
+  /// Durably creates all these logs or none, with shared syncs. Runs in a disk task.
   ///
-  /// @param journalFloor entries of earlier journal groups are ignored for this log
-  public static RecoveredLog run(Folder folder, LogId log, long journalFloor) throws IOException {
-    String path = log.folderName();
-    if (folder.exists(path + "/" + LogFiles.METADATA)) {
-      throw new LogExists(log);
+  /// @return the logs as recovery would find them, in the same order
+  public static List<RecoveredLog> run(Folder folder, List<LogCreation> all) throws IOException {
+    for (LogCreation each : all) {
+      if (folder.exists(LogMetadata.path(each.log))) {
+        throw new LogExists(each.log);
+      }
     }
-    LogMetadata facts = new LogMetadata(0, 0, journalFloor, RecoveryPoint.start(0));
     try {
-      folder.makeFolders(path);
-      folder.open(LogFiles.segment(log, 0)).close();
-      facts.store(folder, log);
-      folder.sync("");
+      create(folder, all);
     } catch (IOException cause) {
-      undo(folder, path, cause);
+      all.forEach(each -> each.undo(folder, cause));
       throw cause;
     }
+    return all.stream().map(LogCreation::created).toList();
+  }
+
+  private static void create(Folder folder, List<LogCreation> all) throws IOException {
+    List<String> files = new ArrayList<>();
+    List<String> folders = new ArrayList<>();
+    for (LogCreation each : all) {
+      each.writeFiles(folder);
+      files.add(each.unfinishedPath());
+      folders.add(each.log.folderName());
+    }
+    folder.syncAll(files, List.of());
+    for (LogCreation each : all) {
+      folder.rename(each.unfinishedPath(), LogMetadata.path(each.log));
+    }
+    folder.syncAll(List.of(), folders);
+    folder.sync("");
+  }
+
+  private void writeFiles(Folder folder) throws IOException {
+    folder.makeFolders(log.folderName());
+    folder.open(LogFiles.segment(log, 0)).close();
+    DiskFile file = folder.open(unfinishedPath());
+    try {
+      file.write(0, metadata().newFile(log));
+    } finally {
+      file.close();
+    }
+  }
+
+  private String unfinishedPath() {
+    return LogMetadata.path(log) + ChecksummedFile.UNFINISHED;
+  }
+
+  private LogMetadata metadata() {
+    return new LogMetadata(0, 0, journalFloor, RecoveryPoint.start(0));
+  }
+
+  private RecoveredLog created() {
+    LogMetadata facts = metadata();
     return new RecoveredLog(
         log,
         facts,
@@ -49,10 +90,10 @@ public final class LogCreation {
   }
 
   /// Deletes a partly created log, starting with its metadata file.
-  private static void undo(Folder folder, String path, IOException cause) {
+  private void undo(Folder folder, IOException cause) {
     try {
-      LogTasks.deleteIfThere(folder, path + "/" + LogFiles.METADATA);
-      LogTasks.deleteFolder(folder, path);
+      LogTasks.deleteIfThere(folder, LogMetadata.path(log));
+      LogTasks.deleteFolder(folder, log.folderName());
     } catch (IOException left) {
       cause.addSuppressed(left);
     }

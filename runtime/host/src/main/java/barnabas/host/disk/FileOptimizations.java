@@ -23,6 +23,13 @@ public interface FileOptimizations {
     operation.run();
   }
 
+  /// Syncs the whole file system that holds a folder, apart from flushing the device's cache.
+  ///
+  /// @return false if that is not possible or has failed; each file must then be synced by itself
+  default boolean syncFileSystem(Path folder) {
+    return false;
+  }
+
   /// A deletion, or a rename that replaces a file.
   interface Unlink {
     void run() throws IOException;

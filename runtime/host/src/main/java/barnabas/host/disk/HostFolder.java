@@ -52,6 +52,9 @@ final class HostFolder implements Folder {
   /// Each sync in progress occupies a platform thread and its stack.
   private static final int SYNCS_AT_ONCE_MAX = 64;
 
+  /// A sync of the file system also waits for what other programs have written.
+  private static final int FILE_SYSTEM_SYNC_MIN = 256;
+
   private final Semaphore syncPermits = new Semaphore(SYNCS_AT_ONCE_MAX);
 
   private final HostDisk disk;
@@ -164,16 +167,38 @@ final class HostFolder implements Folder {
       Folder.super.sync(files);
       return;
     }
+    inParallel(files, DiskFile::sync);
+  }
+
+  @Override
+  public void syncAll(List<String> files, List<String> folders) throws IOException {
+    int count = files.size() + folders.size();
+    if (count < SYNCS_AT_ONCE_MIN) {
+      Folder.super.syncAll(files, folders);
+    } else if (count >= FILE_SYSTEM_SYNC_MIN && means.syncFileSystem(root)) {
+      // Flushes the device's cache, after the last blocks that ext4 writes.
+      syncFolder(root);
+    } else {
+      inParallel(files, path -> Folder.super.syncAll(List.of(path), List.of()));
+      inParallel(folders, this::sync);
+    }
+  }
+
+  private interface Sync<T> {
+    void run(T item) throws IOException;
+  }
+
+  private <T> void inParallel(List<T> items, Sync<T> operation) throws IOException {
     List<Future<?>> syncs = new ArrayList<>();
     // Closing it waits for all of them.
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (DiskFile file : files) {
+      for (T item : items) {
         syncs.add(
             threads.submit(
                 () -> {
                   syncPermits.acquire();
                   try {
-                    file.sync();
+                    operation.run(item);
                   } finally {
                     syncPermits.release();
                   }

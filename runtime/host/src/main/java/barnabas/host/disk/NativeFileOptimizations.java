@@ -4,10 +4,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// The native [FileOptimizations] of one log directory: huge pages and gradual deletion.
+/// The native [FileOptimizations] of one log directory: huge pages, gradual deletion, and syncs of
+/// the whole file system.
 public final class NativeFileOptimizations implements FileOptimizations {
   private final GradualDeletion deletion =
       new GradualDeletion(new Lane(NativeFileOptimizations::onOwnThread)::add);
+
+  private final FileSystemSync fileSystem = new FileSystemSync();
+
+  @Override
+  public boolean syncFileSystem(Path folder) {
+    return fileSystem.sync(folder);
+  }
 
   @Override
   public ByteBuffer contiguousBuffer(int bytes) {
