@@ -289,8 +289,8 @@ public final class Metadata {
   /// The callbacks of the consensus.
   private final class ConsensusListener implements Consensus.Listener {
     @Override
-    public void restored(long index, List<ByteBuffer> pieces) {
-      follower.restore(index, pieces);
+    public void restored(long index, List<ByteBuffer> pieces, Runnable applied) {
+      follower.restore(index, pieces, applied);
     }
 
     @Override

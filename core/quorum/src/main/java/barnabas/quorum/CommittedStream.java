@@ -35,12 +35,15 @@ final class CommittedStream {
     return deliveredIndex;
   }
 
-  void restore(LogSnapshot snapshot) {
+  /// @param applied runs once the listener has the snapshot, possibly before this call returns
+  void restore(LogSnapshot snapshot, Runnable applied) {
     deliveredIndex = snapshot.index();
     unfinished = null;
     beginBehindSnapshot();
     listener.restored(
-        deliveredIndex, snapshot.pieces().stream().map(ByteBuffer::asReadOnlyBuffer).toList());
+        deliveredIndex,
+        snapshot.pieces().stream().map(ByteBuffer::asReadOnlyBuffer).toList(),
+        applied);
   }
 
   /// @param applied runs once the listener has the entry, possibly before this call returns

@@ -144,8 +144,9 @@ public interface Consensus {
 
   /// The state machine that consumes the committed entries.
   interface Listener {
-    /// Replaces the state with a snapshot of all entries up to `index`.
-    void restored(long index, List<ByteBuffer> pieces);
+    /// Replaces the state with a snapshot of all entries up to `index`. `applied` is as for
+    /// [#committed].
+    void restored(long index, List<ByteBuffer> pieces, Runnable applied);
 
     /// Delivers a committed entry. The listener gets no other callback until it has run `applied`,
     /// which it may do later; votes, heartbeats and writes continue meanwhile.

@@ -37,7 +37,7 @@ final class Driver {
   private final Proposals proposals;
   private final CommittedStream stream;
 
-  /// Effects for the listener that wait while it applies an entry.
+  /// Effects for the listener that wait while it applies an entry or a snapshot.
   private final Queue<Effect> deferred = new ArrayDeque<>();
 
   private boolean applying;
@@ -198,9 +198,12 @@ final class Driver {
   private void carryOut(Effect effect) {
     switch (effect) {
       case Effect.Store write -> store.store(write, stored -> input().stored(stored));
-      case Effect.Apply(LogEntry entry) -> apply(entry);
+      case Effect.Apply(LogEntry entry) ->
+          deliver(
+              applied -> stream.apply(entry, applied), () -> proposals.committed(entry.index()));
       case Effect.Announce announce -> report(announce);
-      case Effect.Restore restore -> stream.restore(restore.snapshot());
+      case Effect.Restore restore ->
+          deliver(applied -> stream.restore(restore.snapshot(), applied), () -> {});
       case Effect.Send send -> owner.send(send.to(), send.message());
       case Effect.Confirm confirm -> proposals.confirmed(confirm.round(), stream.deliveredIndex());
       case Effect.Halt halt -> owner.failed(contradicted(halt.index()));
@@ -214,13 +217,13 @@ final class Driver {
     };
   }
 
-  private void apply(LogEntry entry) {
+  /// @param delivery gives the listener an entry or a snapshot, and a task to run once it has it
+  private void deliver(Consumer<Runnable> delivery, Runnable then) {
     applying = true;
-    stream.apply(
-        entry,
+    delivery.accept(
         () -> {
           applying = false;
-          proposals.committed(entry.index());
+          then.run();
           if (late) {
             late = false;
             flushLater();

@@ -130,11 +130,12 @@ final class Follower implements Consensus.Listener {
   }
 
   @Override
-  public void restored(long index, List<ByteBuffer> pieces) {
+  public void restored(long index, List<ByteBuffer> pieces, Runnable applied) {
     restored++;
     state.clear();
     pieces.forEach(piece -> state.add(UTF_8.decode(piece.duplicate()).toString()));
     lastIndex = index;
+    applied.run();
   }
 
   @Override

@@ -38,7 +38,7 @@ class LargeSnapshotTest {
   void aSnapshotFromTheLeaderEndsIt() {
     CommittedStream stream = begun();
 
-    stream.restore(new LogSnapshot(20, 1, VoterSet.NONE, List.of()));
+    stream.restore(new LogSnapshot(20, 1, VoterSet.NONE, List.of()), () -> {});
 
     assertThat(step(stream)).isFalse();
     assertThat(piecesAt).isEmpty();

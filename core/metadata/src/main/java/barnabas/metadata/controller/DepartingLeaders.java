@@ -32,6 +32,7 @@ final class DepartingLeaders {
   private final Set<PartitionId> departing = new LinkedHashSet<>();
   private final SequencedSet<PartitionId> due = new LinkedHashSet<>();
   private Loop.@Nullable Timer timer;
+  private @Nullable PartitionScan scan;
   private boolean finishing;
   private boolean stopped;
 
@@ -49,6 +50,9 @@ final class DepartingLeaders {
     if (timer != null) {
       timer.cancel();
     }
+    if (scan != null) {
+      scan.stop();
+    }
   }
 
   void changed(ClusterDelta delta) {
@@ -58,8 +62,8 @@ final class DepartingLeaders {
 
   private void readImage() {
     timer = null;
-    committed.image().select(each -> each.move() != null).forEach(this::note);
-    finishDue();
+    scan = new PartitionScan(loop, committed.image(), each -> each.move() != null, this::note);
+    scan.run(this::finishDue);
   }
 
   private void retry() {

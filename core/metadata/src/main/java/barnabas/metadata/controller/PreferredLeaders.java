@@ -8,7 +8,6 @@ import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.ImageFollower;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
-import barnabas.metadata.image.Topic;
 import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,6 +44,7 @@ final class PreferredLeaders {
   private final long waitTicksMax;
   private final Map<Integer, Candidate> candidates = new TreeMap<>();
   private Loop.@Nullable Timer ticker;
+  private @Nullable PartitionScan scan;
   private long ticks;
   private boolean returning;
 
@@ -68,6 +68,9 @@ final class PreferredLeaders {
   void stop() {
     if (ticker != null) {
       ticker.cancel();
+    }
+    if (scan != null) {
+      scan.stop();
     }
   }
 
@@ -98,13 +101,14 @@ final class PreferredLeaders {
   }
 
   private void scan() {
-    for (Topic topic : committed.image().topics().values()) {
-      int index = 0;
-      for (PartitionState partition : topic.partitions()) {
-        note(new PartitionId(topic.id(), index++), partition);
-      }
+    scan = new PartitionScan(loop, committed.image(), ReturnLeaders::isDisplaced, this::note);
+    scan.run(this::tick);
+  }
+
+  private void note(PartitionId id) {
+    if (committed.image().partition(id) instanceof PartitionState partition) {
+      note(id, partition);
     }
-    tick();
   }
 
   private void note(PartitionId id, PartitionState partition) {

@@ -12,6 +12,8 @@ import barnabas.metadata.schema.TopicCreated;
 import barnabas.metadata.schema.TopicDeleted;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -142,11 +144,15 @@ public record ClusterDelta(
       before.topics().values().forEach(topic -> topics.add(topic.id()));
       for (Topic topic : after.topics().values()) {
         topics.add(topic.id());
-        for (int index = 0; index < topic.partitions().size(); index++) {
-          PartitionId id = new PartitionId(topic.id(), index);
-          if (!topic.partitions().get(index).equals(before.partition(id))) {
-            partitions.add(id);
+        Topic was = before.topic(topic.id());
+        Iterator<PartitionState> earlier =
+            was == null ? Collections.emptyIterator() : was.partitions().iterator();
+        int index = 0;
+        for (PartitionState partition : topic.partitions()) {
+          if (!earlier.hasNext() || !partition.equals(earlier.next())) {
+            partitions.add(new PartitionId(topic.id(), index));
           }
+          index++;
         }
       }
       differing(before.configs(), after.configs(), configs);

@@ -59,30 +59,14 @@ public final class ImageFollower {
     }
   }
 
-  /// Reads one piece at a time: the heap has to hold the old image and the new one already.
-  public void restore(long snapshotIndex, List<ByteBuffer> pieces) {
-    if (unreadable) {
-      return;
-    }
-    ImageBuilder draft = new ImageBuilder(ClusterImage.EMPTY);
-    long lastIndex = snapshotIndex;
-    for (ByteBuffer piece : pieces) {
-      List<Event> events;
-      try {
-        events = EventCodec.decode(piece);
-      } catch (MalformedMessageException e) {
-        giveUp(e);
-        return;
-      }
-      events.forEach(draft::apply);
-      lastIndex = lastEntry(events, lastIndex);
-    }
+  /// @param applied runs once the image is that of the snapshot, possibly before this call returns
+  public void restore(long snapshotIndex, List<ByteBuffer> pieces, Runnable applied) {
     ClusterImage before = image;
-    image = draft.image();
-    index = lastIndex;
-    if (publishing) {
-      changes.accept(ClusterDelta.between(index, before, image));
-    }
+    boolean withDelta = publishing;
+    offload.run(
+        publishing && pieces.size() > 1,
+        () -> read(snapshotIndex, pieces, before, withDelta),
+        result -> take(result, applied));
   }
 
   /// @param applied runs once the image has the entry, possibly before this call returns
@@ -92,20 +76,15 @@ public final class ImageFollower {
     offload.run(
         publishing && entry.bytes().remaining() >= OFF_LOOP_BYTES_MIN,
         () -> read(entry, before, withDelta),
-        result -> {
-          if (!unreadable) {
-            take(entry.index(), result);
-          }
-          applied.run();
-        });
+        result -> take(result, applied));
   }
 
-  /// An entry, applied to the image before it.
+  /// An entry or a snapshot, applied to the image before it.
   private sealed interface Applied {
     /// The result of applying entries.
     ///
     /// @param delta null while changes are not published
-    record Read(ClusterImage after, @Nullable ClusterDelta delta, List<String> warnings)
+    record Read(long index, ClusterImage after, @Nullable ClusterDelta delta, List<String> warnings)
         implements Applied {}
 
     record Unreadable(MalformedMessageException cause) implements Applied {}
@@ -122,19 +101,48 @@ public final class ImageFollower {
     ClusterImage after = before.with(events);
     return withDelta
         ? new Applied.Read(
+            entry.index(),
             after,
             ClusterDelta.of(entry.index(), before, after, events),
             ConfigWarnings.of(catalogue, events))
-        : new Applied.Read(after, null, List.of());
+        : new Applied.Read(entry.index(), after, null, List.of());
+  }
+
+  /// Touches nothing that the loop owns. It decodes one piece at a time: the heap has to hold the
+  /// old image and the new one already.
+  private static Applied read(
+      long snapshotIndex, List<ByteBuffer> pieces, ClusterImage before, boolean withDelta) {
+    ImageBuilder draft = new ImageBuilder(ClusterImage.EMPTY);
+    long lastIndex = snapshotIndex;
+    for (ByteBuffer piece : pieces) {
+      List<Event> events;
+      try {
+        events = EventCodec.decode(piece);
+      } catch (MalformedMessageException e) {
+        return new Applied.Unreadable(e);
+      }
+      events.forEach(draft::apply);
+      lastIndex = lastEntry(events, lastIndex);
+    }
+    ClusterImage after = draft.image();
+    ClusterDelta delta = withDelta ? ClusterDelta.between(lastIndex, before, after) : null;
+    return new Applied.Read(lastIndex, after, delta, List.of());
+  }
+
+  private void take(Applied result, Runnable applied) {
+    if (!unreadable) {
+      take(result);
+    }
+    applied.run();
   }
 
   /// No `switch` over the sealed type: linking one slows the start.
-  private void take(long entryIndex, Applied applied) {
+  private void take(Applied applied) {
     if (applied instanceof Applied.Unreadable entry) {
       giveUp(entry.cause());
     } else if (applied instanceof Applied.Read read) {
       image = read.after();
-      index = entryIndex;
+      index = read.index();
       ClusterDelta delta = read.delta();
       if (delta != null) {
         changes.accept(delta);

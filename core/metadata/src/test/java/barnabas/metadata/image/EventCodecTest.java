@@ -124,8 +124,9 @@ class EventCodecTest {
             failures::add);
     List<Event> first = List.of(new BrokerEpochsTaken(4, 9, List.of()));
 
-    follower.restore(10, List.of(EventCodec.encode(first), EventCodec.encode(events)));
-    follower.restore(20, List.of(EventCodec.encode(events), ByteBuffer.wrap(new byte[] {7})));
+    follower.restore(10, List.of(EventCodec.encode(first), EventCodec.encode(events)), () -> {});
+    follower.restore(
+        20, List.of(EventCodec.encode(events), ByteBuffer.wrap(new byte[] {7})), () -> {});
 
     assertThat(follower.image()).isEqualTo(ClusterImage.EMPTY.with(first).with(events));
     assertThat(follower.index()).isEqualTo(9);
