@@ -214,12 +214,14 @@ final class StartCheck {
             .formatted(size(sizes.cacheBytes()), size(sizes.journalBytes())),
         "%s partitions, %d connections, %d of them from one address"
             .formatted(
-                settings
-                    .fixed()
-                    .getOrDefault(
-                        "max.partitions", ServerSettings.defaultOf(catalogue, "max.partitions")),
+                Math.min(limit("max.partitions"), limit(ServerSettings.REPLICAS_KEY)),
                 connections.totalMax(),
                 connections.perAddressMax()));
+  }
+
+  private long limit(String key) {
+    return Long.parseLong(
+        settings.fixed().getOrDefault(key, ServerSettings.defaultOf(catalogue, key)).strip());
   }
 
   private static String size(long bytes) {

@@ -122,16 +122,12 @@ public record CreatePartitions(List<Wanted> topics, boolean validateOnly)
             assigned.size());
       }
       replicas.addAll(assigned);
-      return PartitionRules.assignment(image, assigned, factor);
+      return PartitionRules.assignment(situation.configs(), image, assigned, factor);
     }
     Verdict brokers = PartitionRules.factor(image, factor);
     if (brokers.refused()) {
       return brokers;
     }
-    ReplicaPlacement placement = ReplicaPlacement.over(image, situation.randomness());
-    for (int i = before; i < wanted.count(); i++) {
-      replicas.add(placement.replicas(i, factor));
-    }
-    return Verdict.NONE;
+    return ReplicaPlacement.place(situation, image, before, wanted.count(), factor, replicas);
   }
 }

@@ -207,11 +207,7 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
       if (brokers.refused()) {
         return brokers;
       }
-      ReplicaPlacement placement = ReplicaPlacement.over(image, situation.randomness());
-      for (int i = 0; i < partitions; i++) {
-        replicas.add(placement.replicas(i, factor));
-      }
-      return Verdict.NONE;
+      return ReplicaPlacement.place(situation, image, 0, (int) partitions, factor, replicas);
     }
 
     private Verdict assign(Wanted wanted, List<List<Integer>> replicas) {
@@ -234,7 +230,8 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
             "Partitions must be assigned from 0 on without a gap.");
       }
       replicas.addAll(wanted.assignments().values());
-      return PartitionRules.assignment(image, replicas, replicas.getFirst().size());
+      return PartitionRules.assignment(
+          situation.configs(), image, replicas, replicas.getFirst().size());
     }
 
     private Made make(Wanted wanted, List<List<Integer>> replicas) {

@@ -54,8 +54,9 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
     }
     Elections elections = new Elections(situation, List.of());
     List<Verdict> verdicts = new ArrayList<>();
+    var limits = new ReplicaLimits(situation.configs(), situation.image());
     for (Wanted wanted : partitions) {
-      verdicts.add(move(situation.image(), elections, wanted));
+      verdicts.add(move(situation.image(), elections, limits, wanted));
     }
     return elections.decision(
         new Answer(Verdict.NONE, List.copyOf(verdicts)),
@@ -67,7 +68,8 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
     return new Answer(refusal, Collections.nCopies(partitions.size(), refusal));
   }
 
-  private Verdict move(ClusterImage image, Elections elections, Wanted wanted) {
+  private Verdict move(
+      ClusterImage image, Elections elections, ReplicaLimits limits, Wanted wanted) {
     Topic topic = image.topic(wanted.topic());
     PartitionId id = topic == null ? null : new PartitionId(topic.id(), wanted.index());
     PartitionState partition = id == null ? null : elections.partition(id);
@@ -80,6 +82,10 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
     }
     List<Integer> target = wanted.target();
     Verdict verdict = target == null ? mayCancel(partition) : mayMove(image, partition, target);
+    if (!verdict.refused() && target != null) {
+      verdict =
+          limits.add(target.stream().filter(each -> !partition.replicas().contains(each)).toList());
+    }
     if (!verdict.refused()) {
       elections.change(id, each -> each.moveTo(target == null ? partition.original() : target));
     }

@@ -69,7 +69,8 @@ final class PartitionRules {
   }
 
   /// Whether new partitions may have these replicas: as many for each, and one that can lead.
-  static Verdict assignment(ClusterImage image, List<List<Integer>> partitions, int factor) {
+  static Verdict assignment(
+      Configs configs, ClusterImage image, List<List<Integer>> partitions, int factor) {
     for (List<Integer> replicas : partitions) {
       Verdict verdict = replicas(image, replicas, List.of());
       if (verdict.refused()) {
@@ -89,7 +90,7 @@ final class PartitionRules {
             factor);
       }
     }
-    return Verdict.NONE;
+    return new ReplicaLimits(configs, image).addAll(partitions);
   }
 
   /// Whether a partition may have these replicas.

@@ -68,6 +68,7 @@ public record RegisterBroker(
       List.of(
           Elections.UNCLEAN_KEY,
           Cordons.KEY,
+          ReplicaLimits.KEY,
           HEARTBEAT_INTERVAL_KEY,
           SESSION_TIMEOUT_KEY,
           "log.flush.interval.messages");

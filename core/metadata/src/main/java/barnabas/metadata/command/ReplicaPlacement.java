@@ -1,8 +1,11 @@
 package barnabas.metadata.command;
 
+import barnabas.metadata.command.Command.Situation;
+import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Cordons;
+import barnabas.wire.ErrorCode;
 import barnabas.world.Randomness;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,7 +18,7 @@ import java.util.TreeMap;
 /// random start. Followers are placed at an offset that grows with every round, so that partitions
 /// with the same leader do not all share a follower too. If brokers have racks, each replica goes
 /// to a rack with the fewest replicas so far. Fenced brokers are used only if there are too few
-/// others, cordoned brokers never.
+/// others, cordoned and full brokers never.
 final class ReplicaPlacement {
   private final List<Broker> ring;
   private final List<Broker> fenced;
@@ -27,9 +30,42 @@ final class ReplicaPlacement {
     this.first = first;
   }
 
-  /// @param image has a broker that is neither fenced nor cordoned
-  static ReplicaPlacement over(ClusterImage image, Randomness randomness) {
-    List<Broker> brokers = Cordons.uncordoned(image);
+  /// Assigns the replicas of the partitions from index `from` to before `to`.
+  ///
+  /// @param factor one that [PartitionRules#factor] allows
+  /// @param placed gets the replicas of each partition; incomplete after a refusal
+  static Verdict place(
+      Situation situation,
+      ClusterImage image,
+      int from,
+      int to,
+      int factor,
+      List<List<Integer>> placed) {
+    var limits = new ReplicaLimits(situation.configs(), image);
+    List<Broker> open = new ArrayList<>(Cordons.uncordoned(image));
+    while (from + placed.size() < to) {
+      open.removeIf(broker -> limits.isFull(broker.id()));
+      if (open.size() < factor || open.stream().allMatch(Broker::fenced)) {
+        return Verdict.of(
+            ErrorCode.POLICY_VIOLATION,
+            "Only %d of %d new partitions fit, since the brokers reach their %s. Add brokers, or raise it.",
+            placed.size(),
+            to - from,
+            ReplicaLimits.KEY);
+      }
+      ReplicaPlacement placement = over(open, situation.randomness());
+      for (int index = from + placed.size(); index < to; index++) {
+        List<Integer> replicas = placement.replicas(index, factor);
+        if (limits.add(replicas).refused()) {
+          break;
+        }
+        placed.add(replicas);
+      }
+    }
+    return Verdict.NONE;
+  }
+
+  private static ReplicaPlacement over(List<Broker> brokers, Randomness randomness) {
     List<Broker> ring = ring(brokers.stream().filter(each -> !each.fenced()).toList());
     List<Broker> fenced = ring(brokers.stream().filter(Broker::fenced).toList());
     return new ReplicaPlacement(ring, fenced, randomness.nextInt(ring.size()));
@@ -63,9 +99,16 @@ final class ReplicaPlacement {
 
   private static int firstInEmptiestRack(List<Broker> candidates, List<Broker> chosen) {
     List<String> racks = chosen.stream().map(ReplicaPlacement::rack).toList();
-    List<Integer> counts =
-        candidates.stream().map(each -> Collections.frequency(racks, rack(each))).toList();
-    return counts.indexOf(Collections.min(counts));
+    int first = 0;
+    int fewest = Integer.MAX_VALUE;
+    for (int i = 0; i < candidates.size() && fewest > 0; i++) {
+      int count = Collections.frequency(racks, rack(candidates.get(i)));
+      if (count < fewest) {
+        first = i;
+        fewest = count;
+      }
+    }
+    return first;
   }
 
   private static String rack(Broker broker) {

@@ -29,6 +29,7 @@ import org.pcollections.TreePMap;
 /// @param quotas the client quotas, by entity, then by key
 /// @param partitionCount over all topics
 /// @param leaders the number of partitions that each broker leads
+/// @param replicas the number of replicas on each broker, with those that are being added
 /// @param nextBrokerEpoch larger than every broker epoch that was given
 /// @param nextProducerId larger than every producer id that was given
 /// @param unknownTags the tagged fields that a newer release wrote into events, by the object that
@@ -45,7 +46,8 @@ public record ClusterImage(
     Acls acls,
     Users users,
     int partitionCount,
-    LeaderTally leaders,
+    BrokerTally leaders,
+    BrokerTally replicas,
     long nextBrokerEpoch,
     long nextProducerId,
     PSortedMap<String, List<UnknownTag>> unknownTags) {
@@ -64,7 +66,8 @@ public record ClusterImage(
           Acls.EMPTY,
           Users.NONE,
           0,
-          LeaderTally.EMPTY,
+          BrokerTally.EMPTY,
+          BrokerTally.EMPTY,
           1,
           0,
           TreePMap.empty());

@@ -48,7 +48,8 @@ final class ImageBuilder {
   private Acls acls;
   private Users users;
   private int partitionCount;
-  private LeaderTally leaders;
+  private BrokerTally leaders;
+  private BrokerTally replicas;
   private long nextBrokerEpoch;
   private long nextProducerId;
   private final UnknownTags unknownTags;
@@ -69,6 +70,7 @@ final class ImageBuilder {
     users = from.users();
     partitionCount = from.partitionCount();
     leaders = from.leaders();
+    replicas = from.replicas();
     nextBrokerEpoch = from.nextBrokerEpoch();
     nextProducerId = from.nextProducerId();
     unknownTags = new UnknownTags(from.unknownTags());
@@ -89,6 +91,7 @@ final class ImageBuilder {
         users,
         partitionCount,
         leaders,
+        replicas,
         nextBrokerEpoch,
         nextProducerId,
         unknownTags.kept());
@@ -203,7 +206,7 @@ final class ImageBuilder {
     if (TopicNames.mayCollide(event.name())) {
       legibleNames = legibleNames.plus(TopicNames.legible(event.name()), event.name());
     }
-    open = new Topic(event.name(), event.topicId(), TreePVector.empty(), LeaderTally.EMPTY);
+    open = new Topic(event.name(), event.topicId(), TreePVector.empty(), BrokerTally.EMPTY);
   }
 
   private void delete(TopicDeleted event) {
@@ -215,6 +218,7 @@ final class ImageBuilder {
     configs = configs.minus(ConfigResource.topic(topic.name()));
     partitionCount -= topic.partitions().size();
     leaders = leaders.minus(topic.leaders());
+    topic.partitions().forEach(each -> countReplicas(each.replicas(), -1));
     unknownTags.forgetTopic(topic);
   }
 
@@ -240,10 +244,22 @@ final class ImageBuilder {
     if (event.index() == partitions.size()) {
       partitionCount++;
       leaders = leaders.plus(partition.leader(), 1);
+      countReplicas(partition.replicas(), 1);
       open = topic.plus(partition);
     } else {
-      leaders = leaders.moved(partitions.get(event.index()).leader(), partition.leader());
+      PartitionState before = partitions.get(event.index());
+      leaders = leaders.moved(before.leader(), partition.leader());
+      if (!before.replicas().equals(partition.replicas())) {
+        countReplicas(before.replicas(), -1);
+        countReplicas(partition.replicas(), 1);
+      }
       open = topic.with(event.index(), partition);
+    }
+  }
+
+  private void countReplicas(List<Integer> brokerIds, int change) {
+    for (int brokerId : brokerIds) {
+      replicas = replicas.plus(brokerId, change);
     }
   }
 

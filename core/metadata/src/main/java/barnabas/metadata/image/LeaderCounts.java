@@ -7,8 +7,8 @@ import java.util.Map;
 /// Tracks how many partitions each broker leads while a command runs, so that new leaders are
 /// spread evenly: first within their topic, then over all topics. Owned by its `Elections`.
 public final class LeaderCounts {
-  private final Map<String, LeaderTally> changedTopics = new HashMap<>();
-  private LeaderTally overall;
+  private final Map<String, BrokerTally> changedTopics = new HashMap<>();
+  private BrokerTally overall;
 
   public LeaderCounts(ClusterImage image) {
     this.overall = image.leaders();
@@ -27,11 +27,11 @@ public final class LeaderCounts {
     overall = overall.moved(from, to);
   }
 
-  private static int compare(LeaderTally tally, int one, int other) {
+  private static int compare(BrokerTally tally, int one, int other) {
     return Integer.compare(tally.of(one), tally.of(other));
   }
 
-  private LeaderTally of(Topic topic) {
+  private BrokerTally of(Topic topic) {
     return changedTopics.getOrDefault(topic.name(), topic.leaders());
   }
 }

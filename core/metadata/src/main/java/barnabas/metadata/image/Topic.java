@@ -11,7 +11,7 @@ import org.pcollections.PVector;
 /// A topic and its partitions, by index.
 ///
 /// @param leaders the number of its partitions that each broker leads
-public record Topic(String name, Uuid id, PVector<PartitionState> partitions, LeaderTally leaders) {
+public record Topic(String name, Uuid id, PVector<PartitionState> partitions, BrokerTally leaders) {
 
   /// The number of replicas that the first partition is to have; 0 of a topic without partitions.
   public int replicationFactor() {

@@ -117,7 +117,7 @@ class CreateTopicsTest {
   @Test
   void oneRequestMakesABoundedNumberOfTopicsAndPartitions() {
     CommandRunner wide =
-        new CommandRunner(1, new TreeMap<>(Map.of("max.partitions", "1000000"))).brokers(1);
+        new CommandRunner(1, new TreeMap<>(Map.of("max.broker.partitions", "1000000"))).brokers(1);
     List<CreateTopics.Wanted> many = new ArrayList<>();
     for (int i = 0; i < 11; i++) {
       many.add(MetadataNode.topic("t" + i, 10_000, 1));

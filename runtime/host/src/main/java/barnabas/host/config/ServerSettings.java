@@ -44,8 +44,11 @@ public record ServerSettings(
   /// A leader with two followers takes more, and one broker may end up leading all partitions.
   private static final int REPLICATED_HEAP_BYTES = 12_000;
 
-  /// Files are closed for others that are written to, which takes a sync each.
-  private static final int PARTITIONS_PER_FILE = 4;
+  /// Every node has the metadata of all partitions, and briefly twice while it loads a snapshot.
+  private static final int METADATA_HEAP_BYTES = 2_000;
+
+  public static final String REPLICAS_KEY = "max.broker.partitions";
+  private static final String PARTITIONS_KEY = "max.partitions";
 
   /// Validates the given settings.
   ///
@@ -82,11 +85,7 @@ public record ServerSettings(
     fixed.put("broker.id", Integer.toString(nodeId));
     Membership membership = Membership.of(given, nodeId, catalogue, warnings);
     boolean replicated = !membership.isAlone() && !membership.optional();
-    long possiblePartitions =
-        possiblePartitions(Runtime.getRuntime().maxMemory(), OpenFiles.limit(), replicated);
-    if (possiblePartitions < Long.parseLong(defaultOf(catalogue, "max.partitions"))) {
-      fixed.putIfAbsent("max.partitions", Long.toString(possiblePartitions));
-    }
+    deriveLimits(fixed, catalogue, Runtime.getRuntime().maxMemory(), replicated);
     recordListeners(membership.listeners(), fixed, defaultOf(catalogue, "listeners"));
     for (ListenerSetting listener : membership.listeners()) {
       listener.checkExposure(given, warnings);
@@ -127,11 +126,19 @@ public record ServerSettings(
     return fixed;
   }
 
-  /// The number of partitions that can be active at once.
-  static long possiblePartitions(long heapBytes, int filesMax, boolean replicated) {
-    int bytesOfOne = replicated ? REPLICATED_HEAP_BYTES : PARTITION_HEAP_BYTES;
-    return Math.min(
-        heapBytes / bytesOfOne, (long) PARTITIONS_PER_FILE * OpenFiles.forLogs(filesMax));
+  /// Adds the limits on partitions that were not set. A broker always registers its own.
+  static void deriveLimits(
+      Map<String, String> fixed, ConfigCatalogue catalogue, long heapBytes, boolean replicated) {
+    long replicas = heapBytes / (replicated ? REPLICATED_HEAP_BYTES : PARTITION_HEAP_BYTES);
+    long replicasMax = Long.parseLong(defaultOf(catalogue, REPLICAS_KEY));
+    // Before there was a limit for brokers, users raised the other one for a larger heap.
+    long raised = Long.parseLong(fixed.getOrDefault(PARTITIONS_KEY, "0").strip());
+    fixed.putIfAbsent(
+        REPLICAS_KEY, Long.toString(Math.max(raised, Math.min(replicas, replicasMax))));
+    long partitions = heapBytes / METADATA_HEAP_BYTES;
+    if (partitions < Long.parseLong(defaultOf(catalogue, PARTITIONS_KEY))) {
+      fixed.putIfAbsent(PARTITIONS_KEY, Long.toString(partitions));
+    }
   }
 
   /// The same with other values by Kafka's keys.

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -247,12 +248,19 @@ class ServerSettingsTest {
   }
 
   @Test
-  void thereMayBeAsManyPartitionsAsHeapAndFilesAllow() {
-    assertThat(ServerSettings.possiblePartitions(128 << 20, 1 << 20, false)).isEqualTo(16_777);
-    assertThat(ServerSettings.possiblePartitions(128 << 20, 1 << 20, true)).isEqualTo(11_184);
-    assertThat(ServerSettings.possiblePartitions(128 << 20, 1_024, false)).isEqualTo(4 * 384);
-    assertThat(ServerSettings.possiblePartitions(128 << 20, Integer.MAX_VALUE, false))
-        .isEqualTo(16_777);
+  void theLimitsOnPartitionsFollowTheHeap() {
+    assertThat(limits(128 << 20, false, Map.of())).containsExactly("16777", "67108");
+    assertThat(limits(128 << 20, true, Map.of())).containsExactly("11184", "67108");
+    assertThat(limits(2L << 30, true, Map.of())).containsExactly("100000");
+    assertThat(limits(128 << 20, true, Map.of("max.partitions", "30000")))
+        .containsExactly("30000", "30000");
+  }
+
+  private static Collection<String> limits(
+      long heapBytes, boolean replicated, Map<String, String> given) {
+    var fixed = new TreeMap<>(given);
+    ServerSettings.deriveLimits(fixed, ConfigCatalogue.load(), heapBytes, replicated);
+    return fixed.values();
   }
 
   @Test

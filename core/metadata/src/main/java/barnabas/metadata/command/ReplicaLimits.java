@@ -1,0 +1,73 @@
+package barnabas.metadata.command;
+
+import static barnabas.wire.ErrorCode.POLICY_VIOLATION;
+import static java.util.Objects.requireNonNull;
+
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.Requester;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Counts the replicas that a command adds against each broker's `max.broker.partitions` (KIP-578).
+/// Owned by that command while it runs.
+final class ReplicaLimits {
+  static final String KEY = "max.broker.partitions";
+
+  private final Configs configs;
+  private final ClusterImage image;
+  private final Map<Integer, Long> free = new HashMap<>();
+
+  ReplicaLimits(Configs configs, ClusterImage image) {
+    this.configs = configs;
+    this.image = image;
+  }
+
+  boolean isFull(int brokerId) {
+    return free.computeIfAbsent(brokerId, id -> limit(id) - image.replicas().of(id)) <= 0;
+  }
+
+  /// Adds a replica to each of these brokers, or to none if one is full.
+  Verdict add(Collection<Integer> brokerIds) {
+    for (int id : brokerIds) {
+      if (isFull(id)) {
+        return Verdict.of(
+            POLICY_VIOLATION,
+            "Broker %d would have more than %d replicas, its %s.",
+            id,
+            limit(id),
+            KEY);
+      }
+    }
+    brokerIds.forEach(id -> free.merge(id, -1L, Long::sum));
+    return Verdict.NONE;
+  }
+
+  /// The same for several partitions, up to the first that does not fit.
+  Verdict addAll(List<List<Integer>> partitions) {
+    return partitions.stream()
+        .map(this::add)
+        .filter(Verdict::refused)
+        .findFirst()
+        .orElse(Verdict.NONE);
+  }
+
+  /// A broker of an earlier release registers no limit, and gets that of the asking node.
+  private long limit(int brokerId) {
+    Broker broker = requireNonNull(image.brokers().get(brokerId));
+    var registered = new Requester(brokerId, broker.settings(), broker.features());
+    Configs its = configs.askedBy(registered);
+    long limit = its.brokerNumber(image, KEY);
+    // Before there was a limit for brokers, users raised only that of the cluster.
+    Configs.Dynamic dynamic = its.dynamic(image);
+    return dynamic.all().get("max.partitions") instanceof String raised
+            && !dynamic.all().containsKey(KEY)
+            && !dynamic.one().containsKey(KEY)
+        ? Math.max(limit, Long.parseLong(raised.strip()))
+        : limit;
+  }
+}
