@@ -48,6 +48,9 @@ public final class Main {
                                           ACLs: from 5000000000
              barnabas sim --queues COUNT [SEED]
                                           the same with a queue: from 6000000000
+             barnabas sim --controller [PARTITIONS]
+                                          measure the controller with 100 brokers and a
+                                          million partitions; needs BARNABAS_OPTS=-Xmx3g
              barnabas sim --told SEED     run a seed and print every event and log line
              barnabas sim --mutants [WORDS [STARTS]]
                                           remove each safeguard in turn, or those whose name
@@ -77,6 +80,7 @@ public final class Main {
             case "--told" ->
                 rest.size() == 1 ? runVerbosely(Long.parseLong(rest.getFirst())) : usage();
             case "--mutants", "--defences" -> safeguards(rest);
+            case "--controller" -> controller(rest);
             case "--spread" -> spread(rest, Seeds::alone);
             case "--transactions" -> spread(rest, Seeds.TRANSACTIONS::spread);
             case "--clusters" -> spread(rest, Seeds.CLUSTERS::spread);
@@ -103,6 +107,12 @@ public final class Main {
     long end = first + Integer.parseInt(count.getFirst());
     out.printf("seeds %d to %d%n", first, end - 1);
     return many(LongStream.range(first, end));
+  }
+
+  private int controller(List<String> partitions) {
+    new ControllerBench(out)
+        .run(partitions.isEmpty() ? 1_000_000 : Integer.parseInt(partitions.getFirst()));
+    return 0;
   }
 
   private int safeguards(List<String> arguments) {
