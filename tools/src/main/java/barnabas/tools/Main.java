@@ -117,6 +117,10 @@ public final class Main {
       printError(command, message(unreadable));
       return ToolFailure.REFUSED;
     }
+    // A client's loop reports it as the cause of another exception.
+    if (problem.getCause() instanceof OutOfMemoryError cause) {
+      throw cause;
+    }
     throw problem;
   }
 

@@ -52,7 +52,8 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     String location = place.requireLocation();
-    if (location.matches("[a-z]+") && !Files.exists(Path.of(location))) {
+    if (location.matches("check|create|delete|help|info|ls|restore|run|show|start|status")
+        && !Files.exists(Path.of(location))) {
       throw ToolFailure.usage(
           "there is no subcommand %s; for a new folder, write ./%s".formatted(location, location));
     }
