@@ -71,11 +71,10 @@ class Application(threading.Thread):
         self.join()
 
 
-def committed(address, group, topic, partitions, field="offset"):
+def committed(address, group, topic, partitions):
     consumer = Consumer({"bootstrap.servers": address, "group.id": group, **QUIET})
     try:
-        found = consumer.committed([TopicPartition(topic, index) for index in range(partitions)], 30)
-        return [getattr(each, field) for each in found]
+        return [each.offset for each in consumer.committed([TopicPartition(topic, index) for index in range(partitions)], 30)]
     finally:
         consumer.close()
 

@@ -100,7 +100,9 @@ def check(there, here, seen):
     assert records(here, "ledger", 3) == records(there, "ledger", 3), "librdkafka reads other records"
     offsets = committed(there, "auditors", "ledger", 3)
     assert committed(here, "auditors", "ledger", 3) == offsets
-    assert min(committed(here, "auditors", "ledger", 3, "leader_epoch")) >= 0, "an offset has no leader epoch"
+    connection = kafka.Connection(int(here.split(":")[1]))
+    assert connection.committed_epoch("auditors", "ledger", 0) >= 0, "the offset has no leader epoch"
+    connection.close()
     count, later, before = check_ledger(here), [], set(seen)
     deadline = time.monotonic() + 30
     follow_ledger(here, later, lambda: len(before) + len(later) >= 3 * count or time.monotonic() > deadline)

@@ -7,9 +7,9 @@ A request that has been encoded once can be sent many times, so that the load co
 import socket
 import struct
 
-PRODUCE, FETCH, LIST_OFFSETS, METADATA, API_VERSIONS = 0, 1, 2, 3, 18
+PRODUCE, FETCH, LIST_OFFSETS, METADATA, OFFSET_FETCH, API_VERSIONS = 0, 1, 2, 3, 9, 18
 CREATE_TOPICS, DELETE_TOPICS, DELETE_RECORDS = 19, 20, 21
-VERSIONS = {PRODUCE: 7, FETCH: 4, LIST_OFFSETS: 1, METADATA: 4, API_VERSIONS: 0,
+VERSIONS = {PRODUCE: 7, FETCH: 4, LIST_OFFSETS: 1, METADATA: 4, OFFSET_FETCH: 5, API_VERSIONS: 0,
             CREATE_TOPICS: 2, DELETE_TOPICS: 1, DELETE_RECORDS: 0}
 
 
@@ -205,6 +205,13 @@ class Connection:
         if error != 0:
             raise RuntimeError(f"no offset for {topic}-{partition}: error {error}")
         return offset
+
+    def committed_epoch(self, group, topic, partition):
+        """The leader epoch of a committed offset, from the group's coordinator."""
+        body = string(group) + struct.pack(">i", 1) + string(topic) + struct.pack(">ii", 1, partition)
+        fields = self.call(request(OFFSET_FETCH, body))
+        fields.take("ii"), fields.string(), fields.take("iiq")
+        return fields.take("i")
 
     def produce(self, frame):
         """[(error, base offset)] for each partition of an encoded produce request, in order."""
