@@ -25,6 +25,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>quorum</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>coordinator</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>process</artifactId></dependency>

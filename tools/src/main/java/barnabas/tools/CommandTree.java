@@ -30,6 +30,7 @@ import barnabas.tools.queues.DeadCommand;
 import barnabas.tools.queues.QueuesCommand;
 import barnabas.tools.queues.ResendCommand;
 import barnabas.tools.queues.SetCommand;
+import barnabas.tools.reassignment.BalanceCommand;
 import barnabas.tools.reassignment.DrainCommand;
 import barnabas.tools.reassignment.FillCommand;
 import barnabas.tools.reassignment.MoveDirCommand;
@@ -180,6 +181,7 @@ final class CommandTree {
         new StatusCommand(terminal),
         new ReplicateCommand(terminal),
         new FillCommand(terminal),
+        new BalanceCommand(terminal),
         new DrainCommand(terminal),
         new ReplaceCommand(terminal),
         new RemoveCommand(terminal),

@@ -137,6 +137,7 @@ public final class Nodes {
     Node node =
         new Node(
             ports, settings(id), interception, reason -> failures.put(id, reason.getMessage()));
+    Balancing.install(node);
     running.put(id, node);
     machine.onDeath(
         () -> {

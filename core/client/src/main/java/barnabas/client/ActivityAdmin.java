@@ -19,6 +19,9 @@ import java.util.TreeSet;
 public final class ActivityAdmin {
   private static final long ANSWER_MS_MAX = 2_000;
 
+  /// The same for the load, after the time of its measurement.
+  private static final long LOAD_MS_MAX = 30_000;
+
   /// With these, a broker has said all that it has for this user.
   private static final List<ErrorCode> ANSWERS =
       List.of(
@@ -59,7 +62,7 @@ public final class ActivityAdmin {
   }
 
   private void begin() {
-    deadline = admin.loop().after(ANSWER_MS_MAX, this::finish);
+    deadline = admin.loop().after(answerMsMax(), this::finish);
     if (awaited.isEmpty()) {
       finish();
     } else if (awaited.stream().allMatch(admin.cluster()::isConnected)) {
@@ -67,6 +70,14 @@ public final class ActivityAdmin {
     } else {
       admin.describe(List.of(), Reply.of(_ -> askAll(), (_, _) -> finish()));
     }
+  }
+
+  private boolean measuresLoad() {
+    return first.scope() == ActivityScope.LOAD.code();
+  }
+
+  private long answerMsMax() {
+    return measuresLoad() ? first.historyMs() + LOAD_MS_MAX : ANSWER_MS_MAX;
   }
 
   private void askAll() {
@@ -79,9 +90,9 @@ public final class ActivityAdmin {
     }
     // A timeout closes an open connection, which other requests share.
     Call<DescribeActivityResponse> call =
-        admin.cluster().isConnected(id)
+        admin.cluster().isConnected(id) && !measuresLoad()
             ? admin.call(request, DescribeActivityResponse.class)
-            : Call.of(request, DescribeActivityResponse.class, ANSWER_MS_MAX);
+            : Call.of(request, DescribeActivityResponse.class, answerMsMax());
     admin
         .cluster()
         .send(

@@ -25,7 +25,9 @@ public enum Service {
   /// messages: both ends call [Link#handOver].
   IMPERSONATION(9, 1),
   /// The state and dead letters of share groups, on the inter-broker listener.
-  SHARES(10, 8 << 20);
+  SHARES(10, 8 << 20),
+  /// Measurements of load for balancing, on the inter-broker listener.
+  BALANCE(11, 8 << 20);
 
   /// The longest message that the accepting side reads. Records flow in the other direction.
   private static final int QUESTION_BYTES_MAX = 32 << 20;

@@ -165,7 +165,7 @@ class ForwardingTest {
     old.answer(old.start(2, Map.of()), new ReadIndex());
 
     assertThat(first.image().features())
-        .containsEntry(Features.BARNABAS_VERSION, Features.SQL_LANGUAGE_LEVEL);
+        .containsEntry(Features.BARNABAS_VERSION, Features.BALANCE_LEVEL);
   }
 
   @Test

@@ -8,7 +8,8 @@ public enum ActivityScope {
   TOPICS(1),
   GROUPS(2),
   TOPIC(3),
-  GROUP(4);
+  GROUP(4),
+  LOAD(5);
 
   private final byte code;
 

@@ -1,5 +1,6 @@
 package barnabas.host;
 
+import barnabas.broker.Balancing;
 import barnabas.broker.Node;
 import barnabas.broker.Ports;
 import barnabas.broker.shard.NodeProcess;
@@ -120,6 +121,7 @@ public final class Server {
     this.node =
         new Node(
             world, NodeConfiguration.of(settings, catalogue, loopCount(), network, meter), failed);
+    Balancing.install(node);
     LiveSettings.follow(node, quorumLoop, network, settings, catalogue);
     this.serviceContext =
         new Service.Context(node, meter, settings, given, this::listeners, registry);

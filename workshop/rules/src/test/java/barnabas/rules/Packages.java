@@ -64,6 +64,7 @@ final class Packages {
           "barnabas.broker.share",
           "barnabas.broker.measure",
           "barnabas.broker.activity",
+          "barnabas.broker.balance",
           "barnabas.broker.api.common",
           "barnabas.broker.api.access",
           "barnabas.broker.api.records",

@@ -10,7 +10,7 @@ public final class OffLoop {
   private OffLoop() {}
 
   /// Computes a value, and passes it to `done` on the shard's loop. A bug is reported instead.
-  static <T> void compute(Shard shard, Work work, Supplier<T> task, Consumer<T> done) {
+  public static <T> void compute(Shard shard, Work work, Supplier<T> task, Consumer<T> done) {
     work.run(
         shard.loop(),
         () -> attempt(task),

@@ -59,6 +59,7 @@ public final class Shard {
   private BrokerSettings settings;
   private boolean applying;
   private TelemetrySink telemetrySink = TelemetrySink.NONE;
+  private @Nullable LoadSource loadSource;
 
   public Shard(
       int number,
@@ -199,6 +200,15 @@ public final class Shard {
   /// Sets the receiver of the metrics that this loop's clients push.
   public void exportTelemetryTo(TelemetrySink sink) {
     telemetrySink = sink;
+  }
+
+  /// Null if the node runs without balancing.
+  public @Nullable LoadSource loadSource() {
+    return loadSource;
+  }
+
+  public void measureLoadBy(LoadSource source) {
+    loadSource = source;
   }
 
   public BufferPool buffers() {

@@ -161,6 +161,11 @@ final class ConfigRules {
       if (fault != null) {
         return Verdict.of(INVALID_REQUEST, "%s", fault);
       }
+      if (key != null
+          && key.name().startsWith("balance.")
+          && !Features.reached(image, Features.BALANCE_LEVEL)) {
+        return Features.check(image, Features.BALANCE_LEVEL, key.name());
+      }
       if (needsLevel(each.getKey(), key)
           && !Features.reached(image, Features.DYNAMIC_CONFIGS_LEVEL)) {
         return Features.check(

@@ -41,8 +41,8 @@ public final class Features {
 
   /// The feature that gates Barnabas's stored formats and its messages between nodes. Level 1:
   /// brokers are fenced. Level 2: replicas move. Level 3: ACLs and SCRAM users. Level 4: SQL of
-  /// language version 2 with fail-over, dynamic TLS and SASL configs, and the schema registry. It
-  /// is never lowered.
+  /// language version 2 with fail-over, dynamic TLS and SASL configs, and the schema registry.
+  /// Level 5: automatic balancing. It is never lowered.
   public static final String BARNABAS_VERSION = "barnabas.version";
 
   /// The level of [#BARNABAS_VERSION] from which replicas move between brokers and directories.
@@ -82,6 +82,10 @@ public final class Features {
   /// transaction have the same timestamp, which backups need.
   public static final short IMPORT_LEVEL = 4;
 
+  /// The level of [#BARNABAS_VERSION] from which brokers ask each other for their load, and have
+  /// the dynamic configs of balancing.
+  public static final short BALANCE_LEVEL = 5;
+
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
       List.of(
@@ -93,7 +97,7 @@ public final class Features {
   public static final String LEVEL_MAX_KEY = "barnabas.version.max";
 
   /// The features that are fully implemented here, by name. Clients rely on what is advertised.
-  public static final List<Feature> SUPPORTED = upTo(SQL_LANGUAGE_LEVEL);
+  public static final List<Feature> SUPPORTED = upTo(BALANCE_LEVEL);
 
   private Features() {}
 

@@ -7,6 +7,7 @@ import barnabas.broker.activity.OffLoop;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.LoadSource;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.ActivityScope;
@@ -41,6 +42,10 @@ record DescribeActivityHandler(ApiContext apis) implements Handler {
     if (subject != null && context.refusedWithout(Operation.DESCRIBE, subject)) {
       return;
     }
+    if (scope == ActivityScope.LOAD) {
+      measureLoad(context, request.historyMs());
+      return;
+    }
     long nowMs = ActivityMonitor.nowMs(apis.shard().loop());
     boolean wantsHistory = scope != ActivityScope.NODE && request.historyMs() > 0;
     apis.activity()
@@ -58,11 +63,26 @@ record DescribeActivityHandler(ApiContext apis) implements Handler {
   /// Null for a list, which is filtered instead.
   private static @Nullable Resource subject(ActivityScope scope, String name) {
     return switch (scope) {
-      case NODE -> Resource.CLUSTER;
+      case NODE, LOAD -> Resource.CLUSTER;
       case TOPIC -> Resource.topic(name);
       case GROUP -> Resource.group(name);
       case TOPICS, GROUPS -> null;
     };
+  }
+
+  private void measureLoad(RequestContext context, int windowMs) {
+    LoadSource source = apis.shard().loadSource();
+    if (source == null) {
+      context.fail(ErrorCode.UNSUPPORTED_VERSION, "an embedded broker does not measure its load");
+      return;
+    }
+    var may = context.authorizer().snapshot(context);
+    var empty = DescribeActivityResponse.DEFAULT.withErrorMessage(null);
+    source.describe(
+        apis.shard(),
+        windowMs,
+        topic -> may.test(Operation.DESCRIBE, Resource.topic(topic)),
+        load -> context.step(() -> context.answer(empty.withLoad(load))));
   }
 
   private void answer(
@@ -91,6 +111,7 @@ record DescribeActivityHandler(ApiContext apis) implements Handler {
       case GROUPS -> view.groups();
       case TOPIC -> view.topic();
       case GROUP -> view.group();
+      case LOAD -> throw new IllegalArgumentException("a snapshot has no load");
     };
   }
 }

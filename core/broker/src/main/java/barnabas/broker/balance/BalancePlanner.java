@@ -1,0 +1,164 @@
+package barnabas.broker.balance;
+
+import barnabas.broker.balance.LoadDraft.Host;
+import barnabas.broker.balance.LoadDraft.Placement;
+import barnabas.broker.balance.LoadDraft.Shift;
+import barnabas.broker.peer.LoadMeasured;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// Plans reassignments that spread traffic and size, as a pure function of the brokers' loads.
+///
+/// Each step brings one [Measure] closer to its mean. It takes no earlier measure further out of
+/// its tolerance, except by partitions that are too quiet to be copied back for their traffic.
+public final class BalancePlanner {
+
+  private static final int STEPS_MAX = 500;
+
+  /// A copy goes to one of this many brokers with the least load.
+  private static final int RECEIVERS_MAX = 32;
+
+  /// The least weight of a step, as a share of the tolerance.
+  private static final double WEIGHT_MIN = 0.0001;
+
+  /// The same for a copy that spreads traffic, whose cost does not fall with its weight.
+  private static final double COPIED_TRAFFIC_MIN = 0.02;
+
+  /// The receiver must end below the giver's earlier load by this share of the weight, and by the
+  /// tolerance. So a step is undone only after the loads have changed by twice that margin.
+  private static final double MARGIN = 1.0 / 3;
+
+  private final LoadDraft draft;
+  private final boolean leadersMayMove;
+  private final List<Goal> goals = new ArrayList<>();
+  private int steps;
+
+  private BalancePlanner(SortedMap<Integer, LoadMeasured> loads, int largeCopiesMax) {
+    this.draft = new LoadDraft(loads, largeCopiesMax);
+    this.leadersMayMove = loads.values().stream().allMatch(LoadMeasured::leadersMayMove);
+    int percent = loads.values().stream().mapToInt(LoadMeasured::thresholdPercent).max().orElse(0);
+    for (Measure measure : Measure.values()) {
+      double mean =
+          draft.hosts().stream().mapToLong(host -> host.load(measure)).average().orElse(0);
+      goals.add(new Goal(measure, mean, Math.max(mean * percent / 100, measure.deviationMin())));
+    }
+  }
+
+  /// @param loads of all registered brokers, by id
+  /// @param largeCopiesMax how many replicas of 16 MiB or more one broker may receive
+  public static BalancePlan plan(SortedMap<Integer, LoadMeasured> loads, int largeCopiesMax) {
+    for (Map.Entry<Integer, LoadMeasured> each : loads.entrySet()) {
+      if (!each.getValue().obstacle().isEmpty()) {
+        return BalancePlan.postponed(
+            "broker " + each.getKey() + " reports that " + each.getValue().obstacle());
+      }
+    }
+    return new BalancePlanner(loads, largeCopiesMax).plan();
+  }
+
+  private BalancePlan plan() {
+    if (leadersMayMove) {
+      pursue(goals.getFirst(), false);
+    }
+    goals.forEach(goal -> pursue(goal, true));
+    return new BalancePlan("", leadersMayMove, draft.decisions(), draft.forecasts());
+  }
+
+  /// Relieves the most loaded broker that has something to give, until none has.
+  private void pursue(Goal goal, boolean copies) {
+    if (draft.hosts().stream().noneMatch(goal::isExceededBy)) {
+      return;
+    }
+    Comparator<Host> byLoad = Comparator.comparingLong(host -> host.load(goal.measure));
+    List<Host> givers = new ArrayList<>(draft.hosts());
+    List<Host> receivers = new ArrayList<>(draft.hosts());
+    while (steps < STEPS_MAX && !givers.isEmpty()) {
+      givers.sort(byLoad);
+      receivers.sort(byLoad);
+      Shift best =
+          bestShift(
+              goal,
+              givers.getLast(),
+              copies ? receivers.subList(0, Math.min(RECEIVERS_MAX, receivers.size())) : null);
+      if (best == null) {
+        givers.removeLast();
+      } else {
+        draft.apply(best, goal.reason(best));
+        steps++;
+      }
+    }
+  }
+
+  /// @param receivers of a copy; null to move only leadership
+  private @Nullable Shift bestShift(Goal goal, Host from, @Nullable List<Host> receivers) {
+    Shift best = null;
+    for (Placement placement : from.placements) {
+      for (Host to : receivers == null ? draft.hostsOf(placement) : receivers) {
+        Shift shift = new Shift(placement, from, to, receivers != null);
+        if (goal.isServedBy(shift)
+            && (best == null || shift.gain(goal.measure) > best.gain(goal.measure))
+            && (!shift.copies() || mayCopy(shift, goal))) {
+          best = shift;
+        }
+      }
+    }
+    return best;
+  }
+
+  private boolean mayCopy(Shift shift, Goal goal) {
+    return (leadersMayMove || !shift.placement().isLedBy(shift.from()))
+        && shift.to().canReceive(shift.placement())
+        && draft.keepsRacks(shift.placement(), shift.from(), shift.to())
+        && goals.subList(0, goals.indexOf(goal)).stream().allMatch(each -> each.tolerates(shift));
+  }
+
+  /// An even spread of one measure. Steps begin when a broker is further from the mean than the
+  /// threshold, and continue until all are within the tolerance, which is half of that.
+  private record Goal(Measure measure, double mean, double threshold) {
+
+    boolean isExceededBy(Host host) {
+      return Math.abs(host.load(measure) - mean) > threshold;
+    }
+
+    boolean isServedBy(Shift shift) {
+      long weight = shift.weight(measure);
+      double shareMin = shift.copies() && measure != Measure.SIZE ? COPIED_TRAFFIC_MIN : WEIGHT_MIN;
+      return weight >= tolerance() * shareMin
+          && shift.gap(measure) - weight >= Math.max(tolerance(), weight * MARGIN)
+          && !staysWithin(shift.to().load(measure), shift.from().load(measure));
+    }
+
+    /// Whether a step for a later goal takes this one no further out of its tolerance. Traffic that
+    /// would not justify a copy does not prevent one, or a trickle would pin every large partition.
+    boolean tolerates(Shift shift) {
+      long weight = shift.weight(measure);
+      return weight < tolerance() * COPIED_TRAFFIC_MIN
+          || shift.gain(measure) >= 0
+          || staysWithin(shift.from().load(measure) - weight, shift.to().load(measure) + weight);
+    }
+
+    String reason(Shift shift) {
+      return "%s of %s goes from broker %d (%s) to broker %d (%s), mean %s"
+          .formatted(
+              measure.label(),
+              measure.format((double) shift.weight(measure)),
+              shift.from().id,
+              measure.format((double) shift.from().load(measure)),
+              shift.to().id,
+              measure.format((double) shift.to().load(measure)),
+              measure.format(mean));
+    }
+
+    private boolean staysWithin(long low, long high) {
+      return low >= mean - tolerance() && high <= mean + tolerance();
+    }
+
+    private double tolerance() {
+      return threshold / 2;
+    }
+  }
+}
