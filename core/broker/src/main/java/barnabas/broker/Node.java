@@ -139,7 +139,7 @@ public final class Node {
     for (int number = 0; number < world.loops().size(); number++) {
       shards.add(shard(number, placement));
     }
-    Shard.introduce(shards);
+    Shard.introduce(shards, world.largeRequestWork());
     shards.forEach(shard -> addAuthenticationContext(shard.loop(), () -> shard.image().users()));
     addAuthenticationContext(world.quorumLoop(), this::currentUsers);
 

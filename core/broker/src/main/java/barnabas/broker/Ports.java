@@ -18,6 +18,7 @@ import java.util.List;
 /// @param directories the log directories, at least one
 /// @param metadataWork worker threads for commands and metadata entries, so that a fail-over never
 ///   waits for a client's batch or authentication
+/// @param largeRequestWork a worker thread for large requests, which batches do not wait for
 /// @param randomness used on the quorum's loop; other loops get seeds that are drawn from it at
 ///   startup
 public record Ports(
@@ -27,6 +28,7 @@ public record Ports(
     Network network,
     Work work,
     Work metadataWork,
+    Work largeRequestWork,
     Randomness randomness,
     Meter meter,
     LogLevels logLevels,
@@ -46,6 +48,7 @@ public record Ports(
         quorumLoop,
         directories,
         network,
+        work,
         work,
         work,
         randomness,

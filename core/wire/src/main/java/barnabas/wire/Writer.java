@@ -1,5 +1,6 @@
 package barnabas.wire;
 
+import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,6 +20,10 @@ public final class Writer {
   private final List<Payload> payloads = new ArrayList<>(0);
   private int[] cuts = new int[0];
   private int payloadBytes;
+  private int openTags;
+
+  /// Negative unless the bytes are only counted, see [#sizeOf].
+  private int countedBytesMax = -1;
 
   /// Writes into memory of its own.
   public Writer() {
@@ -48,6 +53,20 @@ public final class Writer {
     /// Returns a buffer of at least `bytesMin` bytes that starts with the contents of `full`, which
     /// is no longer used.
     ByteBuffer larger(ByteBuffer full, int bytesMin);
+  }
+
+  /// The size of a message without payloads, which is found without memory for all of it.
+  ///
+  /// @return -1 if it is above `bytesMax`; writing then ends early
+  public static int sizeOf(Consumer<Writer> message, int bytesMax) {
+    Writer out = new Writer(ByteBuffer.allocate(8 << 10));
+    out.countedBytesMax = bytesMax;
+    try {
+      message.accept(out);
+    } catch (BufferOverflowException _) {
+      return -1;
+    }
+    return out.size() > bytesMax ? -1 : out.size();
   }
 
   /// Bytes written so far, those of payloads included.
@@ -219,6 +238,7 @@ public final class Writer {
 
   /// Begins a tagged field; its value follows, then [#endTag] with the returned value.
   public long beginTag(int tag) {
+    openTags++;
     unsignedVarint(tag);
     int8((byte) 0);
     return (long) memory.position() << 32 | payloadBytes;
@@ -243,6 +263,7 @@ public final class Writer {
     } else {
       memory.put(start - 1, (byte) size);
     }
+    openTags--;
   }
 
   /// Writes the tagged fields of a struct that defines none.
@@ -320,6 +341,14 @@ public final class Writer {
   }
 
   private void grow(int count) {
+    if (countedBytesMax >= 0 && size() > countedBytesMax) {
+      throw new BufferOverflowException();
+    }
+    if (countedBytesMax >= 0 && openTags == 0 && count <= memory.capacity()) {
+      payloadBytes += memory.position();
+      memory.clear();
+      return;
+    }
     int needed = Math.addExact(memory.position(), count);
     int capacity = Math.max(needed, (int) Math.min(2L * memory.capacity(), Integer.MAX_VALUE - 8));
     memory = growth.larger(memory, capacity);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Proves how a writer lays its memory and payloads out, and that the memory comes back.
 class WriterTest {
   private static final short FETCH = 17;
+
+  @Test
+  void aSizeIsFoundWithoutKeepingTheBytes() {
+    Consumer<Writer> message =
+        out -> {
+          for (int i = 0; i < 400; i++) {
+            out.string("x".repeat(i * 41 % 9_000), true);
+            long mark = out.beginTag(1);
+            out.string("y".repeat(i * 7), true);
+            out.endTag(mark);
+          }
+        };
+    Writer kept = new Writer();
+    message.accept(kept);
+
+    assertThat(Writer.sizeOf(message, kept.size())).isEqualTo(kept.size());
+    assertThat(Writer.sizeOf(message, kept.size() - 1)).isEqualTo(-1);
+    assertThat(Writer.sizeOf(message, 100)).isEqualTo(-1);
+  }
 
   @Test
   void payloadsStandBetweenThePiecesOfMemoryUncopied() {

@@ -74,6 +74,8 @@ public final class Server {
   /// One thread decides a command while the other applies an entry.
   private final HostWork metadataWork = new HostWork(2);
 
+  private final HostWork largeRequestWork = new HostWork(1);
+
   private final Consumer<NodeFailure> failed;
   private final ServerSettings settings;
   private final Node node;
@@ -114,6 +116,7 @@ public final class Server {
             network,
             work,
             metadataWork,
+            largeRequestWork,
             new HostRandomness(),
             meter,
             Loggers.OF_PROCESS,
@@ -406,6 +409,7 @@ public final class Server {
     blockingLoops.forEach(HostLoop::stop);
     work.close();
     metadataWork.close();
+    largeRequestWork.close();
     boolean closed = true;
     for (HostDisk disk : disks) {
       closed &= disk.close(DISK_TIMEOUT_MS);

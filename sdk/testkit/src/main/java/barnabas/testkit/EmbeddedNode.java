@@ -120,6 +120,7 @@ final class EmbeddedNode {
             network,
             work,
             work,
+            work,
             new HostRandomness(),
             meter,
             LogLevels.NONE,

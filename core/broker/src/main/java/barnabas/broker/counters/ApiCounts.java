@@ -49,7 +49,12 @@ public final class ApiCounts implements ErrorSink {
 
   @Override
   public void met(short code) {
-    errors.merge(code, 1L, Long::sum);
+    met(code, 1);
+  }
+
+  /// Records an error code that a response has several times.
+  public void met(short code, long count) {
+    errors.merge(code, count, Long::sum);
   }
 
   LatencyHistogram.Reading latency() {

@@ -1,5 +1,8 @@
 package barnabas.broker.session;
 
+import barnabas.wire.ApiKey;
+import barnabas.wire.Reader;
+import barnabas.wire.RequestHeader;
 import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -153,6 +156,16 @@ final class FrameReader {
       chunk = null;
     }
     giveUpPromise();
+  }
+
+  /// An ApiVersions header of an unknown version may have any format after its first eight bytes
+  /// (KIP-511).
+  static RequestHeader header(ApiKey key, ByteBuffer frame, Reader reader) {
+    short version = frame.getShort(2);
+    if (key == ApiKey.API_VERSIONS && !key.serves(version)) {
+      return new RequestHeader(key.id(), version, frame.getInt(4), null);
+    }
+    return RequestHeader.read(reader);
   }
 
   private void giveUpPromise() {

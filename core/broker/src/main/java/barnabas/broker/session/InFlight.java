@@ -21,6 +21,9 @@ final class InFlight {
   /// The memory of this client's unsent responses.
   private long unsentMemoryBytes;
 
+  /// The unanswered requests that keep further ones from starting.
+  private int holdingCount;
+
   InFlight(ListenerContext listenerContext) {
     this.listenerContext = listenerContext;
   }
@@ -34,11 +37,18 @@ final class InFlight {
     listenerContext.pool().requestBegins();
   }
 
+  /// Starts no further request until this one is answered.
+  void holdBackDuring(RequestContext request) {
+    holdingCount++;
+    request.whenAnswered(() -> holdingCount--);
+  }
+
   /// Whether another request may start.
   ///
   /// @param queuedBytes the connection's unsent bytes
   boolean hasSpace(long queuedBytes) {
-    return requests.size() < listenerContext.limits().requestsInFlightMax()
+    return holdingCount == 0
+        && requests.size() < listenerContext.limits().requestsInFlightMax()
         && heldBytes + queuedBytes < listenerContext.limits().queuedBytesMax()
         && (requests.isEmpty()
             || !listenerContext.pool().isShort() && !listenerContext.pool().isCrowded())
@@ -100,5 +110,19 @@ final class InFlight {
     }
     listenerContext.pool().requestsEnd(requests.size());
     requests.clear();
+  }
+
+  static long size(List<Payload> payloads) {
+    long bytes = 0;
+    for (Payload payload : payloads) {
+      bytes += payload.size();
+    }
+    return bytes;
+  }
+
+  static void releaseAll(List<Payload> payloads) {
+    for (Payload payload : payloads) {
+      payload.release();
+    }
   }
 }

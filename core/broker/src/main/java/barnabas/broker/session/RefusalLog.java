@@ -1,6 +1,10 @@
 package barnabas.broker.session;
 
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ErrorSink;
 import barnabas.world.Loop;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
@@ -10,6 +14,7 @@ import org.slf4j.LoggerFactory;
 /// Any client can cause these lines, so they are rate-limited: a fixed number every ten seconds,
 /// then a count of the rest.
 public final class RefusalLog {
+  static final int LOGGED_CHARACTERS_MAX = 100;
   static final int LINES_MAX = 10;
   static final long INTERVAL_MS = 10_000;
 
@@ -40,6 +45,27 @@ public final class RefusalLog {
   /// @param client who, fit for a line of a log
   void refused(String client, String reason) {
     add("refused " + client + ": " + reason);
+  }
+
+  /// Logs the error codes of a response at DEBUG.
+  static void debugErrors(RequestContext request, Consumer<ErrorSink> errors) {
+    SortedSet<ErrorCode> codes = new TreeSet<>();
+    errors.accept(code -> codes.add(ErrorCode.of(code)));
+    if (!codes.isEmpty()) {
+      LoggerFactory.getLogger(RequestContext.class)
+          .debug("{}: answered {}", request.describe(), codes);
+    }
+  }
+
+  /// Sanitizes a name that a client has chosen, for a log line.
+  static String printable(String text) {
+    StringBuilder printable = new StringBuilder();
+    int end = Math.min(text.length(), LOGGED_CHARACTERS_MAX);
+    for (int i = 0; i < end; i++) {
+      char c = text.charAt(i);
+      printable.append(c >= ' ' && c <= '~' ? c : '?');
+    }
+    return printable.append(end < text.length() ? "..." : "").toString();
   }
 
   private void add(String line) {

@@ -1,5 +1,8 @@
 package barnabas.broker.session;
 
+import static barnabas.broker.session.InFlight.releaseAll;
+import static barnabas.broker.session.RefusalLog.printable;
+
 import barnabas.auth.Audit;
 import barnabas.broker.counters.ApiCounts;
 import barnabas.metadata.acl.Operation;
@@ -14,9 +17,8 @@ import barnabas.wire.ResponseMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +28,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The handler must call [#answer] or [#answerNothing] exactly once. Until then the request's
 /// buffer stays valid, and so does everything that was decoded from it.
-public final class RequestContext implements Consumer<ByteBuffer> {
+public final class RequestContext implements Permissions, Consumer<ByteBuffer> {
   private static final Logger LOG = LoggerFactory.getLogger(RequestContext.class);
-
-  private static final int LOGGED_CHARACTERS_MAX = 100;
 
   /// The maximum number of elements in all lists of a request. A decoded element takes some 100
   /// bytes of heap, whatever its size on the wire.
@@ -49,6 +49,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
   private @Nullable List<Payload> response;
   private @Nullable Runnable onClosed;
   private @Nullable Runnable onHurry;
+  private @Nullable Runnable onAnswered;
   private @Nullable Consumer<ResponseMessage> onAllowedAnswer;
   private boolean anyAllowed;
   private boolean dropped;
@@ -84,7 +85,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
 
   /// An unauthenticated client's id stays on the heap for the audit log, and could take 64 KiB.
   private static String kept(Session session, String clientId) {
-    return clientId.length() > LOGGED_CHARACTERS_MAX && session.isForeign()
+    return clientId.length() > RefusalLog.LOGGED_CHARACTERS_MAX && session.isForeign()
         ? printable(clientId)
         : clientId;
   }
@@ -97,18 +98,8 @@ public final class RequestContext implements Consumer<ByteBuffer> {
       throw new MalformedFrameException("API key " + id + " is unknown");
     }
     Reader reader = new Reader(frame, ELEMENTS_MAX);
-    RequestHeader header = header(key, frame, reader);
+    RequestHeader header = FrameReader.header(key, frame, reader);
     return new RequestContext(session, key, header, frame, reader, nowNanos);
-  }
-
-  /// An ApiVersions header of an unknown version may have any format after its first eight bytes
-  /// (KIP-511).
-  private static RequestHeader header(ApiKey key, ByteBuffer frame, Reader reader) {
-    short version = frame.getShort(2);
-    if (key == ApiKey.API_VERSIONS && !key.serves(version)) {
-      return new RequestHeader(key.id(), version, frame.getInt(4), null);
-    }
-    return RequestHeader.read(reader);
   }
 
   public ApiKey key() {
@@ -151,17 +142,20 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     return session.principal().name();
   }
 
-  /// Whether the client may do this; a denial is audited. Every handler calls it, on the
-  /// connection's loop, before it acts or reveals whether the resource exists.
+  @Override
   public boolean allows(Operation operation, Resource resource) {
     boolean allowed = may(operation, resource);
     if (!allowed) {
-      auditRefusal(operation, resource, authorizer().reason(this, operation, resource));
+      auditDenial(operation, resource);
     }
     return allowed;
   }
 
-  /// The same where a no is no refusal: a list gets shorter, or another right will do.
+  void auditDenial(Operation operation, Resource resource) {
+    auditRefusal(operation, resource, authorizer().reason(this, operation, resource));
+  }
+
+  @Override
   public boolean may(Operation operation, Resource resource) {
     boolean allowed = authorizer().allows(this, operation, resource);
     anyAllowed |= allowed && operation != Operation.DESCRIBE;
@@ -266,25 +260,25 @@ public final class RequestContext implements Consumer<ByteBuffer> {
 
   /// Answers in another version than the one that was asked for: only ApiVersions does.
   public void answer(ResponseMessage message, short responseVersion) {
-    Consumer<ResponseMessage> task = onAllowedAnswer;
-    onAllowedAnswer = null;
-    if (task != null && anyAllowed) {
-      task.accept(message);
-    }
+    takeAnswerAudit().accept(message);
     settle(message, responseVersion);
   }
 
-  private void reportErrors(ResponseMessage reported) {
-    SortedSet<ErrorCode> codes = new TreeSet<>();
-    reported.errors(code -> codes.add(ErrorCode.of(code)));
-    if (!codes.isEmpty()) {
-      LOG.debug("{}: answered {}", describe(), codes);
-    }
+  /// Removes the task of [#onAllowedAnswer], for the caller to run; [LargeRequests] does not.
+  public Consumer<ResponseMessage> takeAnswerAudit() {
+    Consumer<ResponseMessage> task = onAllowedAnswer;
+    onAllowedAnswer = null;
+    return task != null && anyAllowed ? task : _ -> {};
+  }
+
+  /// Closes the connection when the answer has left.
+  public void closeAfterAnswer() {
+    last = true;
   }
 
   /// Answers, and closes the connection when the answer has left.
   public void answerLast(ResponseMessage message) {
-    last = true;
+    closeAfterAnswer();
     answer(message);
   }
 
@@ -333,6 +327,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
       releaseBytes();
     }
     dropped = true;
+    notifyAnswered();
     session.close(reason);
   }
 
@@ -341,20 +336,14 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     return key + " v" + version + " from " + session.client() + " (" + printable(clientId) + ")";
   }
 
-  /// Sanitizes a name that a client has chosen, for a log line.
-  private static String printable(String text) {
-    StringBuilder printable = new StringBuilder();
-    int end = Math.min(text.length(), LOGGED_CHARACTERS_MAX);
-    for (int i = 0; i < end; i++) {
-      char c = text.charAt(i);
-      printable.append(c >= ' ' && c <= '~' ? c : '?');
-    }
-    return printable.append(end < text.length() ? "..." : "").toString();
+  /// Adds a task for when the response is ready, or replaced by closing the connection.
+  void whenAnswered(Runnable task) {
+    Runnable earlier = onAnswered;
+    onAnswered = earlier == null ? task : () -> List.of(earlier, task).forEach(Runnable::run);
   }
 
-  /// Its handler has returned; the response may come much later.
-  void handled(long nowNanos) {
-    timeline.handled(nowNanos);
+  RequestTimeline timeline() {
+    return timeline;
   }
 
   /// Releases the response's memory after its last byte was sent.
@@ -418,8 +407,21 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     }
     onClosed = null;
     onHurry = null;
-    if (!throttle().active() || session.isForeign()) {
-      complete(message, responseVersion, 0);
+    if (isCharged()) {
+      charge(throttleMs -> complete(frame(message, responseVersion, throttleMs), throttleMs));
+    } else {
+      complete(frame(message, responseVersion, 0), 0);
+    }
+  }
+
+  private boolean isCharged() {
+    return throttle().active() && !session.isForeign();
+  }
+
+  /// @param then gets the client's throttle time
+  void charge(IntConsumer then) {
+    if (!isCharged()) {
+      then.accept(0);
       return;
     }
     settling = true;
@@ -431,21 +433,20 @@ public final class RequestContext implements Consumer<ByteBuffer> {
                 step(
                     () -> {
                       settling = false;
-                      complete(message, responseVersion, Math.max(heldBackMs, throttleMs));
+                      then.accept(Math.max(heldBackMs, throttleMs));
                     }));
   }
 
-  /// @param throttleMs the client's throttle time
-  private void complete(@Nullable ResponseMessage message, short responseVersion, int throttleMs) {
-    List<Payload> payloads =
-        message == null ? List.of() : frame(message, responseVersion, throttleMs);
+  /// Sends an encoded response.
+  void complete(List<Payload> payloads, int throttleMs) {
+    notifyAnswered();
     if (dropped) {
       releaseAll(payloads);
       return;
     }
     response = payloads;
     releaseBytes();
-    responseBytes = size(payloads);
+    responseBytes = InFlight.size(payloads);
     counts.answered(version, frame.limit(), responseBytes);
     timeline.answered();
     if (payloads.isEmpty()) {
@@ -465,31 +466,32 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     }
   }
 
-  private List<Payload> frame(ResponseMessage message, short responseVersion, int throttleMs) {
+  private void notifyAnswered() {
+    Runnable task = onAnswered;
+    onAnswered = null;
+    if (task != null) {
+      task.run();
+    }
+  }
+
+  private List<Payload> frame(
+      @Nullable ResponseMessage message, short responseVersion, int throttleMs) {
+    if (message == null) {
+      return List.of();
+    }
     ResponseMessage reported = throttleMs == 0 ? message : message.withThrottleTimeMs(throttleMs);
     reported.errors(counts);
     if (LOG.isDebugEnabled()) {
-      reportErrors(reported);
+      RefusalLog.debugErrors(this, reported::errors);
     }
-    ResponseHeader header = new ResponseHeader(correlationId);
-    return session.inFlight().frame(header, reported, responseVersion, this);
+    return session.inFlight().frame(responseHeader(), reported, responseVersion, this);
+  }
+
+  ResponseHeader responseHeader() {
+    return new ResponseHeader(correlationId);
   }
 
   private Throttle throttle() {
     return session.listenerContext().throttle();
-  }
-
-  private static long size(List<Payload> payloads) {
-    long bytes = 0;
-    for (Payload payload : payloads) {
-      bytes += payload.size();
-    }
-    return bytes;
-  }
-
-  private static void releaseAll(List<Payload> payloads) {
-    for (Payload payload : payloads) {
-      payload.release();
-    }
   }
 }

@@ -63,7 +63,12 @@ final class RequestTimeline {
     laterTurnsNanos += loop.nanos() - turnBeganNanos;
   }
 
-  /// The loop's time on this request so far.
+  /// Adds a worker thread's time.
+  void workedOffLoop(long nanos) {
+    laterTurnsNanos += nanos;
+  }
+
+  /// The time spent on this request so far.
   long workedNanos() {
     if (!handled) {
       return loop.nanos() - beganNanos;

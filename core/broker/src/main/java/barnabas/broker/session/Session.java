@@ -491,7 +491,7 @@ public final class Session implements ConnectionHandler {
       listenerContext.requests().handle(request);
     }
     long handledNanos = listenerContext.loop().nanos();
-    request.handled(handledNanos);
+    request.timeline().handled(handledNanos);
     if (move != null) {
       move.requestBegan(handledNanos);
     }

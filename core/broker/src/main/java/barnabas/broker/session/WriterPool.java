@@ -8,16 +8,22 @@ import barnabas.wire.Writer;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The pool of one loop's response buffers. A buffer is in use from encoding until its last byte is
 /// sent. Owned by its loop.
 public final class WriterPool {
-  private static final int BYTES = 2 << 10;
+  static final int BYTES = 2 << 10;
   private static final int SIZES = 13;
 
   private final BufferCache bufferCache;
   private final long bytesMax;
   private long lentBytes;
+
+  /// This loop's part of the [LargeResponseMemory], which is included in `lentBytes`.
+  private long largeBytes;
+
+  private @Nullable LargeRequests largeRequests;
 
   /// @param bytesMax the memory limit for all unsent responses
   public WriterPool(long bytesMax) {
@@ -53,6 +59,34 @@ public final class WriterPool {
 
   void giveBack(ByteBuffer memory) {
     lentBytes -= memory.capacity();
+    bufferCache.put(memory);
+  }
+
+  long bytesMax() {
+    return bytesMax;
+  }
+
+  /// Null on a controller listener.
+  @Nullable LargeRequests largeRequests() {
+    return largeRequests;
+  }
+
+  void setLargeRequests(LargeRequests queue) {
+    largeRequests = queue;
+  }
+
+  void setLargeBytes(long bytes) {
+    lentBytes += bytes - largeBytes;
+    largeBytes = bytes;
+  }
+
+  /// A buffer for a large response, which [LargeResponseMemory] has counted.
+  ByteBuffer take(int bytes) {
+    return bufferCache.take(bytes);
+  }
+
+  /// Pools the buffer of a large response.
+  void keep(ByteBuffer memory) {
     bufferCache.put(memory);
   }
 

@@ -9,6 +9,6 @@
 /// (timeouts), [InFlight] (response order) and [Login] (SASL). [SessionMove] moves a connection to
 /// the loop of its partitions. The sessions of a listener share a [ListenerContext] and its
 /// [Authorizer]. A handler sees a request as a [RequestContext], whose [RequestTimeline] feeds the
-/// metrics.
+/// metrics. [LargeRequests] moves the work of large requests to a worker thread.
 @org.jspecify.annotations.NullMarked
 package barnabas.broker.session;

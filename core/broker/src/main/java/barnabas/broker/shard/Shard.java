@@ -3,6 +3,7 @@ package barnabas.broker.shard;
 import barnabas.broker.counters.RequestCounts;
 import barnabas.broker.counters.TopicReads;
 import barnabas.broker.session.BufferPool;
+import barnabas.broker.session.LargeRequests;
 import barnabas.broker.session.RefusalLog;
 import barnabas.broker.session.WriterPool;
 import barnabas.link.Links;
@@ -23,6 +24,7 @@ import barnabas.replica.model.Logs;
 import barnabas.replica.model.Placement;
 import barnabas.wire.Uuid;
 import barnabas.world.Loop;
+import barnabas.world.Work;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +100,11 @@ public final class Shard {
   }
 
   /// Connects the shards of a node, before any of them is used.
-  public static void introduce(List<Shard> shards) {
+  public static void introduce(List<Shard> shards, Work largeRequests) {
+    LargeRequests.enable(
+        shards.stream().map(Shard::loop).toList(),
+        shards.stream().map(Shard::writers).toList(),
+        largeRequests);
     for (Shard shard : shards) {
       shard.shards = List.copyOf(shards);
     }

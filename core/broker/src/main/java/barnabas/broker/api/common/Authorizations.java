@@ -4,6 +4,7 @@ import static barnabas.metadata.acl.Operation.CLUSTER_ACTION;
 import static barnabas.metadata.acl.Operation.CREATE;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
+import barnabas.broker.session.Permissions;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.acl.Operation;
@@ -22,8 +23,8 @@ public final class Authorizations {
 
   private Authorizations() {}
 
-  public static int onTopic(RequestContext context, String name) {
-    return bits(context, Resource.topic(name));
+  public static int onTopic(Permissions client, String name) {
+    return bits(client, Resource.topic(name));
   }
 
   public static int onGroup(RequestContext context, String id) {
@@ -43,8 +44,8 @@ public final class Authorizations {
   }
 
   /// Whether the client may create all topics, or this one (KIP-277).
-  public static boolean mayCreate(RequestContext context, String topic) {
-    return context.may(CREATE, Resource.CLUSTER) || context.allows(CREATE, Resource.topic(topic));
+  public static boolean mayCreate(Permissions client, String topic) {
+    return client.may(CREATE, Resource.CLUSTER) || client.allows(CREATE, Resource.topic(topic));
   }
 
   /// Whether a group's last rebalances are requested and authorized. They may name any topic, and
@@ -65,10 +66,10 @@ public final class Authorizations {
     return kind == ConfigResource.Kind.GROUP ? Resource.group(name) : Resource.CLUSTER;
   }
 
-  private static int bits(RequestContext context, Resource resource) {
+  private static int bits(Permissions client, Resource resource) {
     int bits = 0;
     for (Operation operation : resource.type().operations()) {
-      bits |= context.may(operation, resource) ? operation.bit() : 0;
+      bits |= client.may(operation, resource) ? operation.bit() : 0;
     }
     return bits;
   }

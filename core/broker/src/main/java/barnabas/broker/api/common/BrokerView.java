@@ -70,11 +70,12 @@ public record BrokerView(ClusterImage image, String listener, int hiddenId) {
   public List<Integer> offlineReplicas(PartitionState partition) {
     List<Integer> offline = new ArrayList<>();
     for (int replica : partition.replicas()) {
-      if (live(replica) == null) {
+      Broker broker = image.brokers().get(replica);
+      if (broker == null || isFenced(broker) || broker.endpoint(listener) == null) {
         offline.add(replica);
       }
     }
-    return List.copyOf(offline);
+    return offline.isEmpty() ? List.of() : List.copyOf(offline);
   }
 
   private boolean isFenced(Broker broker) {

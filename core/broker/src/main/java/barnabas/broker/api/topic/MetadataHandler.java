@@ -7,20 +7,20 @@ import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Authorizations;
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.Handler;
+import barnabas.broker.session.LargeRequests;
+import barnabas.broker.session.Permissions;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.CatchUp;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.config.TopicNames;
 import barnabas.metadata.image.ClusterImage;
-import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataRequest.MetadataRequestTopic;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.MetadataResponse.MetadataResponseBroker;
-import barnabas.wire.MetadataResponse.MetadataResponsePartition;
 import barnabas.wire.MetadataResponse.MetadataResponseTopic;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
@@ -29,8 +29,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Metadata, key 3, versions 0 to 13: lists brokers, topics and partition leaders.
 ///
@@ -52,45 +50,52 @@ import org.jspecify.annotations.Nullable;
 /// topic, the answer waits until the topic is ready.
 record MetadataHandler(ApiContext apis, CatchUp catchUp) implements Handler {
   private static final int CREATE_TIMEOUT_MS = 30_000;
-  private static final short LISTENER_ERROR_SINCE = 6;
   private static final short FIRST_BY_ID_ALONE = 12;
+
+  /// The work for a topic and its permissions, in the entries of [LargeRequests].
+  private static final int TOPIC_ENTRIES = 4;
 
   @Override
   public void handle(RequestContext context) {
-    MetadataRequest request = MetadataRequest.read(context.body(), context.version());
-    if (context.version() < FIRST_BY_ID_ALONE && namesById(request)) {
+    ClusterImage image = apis.shard().image();
+    boolean creates = apis.settings().autoCreateTopics();
+    LargeRequests.compute(
+        context,
+        LargeRequests.entriesOfBody(context),
+        client ->
+            plan(
+                MetadataRequest.read(context.body(), context.version()),
+                context.version(),
+                image,
+                creates,
+                client),
+        plan -> serve(context, plan));
+  }
+
+  private void serve(RequestContext context, Plan plan) {
+    if (!plan.valid()) {
       context.fail(ErrorCode.INVALID_REQUEST, "This version needs the names of topics.");
-      return;
+    } else if (plan.wanted().isEmpty()) {
+      answer(context, plan, plan.entries());
+    } else {
+      apis.controller()
+          .submit(
+              context,
+              new CreateTopics(plan.wanted(), false),
+              CREATE_TIMEOUT_MS,
+              answer -> {
+                AdminAudit.createdOnDemand(context, answer);
+                long entries = plan.entries();
+                for (CreateTopics.Made made : answer.topics()) {
+                  if (made.refusal().refused()) {
+                    plan.refusals().put(made.name(), made.refusal().code());
+                  } else {
+                    entries += made.partitions();
+                  }
+                }
+                answer(context, plan, entries);
+              });
     }
-    List<MetadataRequestTopic> asked = distinct(request.topics());
-    if (asked == null || (context.version() == 0 && asked.isEmpty())) {
-      answer(context, response(context, request, all(context, request)));
-      return;
-    }
-    boolean create = request.allowAutoTopicCreation() && apis.settings().autoCreateTopics();
-    List<CreateTopics.Wanted> wanted = new ArrayList<>();
-    Map<String, ErrorCode> refusals = new HashMap<>();
-    for (String name : create ? missing(asked) : Set.<String>of()) {
-      if (context.may(DESCRIBE, Resource.topic(name)) && Authorizations.mayCreate(context, name)) {
-        wanted.add(CreateTopics.Wanted.withDefaults(name));
-      } else {
-        refusals.put(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-      }
-    }
-    if (wanted.isEmpty()) {
-      answer(context, response(context, request, named(context, asked, request, refusals)));
-      return;
-    }
-    apis.controller()
-        .submit(
-            context,
-            new CreateTopics(wanted, false),
-            CREATE_TIMEOUT_MS,
-            answer -> {
-              AdminAudit.createdOnDemand(context, answer);
-              refusals.putAll(refusals(answer));
-              answer(context, response(context, request, named(context, asked, request, refusals)));
-            });
   }
 
   @Override
@@ -111,134 +116,49 @@ record MetadataHandler(ApiContext apis, CatchUp catchUp) implements Handler {
                     .toList());
   }
 
-  private static boolean namesById(MetadataRequest request) {
-    List<MetadataRequestTopic> asked = request.topics();
-    return asked != null
-        && asked.stream().anyMatch(topic -> topic.name() == null || !topic.topicId().isZero());
-  }
-
-  /// The topics asked for, each once.
-  private static @Nullable List<MetadataRequestTopic> distinct(
-      @Nullable List<MetadataRequestTopic> asked) {
-    return asked == null ? null : List.copyOf(new LinkedHashSet<>(asked));
-  }
-
-  private Set<String> missing(List<MetadataRequestTopic> asked) {
-    Set<String> missing = new LinkedHashSet<>();
-    for (MetadataRequestTopic topic : asked) {
-      String name = topic.name();
-      if (name != null
-          && topic.topicId().isZero()
-          && TopicNames.fault(name) == null
-          && !name.equals(TopicNames.CLUSTER_METADATA)
-          && apis.shard().image().topic(name) == null) {
-        missing.add(name);
-      }
-    }
-    return missing;
-  }
-
-  private static Map<String, ErrorCode> refusals(CreateTopics.Answer answer) {
-    Map<String, ErrorCode> refusals = new HashMap<>();
-    for (CreateTopics.Made made : answer.topics()) {
-      if (made.refusal().refused()) {
-        refusals.put(made.name(), made.refusal().code());
-      }
-    }
-    return refusals;
-  }
-
-  private List<MetadataResponseTopic> all(RequestContext context, MetadataRequest request) {
-    List<MetadataResponseTopic> topics = new ArrayList<>();
-    for (Topic topic : apis.shard().image().topics().values()) {
-      if (context.may(DESCRIBE, Resource.topic(topic.name()))) {
-        topics.add(described(context, topic, request));
-      }
-    }
-    return topics;
-  }
-
-  private List<MetadataResponseTopic> named(
-      RequestContext context,
-      List<MetadataRequestTopic> asked,
+  /// Callable on any thread.
+  private static Plan plan(
       MetadataRequest request,
-      Map<String, ErrorCode> refusals) {
-    ClusterImage image = apis.shard().image();
-    List<MetadataResponseTopic> topics = new ArrayList<>(asked.size());
+      short version,
+      ClusterImage image,
+      boolean creates,
+      Permissions client) {
+    List<MetadataRequestTopic> named = request.topics();
+    if (named == null || (version == 0 && named.isEmpty())) {
+      long entries = image.partitionCount() + (long) TOPIC_ENTRIES * image.topics().size();
+      return new Plan(request.withTopics(null), true, entries, List.of(), Map.of());
+    }
+    if (version < FIRST_BY_ID_ALONE && namesById(named)) {
+      return new Plan(request, false, 0, List.of(), Map.of());
+    }
+    List<MetadataRequestTopic> asked = List.copyOf(new LinkedHashSet<>(named));
+    long entries = 0;
+    List<CreateTopics.Wanted> wanted = new ArrayList<>();
+    Map<String, ErrorCode> refusals = new HashMap<>();
     for (MetadataRequestTopic topic : asked) {
-      boolean byId = !topic.topicId().isZero();
-      String name = topic.name();
-      Topic known = byId ? image.topic(topic.topicId()) : name == null ? null : image.topic(name);
-      String meant = known != null ? known.name() : byId ? null : name;
-      boolean denied = meant != null && !context.allows(DESCRIBE, Resource.topic(meant));
-      if (known != null && !denied) {
-        topics.add(described(context, known, request));
+      Topic known = MetadataTopics.find(image, topic);
+      entries += TOPIC_ENTRIES + (known == null ? 0 : known.partitions().size());
+      String name = topic.topicId().isZero() ? topic.name() : null;
+      if (known != null || name == null || !creates || !isCreatable(request, name)) {
+        continue;
+      }
+      if (client.may(DESCRIBE, Resource.topic(name)) && Authorizations.mayCreate(client, name)) {
+        wanted.add(CreateTopics.Wanted.withDefaults(name));
       } else {
-        ErrorCode error =
-            denied ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : unknown(byId, name, refusals);
-        topics.add(
-            MetadataResponseTopic.DEFAULT
-                .withErrorCode(error.code())
-                .withName(byId ? null : name == null ? "" : name)
-                .withTopicId(topic.topicId())
-                .withTopicAuthorizedOperations(
-                    meant == null || error == ErrorCode.TOPIC_AUTHORIZATION_FAILED
-                        ? Authorizations.NOT_ASKED
-                        : operations(context, request, meant)));
+        refusals.put(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       }
     }
-    return topics;
+    return new Plan(request.withTopics(asked), true, entries, wanted, refusals);
   }
 
-  private static ErrorCode unknown(
-      boolean byId, @Nullable String name, Map<String, ErrorCode> refusals) {
-    if (byId) {
-      return ErrorCode.UNKNOWN_TOPIC_ID;
-    }
-    if (name == null || TopicNames.fault(name) != null) {
-      return ErrorCode.INVALID_TOPIC_EXCEPTION;
-    }
-    ErrorCode refusal = refusals.getOrDefault(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    return switch (refusal) {
-      case TOPIC_ALREADY_EXISTS -> ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      case NOT_CONTROLLER, REQUEST_TIMED_OUT -> ErrorCode.LEADER_NOT_AVAILABLE;
-      default -> refusal;
-    };
+  private static boolean namesById(List<MetadataRequestTopic> asked) {
+    return asked.stream().anyMatch(topic -> topic.name() == null || !topic.topicId().isZero());
   }
 
-  private MetadataResponseTopic described(
-      RequestContext context, Topic topic, MetadataRequest request) {
-    List<MetadataResponsePartition> partitions = new ArrayList<>(topic.partitions().size());
-    BrokerView brokers = view(context);
-    int index = 0;
-    for (PartitionState partition : topic.partitions()) {
-      ErrorCode error = brokers.leaderError(partition);
-      if (error == ErrorCode.LISTENER_NOT_FOUND && context.version() < LISTENER_ERROR_SINCE) {
-        error = ErrorCode.LEADER_NOT_AVAILABLE;
-      }
-      partitions.add(
-          new MetadataResponsePartition(
-              error.code(),
-              index++,
-              error == ErrorCode.NONE ? partition.leader() : PartitionState.NO_LEADER,
-              partition.leaderEpoch(),
-              partition.replicas(),
-              partition.isr(),
-              brokers.offlineReplicas(partition)));
-    }
-    return new MetadataResponseTopic(
-        (short) 0,
-        topic.name(),
-        topic.id(),
-        topic.internal(),
-        partitions,
-        operations(context, request, topic.name()));
-  }
-
-  private static int operations(RequestContext context, MetadataRequest request, String topic) {
-    return request.includeTopicAuthorizedOperations()
-        ? Authorizations.onTopic(context, topic)
-        : Authorizations.NOT_ASKED;
+  private static boolean isCreatable(MetadataRequest request, String name) {
+    return request.allowAutoTopicCreation()
+        && TopicNames.fault(name) == null
+        && !name.equals(TopicNames.CLUSTER_METADATA);
   }
 
   /// Clients get metadata from whichever broker they are connected to. So an isolated broker omits
@@ -250,19 +170,29 @@ record MetadataHandler(ApiContext apis, CatchUp catchUp) implements Handler {
         : view;
   }
 
-  /// librdkafka turns to another broker only when it has lost its connection.
-  private void answer(RequestContext context, MetadataResponse response) {
-    if (view(context).hiddenId() == apis.brokerId()) {
-      context.answerLast(response);
+  private void answer(RequestContext context, Plan plan, long entries) {
+    BrokerView view = view(context);
+    if (view.hiddenId() == apis.brokerId()) {
+      // librdkafka turns to another broker only when it has lost its connection.
+      context.closeAfterAnswer();
     } else {
       context.session().redirects().turnedAway(false);
-      context.answer(response);
     }
+    MetadataRequest request = plan.request();
+    MetadataResponse cluster = withoutTopics(context, request, view);
+    var topics =
+        new MetadataTopics(view, context.version(), request.includeTopicAuthorizedOperations());
+    List<MetadataRequestTopic> asked = request.topics();
+    LargeRequests.answer(
+        context,
+        entries,
+        client ->
+            cluster.withTopics(
+                asked == null ? topics.all(client) : topics.named(client, asked, plan.refusals())));
   }
 
-  private MetadataResponse response(
-      RequestContext context, MetadataRequest request, List<MetadataResponseTopic> topics) {
-    BrokerView view = view(context);
+  private MetadataResponse withoutTopics(
+      RequestContext context, MetadataRequest request, BrokerView view) {
     List<MetadataResponseBroker> brokers = new ArrayList<>();
     for (BrokerView.Entry broker : view.usable(apis.brokerId())) {
       brokers.add(
@@ -272,10 +202,23 @@ record MetadataHandler(ApiContext apis, CatchUp catchUp) implements Handler {
         .withBrokers(brokers)
         .withClusterId(view.image().clusterId())
         .withControllerId(view.controllerId(catchUp.controllerId(), apis.brokerId()))
-        .withTopics(topics)
         .withClusterAuthorizedOperations(
             request.includeClusterAuthorizedOperations()
                 ? Authorizations.onCluster(context)
                 : Authorizations.NOT_ASKED);
   }
+
+  /// A decoded request, and what it takes to answer it.
+  ///
+  /// @param request with each topic once; with null for all
+  /// @param valid whether its version can name topics in that way
+  /// @param entries the work of the response
+  /// @param wanted the topics to create first
+  /// @param refusals why topics are not created, by name
+  private record Plan(
+      MetadataRequest request,
+      boolean valid,
+      long entries,
+      List<CreateTopics.Wanted> wanted,
+      Map<String, ErrorCode> refusals) {}
 }
