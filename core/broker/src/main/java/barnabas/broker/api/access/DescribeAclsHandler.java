@@ -11,6 +11,7 @@ import barnabas.wire.DescribeAclsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import java.util.List;
 
 /// DescribeAcls, key 29, versions 1 to 3: lists ACLs (KIP-140).
 ///
@@ -33,14 +34,12 @@ record DescribeAclsHandler(AdminContext parts) implements Handler {
       context.fail(ErrorCode.INVALID_REQUEST, String.valueOf(unknownCode.getMessage()));
       return;
     }
-    parts.search(
+    parts.list(
         context,
+        parts.image().acls().all().size(),
         image -> image.acls().matching(filter),
-        acls -> {
-          if (!parts.refusedAsTooLong(context, acls.size())) {
-            context.answer(DescribeAclsResponse.DEFAULT.withResources(new DescribedAcls(acls)));
-          }
-        });
+        List::size,
+        acls -> DescribeAclsResponse.DEFAULT.withResources(new DescribedAcls(acls)));
   }
 
   @Override

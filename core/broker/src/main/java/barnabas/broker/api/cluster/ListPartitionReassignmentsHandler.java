@@ -4,6 +4,7 @@ import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
+import barnabas.broker.session.LargeRequests;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.ReadIndex;
@@ -72,15 +73,12 @@ record ListPartitionReassignmentsHandler(AdminContext parts) implements Handler 
   }
 
   private void answer(RequestContext context, ListPartitionReassignmentsRequest request) {
-    parts.search(
+    parts.list(
         context,
+        (long) parts.image().partitionCount() + LargeRequests.entriesOfBody(context),
         image -> moves(image, request),
-        topics -> {
-          int partitions = topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
-          if (!parts.refusedAsTooLong(context, partitions)) {
-            context.answer(response(Verdict.NONE).withTopics(topics));
-          }
-        });
+        topics -> topics.stream().mapToInt(topic -> topic.partitions().size()).sum(),
+        topics -> response(Verdict.NONE).withTopics(topics));
   }
 
   private static List<OngoingTopicReassignment> moves(

@@ -1,5 +1,6 @@
 package barnabas.broker.api.common;
 
+import barnabas.broker.session.LargeRequests;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.NodeProcess;
@@ -7,6 +8,7 @@ import barnabas.broker.shard.SecurityUpdates;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.ResponseMessage;
 import barnabas.world.Disk;
 import barnabas.world.LogLevels;
 import barnabas.world.Work;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The dependencies of the admin request handlers that need only cluster metadata, and so run on
@@ -40,6 +43,13 @@ public record AdminContext(
     return worker != null;
   }
 
+  /// A copy whose image stays the present one, and can be read on any thread.
+  public AdminContext frozen() {
+    ClusterImage image = image();
+    return new AdminContext(
+        configs, () -> image, controller, disks, logLevels, process, security, worker);
+  }
+
   /// Searches the metadata; on a controller listener, off the loop.
   ///
   /// @param search touches nothing that the loop owns, and throws nothing
@@ -53,6 +63,31 @@ public record AdminContext(
           controller.loop(),
           () -> search.apply(image),
           value -> context.step(() -> found.accept(value)));
+    }
+  }
+
+  /// Answers with a list that is found in the metadata, off the loop if the search is long.
+  ///
+  /// @param entries an estimate of the search, for [LargeRequests]
+  /// @param count gives the entries of the result, for [#refusedAsTooLong]
+  public <T> void list(
+      RequestContext context,
+      long entries,
+      Function<ClusterImage, T> search,
+      ToIntFunction<T> count,
+      Function<T, ResponseMessage> response) {
+    if (onController()) {
+      search(
+          context,
+          search,
+          found -> {
+            if (!refusedAsTooLong(context, count.applyAsInt(found))) {
+              context.answer(response.apply(found));
+            }
+          });
+    } else {
+      ClusterImage image = image();
+      LargeRequests.answer(context, entries, _ -> response.apply(search.apply(image)));
     }
   }
 

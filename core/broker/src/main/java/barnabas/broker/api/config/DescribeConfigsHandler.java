@@ -6,6 +6,8 @@ import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Authorizations;
 import barnabas.broker.api.common.BrokerLoggers;
 import barnabas.broker.api.common.Handler;
+import barnabas.broker.session.LargeRequests;
+import barnabas.broker.session.Permissions;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.InternalTopicRules;
@@ -44,29 +46,71 @@ record DescribeConfigsHandler(AdminContext parts) implements Handler {
       "A controller's response holds at most %d KiB of configs: ask for fewer resources at a time, or ask a broker (--bootstrap-server)."
           .formatted(DescribedConfigs.CONTROLLER_BYTES_MAX >> 10);
 
+  /// The work for a resource, in the entries of [LargeRequests].
+  private static final int RESOURCE_ENTRIES = 20;
+
+  /// A topic's `min.insync.replicas` depends on all its partitions.
+  private static final int PARTITIONS_PER_ENTRY = 10;
+
   @Override
   public void handle(RequestContext context) {
-    DescribeConfigsRequest request = DescribeConfigsRequest.read(context.body(), context.version());
+    var frozen = new DescribeConfigsHandler(parts.frozen());
+    LargeRequests.compute(
+        context,
+        LargeRequests.entriesOfBody(context),
+        _ -> DescribeConfigsRequest.read(context.body(), context.version()),
+        request ->
+            LargeRequests.compute(
+                context,
+                frozen.entries(request),
+                client -> frozen.describe(client, request),
+                described -> answer(context, described)));
+  }
+
+  private void answer(RequestContext context, Described described) {
+    if (described.full()) {
+      context.noteRefusal(tooMuch());
+    }
+    var response = DescribeConfigsResponse.DEFAULT.withResults(described.results());
+    long entries = (long) RESOURCE_ENTRIES * described.results().size();
+    LargeRequests.answer(context, entries, _ -> response);
+  }
+
+  /// It stops counting once the request is known to be large.
+  private long entries(DescribeConfigsRequest request) {
+    long entries = 0;
+    for (DescribeConfigsResource resource : request.resources()) {
+      Topic topic = parts.image().topic(resource.resourceName());
+      entries +=
+          RESOURCE_ENTRIES + (topic == null ? 0 : topic.partitions().size() / PARTITIONS_PER_ENTRY);
+      if (entries > LargeRequests.SMALL_ENTRIES_MAX) {
+        break;
+      }
+    }
+    return entries;
+  }
+
+  private Described describe(Permissions client, DescribeConfigsRequest request) {
     DescribedConfigs answers =
         new DescribedConfigs(
             request,
             parts.onController()
                 ? DescribedConfigs.CONTROLLER_BYTES_MAX
                 : DescribedConfigs.BYTES_MAX);
-    String tooMuch = parts.onController() ? TOO_MUCH_FOR_CONTROLLER : TOO_MUCH;
     List<DescribeConfigsResult> results = new ArrayList<>();
     boolean full = false;
     for (DescribeConfigsResource resource : request.resources()) {
       full = answers.isFull();
       results.add(
           full
-              ? refused(resource, ErrorCode.INVALID_REQUEST, tooMuch)
-              : described(context, resource, answers));
+              ? refused(resource, ErrorCode.INVALID_REQUEST, tooMuch())
+              : described(client, resource, answers));
     }
-    if (full) {
-      context.noteRefusal(tooMuch);
-    }
-    context.answer(DescribeConfigsResponse.DEFAULT.withResults(results));
+    return new Described(results, full);
+  }
+
+  private String tooMuch() {
+    return parts.onController() ? TOO_MUCH_FOR_CONTROLLER : TOO_MUCH;
   }
 
   @Override
@@ -78,10 +122,10 @@ record DescribeConfigsHandler(AdminContext parts) implements Handler {
   }
 
   private DescribeConfigsResult described(
-      RequestContext context, DescribeConfigsResource resource, DescribedConfigs answers) {
+      Permissions client, DescribeConfigsResource resource, DescribedConfigs answers) {
     Resource configured =
         Authorizations.configured(resource.resourceType(), resource.resourceName());
-    if (!context.allows(DESCRIBE_CONFIGS, configured)) {
+    if (!client.allows(DESCRIBE_CONFIGS, configured)) {
       return refused(resource, configured.denied(), Resource.DENIED);
     }
     if (resource.resourceType() == BrokerLoggers.TYPE) {
@@ -179,4 +223,7 @@ record DescribeConfigsHandler(AdminContext parts) implements Handler {
         .withResourceType(resource.resourceType())
         .withResourceName(resource.resourceName());
   }
+
+  /// @param full whether resources were refused for the size of the response
+  private record Described(List<DescribeConfigsResult> results, boolean full) {}
 }
