@@ -11,6 +11,7 @@ import barnabas.replica.Partition;
 import barnabas.replica.model.Verifier;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -130,10 +131,23 @@ public final class TopicCoordinators<T extends Coordinator> {
       BiConsumer<T, Consumer<A>> question,
       Function<ErrorCode, A> refused,
       Consumer<List<A>> answers) {
+    ArrayDeque<Runnable> unasked = new ArrayDeque<>();
     ResultCollector.<CoordinatorHost<T>, A>all(
         hosts.values().stream().filter(CoordinatorHost::isElected).toList(),
-        (host, answer) -> host.onceLoaded(() -> host.ask(question, refused, answer)),
+        (host, answer) ->
+            unasked.add(() -> host.onceLoaded(() -> host.ask(question, refused, answer))),
         answers);
+    askInTurns(unasked);
+  }
+
+  /// Asks one coordinator in each turn of the loop, since each may copy thousands of entries.
+  private void askInTurns(ArrayDeque<Runnable> unasked) {
+    if (!unasked.isEmpty()) {
+      unasked.removeFirst().run();
+    }
+    if (!unasked.isEmpty()) {
+      shard.loop().post(() -> askInTurns(unasked));
+    }
   }
 
   private <A> void visit(

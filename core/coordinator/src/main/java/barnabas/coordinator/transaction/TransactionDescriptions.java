@@ -4,8 +4,6 @@ import barnabas.coordinator.engine.Decision;
 import barnabas.wire.DescribeTransactionsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListTransactionsResponse;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +29,13 @@ public final class TransactionDescriptions {
   }
 
   /// Lists the ids of this partition.
-  public void list(TransactionFilter filter, Consumer<ListTransactionsResponse> answer) {
+  public void list(Consumer<TransactionList> answer) {
     markers.ids().forEach(markers::complete);
     context.submit(
-        stored -> Decision.answer(listed(stored, filter)),
-        TransactionDescriptions::refused,
+        stored ->
+            Decision.answer(
+                new TransactionList(ErrorCode.NONE, stored.all(), context.loop().wallMs())),
+        TransactionList::refused,
         answer);
   }
 
@@ -66,21 +66,5 @@ public final class TransactionDescriptions {
         known.producer().epoch(),
         PartitionName.byTopic(
             markers.unmarked(id, known), DescribeTransactionsResponse.TopicData::new));
-  }
-
-  private ListTransactionsResponse listed(StoredTransactions stored, TransactionFilter filter) {
-    long nowMs = context.loop().wallMs();
-    List<ListTransactionsResponse.TransactionState> listed = new ArrayList<>();
-    stored
-        .all()
-        .forEach(
-            (id, known) -> {
-              if (filter.takes(id, known, nowMs)) {
-                listed.add(
-                    new ListTransactionsResponse.TransactionState(
-                        id, known.producer().id(), known.state().kafkaName));
-              }
-            });
-    return ListTransactionsResponse.DEFAULT.withTransactionStates(listed);
   }
 }

@@ -2,9 +2,12 @@ package barnabas.broker.api.transaction;
 
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
+import barnabas.broker.session.LargeRequests;
+import barnabas.broker.session.Permissions;
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.transaction.TransactionDescriptions;
 import barnabas.coordinator.transaction.TransactionFilter;
+import barnabas.coordinator.transaction.TransactionList;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
@@ -30,16 +33,14 @@ record ListTransactionsHandler(ApiContext apis) implements Handler {
       context.answer(TransactionDescriptions.refused(ErrorCode.INVALID_REGULAR_EXPRESSION));
       return;
     }
-    apis.transactions()
-        .<ListTransactionsResponse>askAll(
-            (coordinator, answer) -> coordinator.descriptions().list(filter, answer),
-            TransactionDescriptions::refused,
-            answers ->
-                context.step(
-                    () ->
-                        context.answer(
-                            merged(context, answers)
-                                .withUnknownStateFilters(filter.unknownStates()))));
+    LargeRequests.inTurn(
+        context,
+        () ->
+            apis.transactions()
+                .<TransactionList>askAll(
+                    (coordinator, answer) -> coordinator.descriptions().list(answer),
+                    TransactionList::refused,
+                    lists -> context.step(() -> answer(context, filter, lists))));
   }
 
   @Override
@@ -47,18 +48,26 @@ record ListTransactionsHandler(ApiContext apis) implements Handler {
     return TransactionDescriptions.refused(error);
   }
 
+  private static void answer(
+      RequestContext context, TransactionFilter filter, List<TransactionList> lists) {
+    LargeRequests.answer(
+        context,
+        lists.stream().mapToLong(TransactionList::size).sum(),
+        client -> merged(client, filter, lists).withUnknownStateFilters(filter.unknownStates()));
+  }
+
   /// The ids that the client may see; the first error of a coordinator is the whole answer's.
   private static ListTransactionsResponse merged(
-      RequestContext context, List<ListTransactionsResponse> answers) {
+      Permissions client, TransactionFilter filter, List<TransactionList> lists) {
     List<TransactionState> states = new ArrayList<>();
-    for (ListTransactionsResponse answer : answers) {
-      if (answer.errorCode() != ErrorCode.NONE.code()) {
-        return answer;
+    for (TransactionList list : lists) {
+      if (list.error() != ErrorCode.NONE) {
+        return TransactionDescriptions.refused(list.error());
       }
-      states.addAll(answer.transactionStates());
+      states.addAll(list.matching(filter));
     }
     states.removeIf(
-        each -> !context.may(Operation.DESCRIBE, Resource.transactionalId(each.transactionalId())));
+        each -> !client.may(Operation.DESCRIBE, Resource.transactionalId(each.transactionalId())));
     return ListTransactionsResponse.DEFAULT.withTransactionStates(states);
   }
 }
