@@ -4,12 +4,16 @@ import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
+import barnabas.broker.measure.Slices;
+import barnabas.broker.session.LargeRequests;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.DirectoryMoves;
+import barnabas.broker.shard.ResultCollector;
 import barnabas.broker.shard.Shard;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
 import barnabas.wire.DescribeLogDirsRequest;
@@ -21,7 +25,6 @@ import barnabas.wire.DescribeLogDirsResponse.DescribeLogDirsTopic;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
-import barnabas.world.Countdown;
 import barnabas.world.Disk;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,7 +34,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /// DescribeLogDirs, key 35, versions 1 to 5: lists log directories and partition sizes (KIP-113).
 ///
@@ -50,24 +53,37 @@ record DescribeLogDirsHandler(ApiContext apis) implements Handler {
     if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
       return;
     }
-    Set<LogId> wanted = wanted(request);
+    ClusterImage image = apis.shard().image();
+    LargeRequests.inTurn(
+        context,
+        () ->
+            LargeRequests.compute(
+                context,
+                LargeRequests.entriesOfBody(context),
+                _ -> wanted(request, image),
+                wanted -> measure(context, wanted)));
+  }
+
+  private void measure(RequestContext context, Predicate<LogId> wanted) {
     Shard asking = apis.shard();
-    List<Measured> all = new ArrayList<>();
-    Runnable answer = () -> context.answer(response(all));
-    var awaited = new Countdown(asking.shards().size(), () -> context.step(answer));
-    Consumer<List<Measured>> arrived =
-        here -> {
-          all.addAll(here);
-          awaited.arrived();
-        };
-    for (Shard shard : asking.shards()) {
-      asking.send(
-          shard,
-          () -> {
-            List<Measured> here = measure(shard, wanted);
-            shard.send(asking, () -> arrived.accept(here));
-          });
-    }
+    ResultCollector.<Shard, List<Measured>>all(
+        asking.shards(),
+        (shard, arrived) ->
+            asking.send(
+                shard,
+                () ->
+                    measure(shard, wanted, here -> shard.send(asking, () -> arrived.accept(here)))),
+        byLoop -> context.step(() -> answer(context, byLoop)));
+  }
+
+  private void answer(RequestContext context, List<List<Measured>> byLoop) {
+    List<DescribeLogDirsResult> directories = apis.disks().stream().map(this::directory).toList();
+    LargeRequests.answer(
+        context,
+        byLoop.stream().mapToLong(List::size).sum(),
+        _ ->
+            DescribeLogDirsResponse.DEFAULT.withResults(
+                directories.stream().map(each -> withTopics(each, byLoop)).toList()));
   }
 
   @Override
@@ -75,48 +91,50 @@ record DescribeLogDirsHandler(ApiContext apis) implements Handler {
     return DescribeLogDirsResponse.DEFAULT.withErrorCode(error.code());
   }
 
-  /// The partitions asked for, null for all.
-  private @Nullable Set<LogId> wanted(DescribeLogDirsRequest request) {
+  /// Selects the partitions that are asked for.
+  private static Predicate<LogId> wanted(DescribeLogDirsRequest request, ClusterImage image) {
     List<DescribableLogDirTopic> topics = request.topics();
     if (topics == null) {
-      return null;
+      return _ -> true;
     }
     Set<LogId> wanted = new HashSet<>();
     for (DescribableLogDirTopic topic : topics) {
-      Topic known = apis.shard().image().topic(topic.topic());
+      Topic known = image.topic(topic.topic());
       if (known != null) {
         topic.partitions().forEach(index -> wanted.add(new LogId(known.id(), index)));
       }
     }
-    return wanted;
+    return wanted::contains;
   }
 
-  private DescribeLogDirsResponse response(List<Measured> all) {
-    List<DescribeLogDirsResult> results = new ArrayList<>();
-    for (Disk disk : apis.disks()) {
-      if (apis.shard().isOffline(disk.path())) {
-        results.add(
-            DescribeLogDirsResult.DEFAULT
-                .withLogDir(disk.path())
-                .withErrorCode(ErrorCode.KAFKA_STORAGE_ERROR.code()));
-        continue;
-      }
-      SortedMap<String, List<DescribeLogDirsPartition>> topics = new TreeMap<>();
-      for (Measured measured : all) {
-        if (measured.directory.equals(disk.path())) {
+  /// A directory without its topics.
+  private DescribeLogDirsResult directory(Disk disk) {
+    DescribeLogDirsResult result = DescribeLogDirsResult.DEFAULT.withLogDir(disk.path());
+    if (apis.shard().isOffline(disk.path())) {
+      return result.withErrorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
+    }
+    Disk.Space space = disk.space();
+    return result
+        .withTotalBytes(space.totalBytes())
+        .withUsableBytes(space.freeBytes())
+        .withIsCordoned(apis.shard().isCordoned(disk.path()));
+  }
+
+  private static DescribeLogDirsResult withTopics(
+      DescribeLogDirsResult directory, List<List<Measured>> byLoop) {
+    if (directory.errorCode() != ErrorCode.NONE.code()) {
+      return directory;
+    }
+    SortedMap<String, List<DescribeLogDirsPartition>> topics = new TreeMap<>();
+    for (List<Measured> here : byLoop) {
+      for (Measured measured : here) {
+        if (measured.directory.equals(directory.logDir())) {
           topics.computeIfAbsent(measured.topic, _ -> new ArrayList<>()).add(measured.answer());
         }
       }
-      Disk.Space space = disk.space();
-      results.add(
-          DescribeLogDirsResult.DEFAULT
-              .withLogDir(disk.path())
-              .withTopics(topics.entrySet().stream().map(DescribeLogDirsHandler::topic).toList())
-              .withTotalBytes(space.totalBytes())
-              .withUsableBytes(space.freeBytes())
-              .withIsCordoned(apis.shard().isCordoned(disk.path())));
     }
-    return DescribeLogDirsResponse.DEFAULT.withResults(results);
+    return directory.withTopics(
+        topics.entrySet().stream().map(DescribeLogDirsHandler::topic).toList());
   }
 
   private static DescribeLogDirsTopic topic(
@@ -124,14 +142,16 @@ record DescribeLogDirsHandler(ApiContext apis) implements Handler {
     return new DescribeLogDirsTopic(entry.getKey(), entry.getValue());
   }
 
-  private static List<Measured> measure(Shard shard, @Nullable Set<LogId> wanted) {
+  private static void measure(Shard shard, Predicate<LogId> wanted, Consumer<List<Measured>> done) {
     List<Measured> here = new ArrayList<>();
-    for (Partition partition : shard.partitions().all()) {
-      if (!partition.isOffline() && (wanted == null || wanted.contains(partition.id()))) {
-        measure(shard, partition, here);
-      }
-    }
-    return here;
+    Slices.visitPartitions(
+        shard,
+        partition -> {
+          if (!partition.isOffline() && wanted.test(partition.id())) {
+            measure(shard, partition, here);
+          }
+        },
+        () -> done.accept(here));
   }
 
   /// Includes a log that is not open yet, so that its move does not appear finished after a

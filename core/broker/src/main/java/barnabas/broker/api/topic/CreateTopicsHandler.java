@@ -1,20 +1,18 @@
 package barnabas.broker.api.topic;
 
-import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
-
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Authorizations;
 import barnabas.broker.api.common.Handler;
+import barnabas.broker.measure.Slices;
+import barnabas.broker.session.LargeRequests;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.CreateTopics;
-import barnabas.metadata.config.ConfigEntry;
 import barnabas.wire.CreateTopicsRequest;
 import barnabas.wire.CreateTopicsRequest.CreatableReplicaAssignment;
 import barnabas.wire.CreateTopicsRequest.CreatableTopic;
 import barnabas.wire.CreateTopicsResponse;
-import barnabas.wire.CreateTopicsResponse.CreatableTopicConfigs;
 import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
@@ -25,6 +23,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// CreateTopics, key 19, versions 0 to 7: creates topics.
 ///
@@ -40,6 +40,9 @@ import java.util.TreeMap;
 /// versions there are.
 record CreateTopicsHandler(ApiContext apis) implements Handler {
   private static final int REFUSABLE_SINCE = 6;
+
+  /// The work for a topic's configs, in the entries of [LargeRequests].
+  private static final int TOPIC_ENTRIES = 20;
 
   @Override
   public void handle(RequestContext context) {
@@ -73,12 +76,33 @@ record CreateTopicsHandler(ApiContext apis) implements Handler {
                     wanted,
                     new CreateTopics(wanted, request.validateOnly()),
                     request.timeoutMs(),
-                    answer -> {
-                      for (CreateTopics.Made made : answer.topics()) {
-                        refused.add(result(context, made));
-                      }
-                      context.answer(CreateTopicsResponse.DEFAULT.withTopics(refused));
-                    }));
+                    answer -> auditAndAnswer(context, refused, answer.topics())));
+  }
+
+  /// The outcome is audited first: no response is built for a client that has disconnected.
+  private void auditAndAnswer(
+      RequestContext context, List<CreatableTopicResult> refused, List<CreateTopics.Made> made) {
+    Consumer<ResponseMessage> audit = context.takeAnswerAudit();
+    Slices.visit(
+        apis.shard(),
+        Stream.concat(refused.stream(), made.stream().map(CreatedTopics::outcome)).iterator(),
+        outcome -> audit.accept(CreateTopicsResponse.DEFAULT.withTopics(List.of(outcome))),
+        () -> context.step(() -> answer(context, refused, made)));
+  }
+
+  private void answer(
+      RequestContext context, List<CreatableTopicResult> refused, List<CreateTopics.Made> made) {
+    var created =
+        new CreatedTopics(
+            apis.configs(), apis.shard().image(), LargeRequests.responseBytesMax(context) / 2);
+    LargeRequests.answer(
+        context,
+        (long) TOPIC_ENTRIES * (refused.size() + made.size()),
+        client -> {
+          List<CreatableTopicResult> results = new ArrayList<>(refused);
+          made.forEach(each -> results.add(created.result(client, each)));
+          return CreateTopicsResponse.DEFAULT.withTopics(results);
+        });
   }
 
   @Override
@@ -136,43 +160,5 @@ record CreateTopicsHandler(ApiContext apis) implements Handler {
         .withName(topic.name())
         .withErrorCode(error.code())
         .withErrorMessage(message);
-  }
-
-  private CreatableTopicResult result(RequestContext context, CreateTopics.Made made) {
-    CreatableTopicResult result =
-        CreatableTopicResult.DEFAULT
-            .withName(made.name())
-            .withErrorCode(made.refusal().code().code())
-            .withErrorMessage(made.refusal().message());
-    if (made.refusal().refused()) {
-      return result;
-    }
-    if (!context.may(DESCRIBE_CONFIGS, Resource.topic(made.name()))) {
-      return result
-          .withTopicId(made.topicId())
-          .withTopicConfigErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
-    }
-    return result
-        .withTopicId(made.topicId())
-        .withNumPartitions(made.partitions())
-        .withReplicationFactor((short) made.replicationFactor())
-        .withConfigs(configs(made));
-  }
-
-  private List<CreatableTopicConfigs> configs(CreateTopics.Made made) {
-    List<CreatableTopicConfigs> configs = new ArrayList<>();
-    for (ConfigEntry entry :
-        apis.configs()
-            .describeTopic(
-                apis.shard().image(), made.name(), made.replicationFactor(), made.configs())) {
-      configs.add(
-          new CreatableTopicConfigs(
-              entry.key().name(),
-              entry.value(),
-              entry.readOnly(),
-              entry.source().code(),
-              entry.key().sensitive()));
-    }
-    return configs;
   }
 }
