@@ -109,7 +109,9 @@ final class ShardLoad {
     if (state.move() != null) {
       return "a reassignment is running";
     }
-    if (state.leaderless() || partition.isOffline()) {
+    // A replica that has moved away since the first reading is offline too.
+    boolean unchanged = state.partitionEpoch() == epochBefore;
+    if (state.leaderless() || (unchanged && partition.isOffline())) {
       return "a partition is offline";
     }
     if (state.isr().size() < state.replicas().size()) {
@@ -118,7 +120,7 @@ final class ShardLoad {
     if (leadersReturn && state.leader() != state.replicas().getFirst()) {
       return "a preferred leader has yet to return";
     }
-    return state.partitionEpoch() == epochBefore
+    return unchanged
         ? null
         : "a partition has changed its leader or replicas during the measurement";
   }
