@@ -18,11 +18,14 @@ final class CommittedStream {
   /// About a thousand partitions.
   private static final int STEP_BYTES = 64 << 10;
 
+  private static final int LARGE_SNAPSHOT_BYTES = 8 << 20;
+
   private final QuorumSettings settings;
   private final Consensus.Listener listener;
   private long deliveredIndex;
   private long snapshotIndex;
   private long grownBytes;
+  private long snapshotBytes;
   private @Nullable Unfinished unfinished;
 
   CommittedStream(QuorumSettings settings, Consensus.Listener listener) {
@@ -38,6 +41,7 @@ final class CommittedStream {
   /// @param applied runs once the listener has the snapshot, possibly before this call returns
   void restore(LogSnapshot snapshot, Runnable applied) {
     deliveredIndex = snapshot.index();
+    snapshotBytes = bytesOf(snapshot.pieces());
     unfinished = null;
     beginBehindSnapshot();
     listener.restored(
@@ -79,14 +83,25 @@ final class CommittedStream {
       snapshot.made.add(snapshot.left.next());
     }
     unfinished = null;
+    snapshotBytes = bytesOf(snapshot.made);
     finished.accept(List.copyOf(snapshot.made), snapshotIndex);
     return false;
   }
 
+  /// The log may grow to half of a large snapshot, so that a change costs the same at any size.
   private boolean isSnapshotDue() {
     long count = deliveredIndex - snapshotIndex;
+    long largeHalf = snapshotBytes < LARGE_SNAPSHOT_BYTES ? 0 : snapshotBytes / 2;
     return count >= settings.snapshotAfterEntries()
-        || (count > 0 && grownBytes > settings.snapshotAfterBytes());
+        || (count > 0 && grownBytes > Math.max(settings.snapshotAfterBytes(), largeHalf));
+  }
+
+  private static long bytesOf(List<ByteBuffer> pieces) {
+    long bytes = 0;
+    for (ByteBuffer piece : pieces) {
+      bytes += piece.remaining();
+    }
+    return bytes;
   }
 
   private void beginBehindSnapshot() {

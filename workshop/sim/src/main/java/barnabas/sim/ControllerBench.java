@@ -106,12 +106,14 @@ final class ControllerBench implements ClusterListener, LocalLeaders {
   private void failOver(int id) {
     long epoch = Objects.requireNonNull(metadata.image().brokers().get(id)).epoch();
     int led = metadata.image().leaders().of(id);
+    long ownNanos = -ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     double seconds =
         cpuSeconds(() -> submit(new ChangeBrokerState(id, epoch, Broker.State.FENCED, "measured")));
+    ownNanos += ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     Invariant.equal(metadata.image().leaders().of(id), 0, "a fenced broker must lead nothing", id);
     out.printf(
-        "fail-over of broker %d with %d replicas and %d leaders: %.2f s of CPU%n",
-        id, metadata.image().replicas().of(id), led, seconds);
+        "fail-over of broker %d with %d replicas and %d leaders: %.2f s of CPU, %.2f s without the compilers and the garbage collector%n",
+        id, metadata.image().replicas().of(id), led, seconds, ownNanos / 1e9);
   }
 
   /// Another node's image, from a snapshot.

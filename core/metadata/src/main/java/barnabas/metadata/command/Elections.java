@@ -16,10 +16,12 @@ import barnabas.metadata.schema.Event;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -95,7 +97,10 @@ final class Elections {
 
   /// The same for some topics.
   void settle(Collection<Topic> topics) {
-    for (PartitionId id : Topic.select(topics, this::isUnsettled)) {
+    // A lookup in the image for each of a million partitions would take most of a fail-over.
+    Set<Integer> active = new HashSet<>(after.brokers().keySet());
+    active.removeIf(broker -> !after.isActive(broker));
+    for (PartitionId id : Topic.select(topics, each -> isUnsettled(each, active))) {
       change(id, _ -> {});
     }
   }
@@ -114,9 +119,10 @@ final class Elections {
     return new Decision<>(events, answer, events.isEmpty() ? List.of() : report.notes(why));
   }
 
-  private boolean isUnsettled(PartitionState partition) {
-    for (int member : partition.isr()) {
-      if (!after.isActive(member)) {
+  private static boolean isUnsettled(PartitionState partition, Set<Integer> active) {
+    List<Integer> isr = partition.isr();
+    for (int i = 0; i < isr.size(); i++) {
+      if (!active.contains(isr.get(i))) {
         return true;
       }
     }

@@ -24,7 +24,9 @@ import barnabas.metadata.schema.TopicCreated;
 import barnabas.metadata.schema.TopicDeleted;
 import barnabas.metadata.schema.UsersBegun;
 import barnabas.wire.Uuid;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,9 @@ final class ImageBuilder {
   private long nextProducerId;
   private final UnknownTags unknownTags;
 
+  /// By broker, what is not in [#replicas] yet: updating that for each partition would be slow.
+  private final Map<Integer, Integer> replicaChanges = new HashMap<>();
+
   /// The topic that is being changed, newer than in the maps: partitions come in runs of one topic.
   private @Nullable Topic open;
 
@@ -78,6 +83,10 @@ final class ImageBuilder {
 
   ClusterImage image() {
     closeTopic();
+    for (Map.Entry<Integer, Integer> change : replicaChanges.entrySet()) {
+      replicas = replicas.plus(change.getKey(), change.getValue());
+    }
+    replicaChanges.clear();
     return new ClusterImage(
         clusterId,
         brokers,
@@ -259,7 +268,7 @@ final class ImageBuilder {
 
   private void countReplicas(List<Integer> brokerIds, int change) {
     for (int brokerId : brokerIds) {
-      replicas = replicas.plus(brokerId, change);
+      replicaChanges.merge(brokerId, change, Integer::sum);
     }
   }
 

@@ -37,7 +37,7 @@ public record PartitionState(
 
   public PartitionState {
     replicas = List.copyOf(replicas);
-    isr = List.copyOf(isr);
+    isr = isr.equals(replicas) ? replicas : List.copyOf(isr);
     elr = List.copyOf(elr);
     lastKnownElr = List.copyOf(lastKnownElr);
     adding = List.copyOf(adding);
