@@ -2,7 +2,7 @@ package barnabas.prelink;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.OutputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.net.MalformedURLException;
@@ -126,21 +126,31 @@ public final class Main {
 
   private static void write(Path path, Map<String, byte[]> entries) throws IOException {
     Path fresh = path.resolveSibling(path.getFileName() + ".linked");
-    try (var jar = new ZipOutputStream(Files.newOutputStream(fresh))) {
-      entries.forEach((name, bytes) -> write(jar, name, bytes));
+    try (var trial = new ZipOutputStream(OutputStream.nullOutputStream());
+        var jar = new ZipOutputStream(Files.newOutputStream(fresh))) {
+      for (Map.Entry<String, byte[]> each : entries.entrySet()) {
+        // An entry whose sizes are known beforehand needs no data descriptor.
+        ZipEntry measured = entry(each.getKey());
+        write(trial, measured, each.getValue());
+        ZipEntry entry = entry(each.getKey());
+        entry.setSize(measured.getSize());
+        entry.setCompressedSize(measured.getCompressedSize());
+        entry.setCrc(measured.getCrc());
+        write(jar, entry, each.getValue());
+      }
     }
     Files.move(fresh, path, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private static void write(ZipOutputStream jar, String name, byte[] bytes) {
-    try {
-      ZipEntry entry = new ZipEntry(name);
-      entry.setTimeLocal(ENTRY_TIME);
-      jar.putNextEntry(entry);
-      jar.write(bytes);
-      jar.closeEntry();
-    } catch (IOException e) {
-      throw new UncheckedIOException(name, e);
-    }
+  private static ZipEntry entry(String name) {
+    ZipEntry entry = new ZipEntry(name);
+    entry.setTimeLocal(ENTRY_TIME);
+    return entry;
+  }
+
+  private static void write(ZipOutputStream jar, ZipEntry entry, byte[] bytes) throws IOException {
+    jar.putNextEntry(entry);
+    jar.write(bytes);
+    jar.closeEntry();
   }
 }
