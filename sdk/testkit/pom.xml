@@ -109,8 +109,6 @@
                     <!-- Balancing, which only the standalone process installs. -->
                     <exclude>barnabas/broker/Balancing.class</exclude>
                     <exclude>barnabas/broker/balance/**</exclude>
-                    <exclude>barnabas/broker/peer/MeasureLoad.class</exclude>
-                    <exclude>barnabas/broker/peer/LoadMeasured*.class</exclude>
                     <!-- Code that only the commands use, mostly on a stopped node's files. -->
                     <exclude>barnabas/log/recovery/LogInspection*.class</exclude>
                     <exclude>barnabas/quorum/Survivor*.class</exclude>
