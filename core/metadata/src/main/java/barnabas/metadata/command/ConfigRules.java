@@ -162,7 +162,7 @@ final class ConfigRules {
         return Verdict.of(INVALID_REQUEST, "%s", fault);
       }
       if (key != null
-          && key.name().startsWith("balance.")
+          && (key.name().startsWith("balance.") || key.name().equals(ReplicaLimits.KEY))
           && !Features.reached(image, Features.BALANCE_LEVEL)) {
         return Features.check(image, Features.BALANCE_LEVEL, key.name());
       }

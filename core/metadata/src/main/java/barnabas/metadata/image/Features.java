@@ -83,7 +83,7 @@ public final class Features {
   public static final short IMPORT_LEVEL = 4;
 
   /// The level of [#BARNABAS_VERSION] from which brokers ask each other for their load, and have
-  /// the dynamic configs of balancing.
+  /// the dynamic configs of balancing and of their limits on replicas.
   public static final short BALANCE_LEVEL = 5;
 
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.

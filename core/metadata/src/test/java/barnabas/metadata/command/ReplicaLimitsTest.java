@@ -8,6 +8,7 @@ import barnabas.metadata.CommandRunner;
 import barnabas.metadata.MetadataNode;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.Features;
 import barnabas.metadata.schema.TopicDeleted;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,9 @@ import org.junit.jupiter.api.Test;
 /// Each broker holds at most its own number of replicas.
 class ReplicaLimitsTest {
   private final CommandRunner cluster =
-      new CommandRunner(1, new TreeMap<>(Map.of(ReplicaLimits.KEY, "10"))).finalized().brokers(3);
+      new CommandRunner(1, new TreeMap<>(Map.of(ReplicaLimits.KEY, "10")))
+          .level(Features.BALANCE_LEVEL)
+          .brokers(3);
 
   @Test
   void aFullClusterTakesMorePartitionsOnNewBrokers() {
