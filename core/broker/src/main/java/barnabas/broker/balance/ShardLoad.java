@@ -24,7 +24,7 @@ final class ShardLoad {
   /// The partitions that this broker leads, without those that are empty and idle.
   final List<Led> led = new ArrayList<>();
 
-  /// What the loop's connections have fetched, by topic.
+  /// The data that the loop's connections have fetched, by topic.
   final Map<Uuid, Long> bytesOut = new HashMap<>();
 
   long replicaTraffic;

@@ -12,7 +12,7 @@ public enum Trouble {
 
   private static final long LAG_RECORDS_MIN = 1_000;
 
-  /// How badly a partition is affected, for comparisons within this kind; 0 if it is not.
+  /// A partition's severity, for comparisons within this kind; 0 if it is not.
   public long severity(PartitionMetrics partition) {
     return switch (this) {
       case OFFLINE -> partition.offline() ? 1 : 0;

@@ -2,13 +2,11 @@ package barnabas.host.disk;
 
 import static barnabas.host.os.CLibrary.call;
 import static barnabas.host.os.CLibrary.link;
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import barnabas.host.os.CLibrary;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +29,7 @@ final class FileSystemSync {
   private @Nullable Functions functions;
   private boolean unusable;
 
-  private record Functions(MethodHandle open, MethodHandle syncfs, MethodHandle close) {}
+  private record Functions(MethodHandle syncfs, MethodHandle close) {}
 
   /// See [FileOptimizations#syncFileSystem]. It is never tried again after a failure, which may be
   /// that of a file that another caller has written.
@@ -39,12 +37,11 @@ final class FileSystemSync {
     if (unusable) {
       return false;
     }
-    try (Arena arena = Arena.ofConfined()) {
+    try {
       if (functions == null) {
         functions = linked(folder);
       }
-      int descriptor =
-          call(functions.open, arena.allocateFrom(folder.toString()), O_RDONLY_CLOEXEC);
+      int descriptor = CLibrary.open(folder, O_RDONLY_CLOEXEC);
       if (descriptor < 0) {
         return false;
       }
@@ -66,13 +63,7 @@ final class FileSystemSync {
       throw new IOException("syncfs needs ext4 or XFS, and Linux 5.8");
     }
     var ofDescriptor = FunctionDescriptor.of(JAVA_INT, JAVA_INT);
-    return new Functions(
-        link(
-            "open",
-            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
-            Linker.Option.firstVariadicArg(2)),
-        link("syncfs", ofDescriptor),
-        link("close", ofDescriptor));
+    return new Functions(link("syncfs", ofDescriptor), link("close", ofDescriptor));
   }
 
   /// Whether syncfs of this kernel release reports failed writes.

@@ -2,16 +2,13 @@ package barnabas.host.disk;
 
 import static barnabas.host.os.CLibrary.call;
 import static barnabas.host.os.CLibrary.link;
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import barnabas.host.os.CLibrary;
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,15 +40,7 @@ final class HeldFile implements Closeable {
   /// @param path of a file that [#canBeCut]
   HeldFile(Path path) throws IOException {
     truncate = link("ftruncate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG));
-    var open =
-        link(
-            "open",
-            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
-            Linker.Option.firstVariadicArg(2));
-    try (Arena arena = Arena.ofConfined()) {
-      descriptor =
-          checked("open", call(open, arena.allocateFrom(path.toString()), O_RDWR | O_CLOEXEC));
-    }
+    descriptor = checked("open", CLibrary.open(path, O_RDWR | O_CLOEXEC));
   }
 
   /// Whether the checks and the size of cuts here protect all who read this file.

@@ -1,11 +1,14 @@
 package barnabas.host.os;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
 
 /// Calls into the C library, for the few operations that Java has no API for. The calls are slow,
 /// and linking the first takes tens of milliseconds.
@@ -31,6 +34,20 @@ public final class CLibrary {
         "fcntl",
         FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
         Linker.Option.firstVariadicArg(2));
+  }
+
+  /// open(2).
+  ///
+  /// @return the descriptor; negative after a failure
+  public static int open(Path path, int flags) throws IOException {
+    MethodHandle open =
+        link(
+            "open",
+            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
+            Linker.Option.firstVariadicArg(2));
+    try (Arena arena = Arena.ofConfined()) {
+      return call(open, arena.allocateFrom(path.toString()), flags);
+    }
   }
 
   /// Calls a function that returns an `int`.
