@@ -10,6 +10,7 @@ import barnabas.host.config.StartRefused;
 import barnabas.host.disk.FolderCheck;
 import barnabas.host.os.MemoryLimit;
 import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.command.ReplicaLimits;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
 import barnabas.process.text.SecretKeys;
@@ -214,7 +215,7 @@ final class StartCheck {
             .formatted(size(sizes.cacheBytes()), size(sizes.journalBytes())),
         "%s partitions, %d connections, %d of them from one address"
             .formatted(
-                Math.min(limit("max.partitions"), limit(ServerSettings.REPLICAS_KEY)),
+                Math.min(limit("max.partitions"), limit(ReplicaLimits.KEY)),
                 connections.totalMax(),
                 connections.perAddressMax()));
   }

@@ -18,9 +18,6 @@ import java.util.Map;
 public final class ReplicaLimits {
   public static final String KEY = "max.broker.partitions";
 
-  /// Release 0.2 ran out of heap before that.
-  private static final int RAISE_FACTOR_MAX = 3;
-
   private final Configs configs;
   private final ClusterImage image;
   private final Map<Integer, Long> free = new HashMap<>();
@@ -28,12 +25,6 @@ public final class ReplicaLimits {
   ReplicaLimits(Configs configs, ClusterImage image) {
     this.configs = configs;
     this.image = image;
-  }
-
-  /// A broker's limit where only `max.partitions` was set, which in release 0.2 was the way to
-  /// allow more replicas.
-  public static long raised(long limit, String maxPartitions) {
-    return Math.clamp(Long.parseLong(maxPartitions.strip()), limit, RAISE_FACTOR_MAX * limit);
   }
 
   /// Limits that no broker reaches.
@@ -75,13 +66,6 @@ public final class ReplicaLimits {
   private long limit(int brokerId) {
     Broker broker = requireNonNull(image.brokers().get(brokerId));
     var registered = new Requester(brokerId, broker.settings(), broker.features());
-    Configs its = configs.askedBy(registered);
-    long limit = its.brokerNumber(image, KEY);
-    Configs.Dynamic dynamic = its.dynamic(image);
-    return dynamic.all().get("max.partitions") instanceof String maxPartitions
-            && !dynamic.all().containsKey(KEY)
-            && !dynamic.one().containsKey(KEY)
-        ? raised(limit, maxPartitions)
-        : limit;
+    return configs.askedBy(registered).brokerNumber(image, KEY);
   }
 }

@@ -29,6 +29,9 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   /// The default replication factor, if there are enough brokers.
   public static final int DEFAULT_REPLICAS = 3;
 
+  /// Release 0.2 ran out of heap before that.
+  private static final int RAISE_FACTOR_MAX = 3;
+
   public Configs {
     fixed = Collections.unmodifiableSortedMap(new TreeMap<>(fixed));
   }
@@ -64,6 +67,12 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   /// The value of one of this broker's keys that is a whole number.
   public long brokerNumber(ClusterImage image, String name) {
     return Long.parseLong(broker(image, name));
+  }
+
+  /// A broker's limit on replicas where only `max.partitions` was set, which in release 0.2 was the
+  /// way to allow more replicas.
+  public static long raisedReplicaLimit(long limit, String maxPartitions) {
+    return Math.clamp(Long.parseLong(maxPartitions.strip()), limit, RAISE_FACTOR_MAX * limit);
   }
 
   /// The value of a topic's key.
@@ -295,7 +304,21 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     if (key != null && key.defaultValue() != null) {
       set.add(new Synonym(name, defaultValue(image, key), Source.DEFAULT));
     }
+    if (own == null && all == null && name.equals("max.broker.partitions")) {
+      raiseReplicaLimit(image, set);
+    }
     return set;
+  }
+
+  /// A dynamic `max.partitions` precedes a broker's static or default limit, if it raises it.
+  private static void raiseReplicaLimit(ClusterImage image, List<Synonym> set) {
+    if (image.configs(ConfigResource.ALL_BROKERS).get("max.partitions") instanceof String wanted) {
+      long limit = Long.parseLong(Objects.requireNonNull(set.getFirst().value()).strip());
+      long raised = raisedReplicaLimit(limit, wanted);
+      if (raised > limit) {
+        set.addFirst(new Synonym(set.getFirst().name(), Long.toString(raised), Source.ALL_BROKERS));
+      }
+    }
   }
 
   /// Two defaults grow with the cluster.

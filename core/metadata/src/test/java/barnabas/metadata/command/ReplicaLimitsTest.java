@@ -68,6 +68,21 @@ class ReplicaLimitsTest {
   }
 
   @Test
+  void aBrokerReportsItsRaisedLimitUntilItsOwnIsSet() {
+    cluster.alter(ConfigResource.ALL_BROKERS, "max.partitions", AlterConfigs.ChangeKind.SET, "20");
+
+    assertThat(cluster.configs.brokerNumber(cluster.image, ReplicaLimits.KEY)).isEqualTo(20);
+    assertThat(cluster.configs.describeBroker(cluster.image, 1))
+        .filteredOn(entry -> entry.key().name().equals(ReplicaLimits.KEY))
+        .singleElement()
+        .matches(entry -> "20".equals(entry.value()));
+
+    cluster.alter(ConfigResource.broker(1), ReplicaLimits.KEY, AlterConfigs.ChangeKind.SET, "12");
+
+    assertThat(cluster.configs.brokerNumber(cluster.image, ReplicaLimits.KEY)).isEqualTo(12);
+  }
+
+  @Test
   void theLimitOfTheClusterAtMostTriplesThatOfABroker() {
     cluster.alter(ConfigResource.ALL_BROKERS, "max.partitions", AlterConfigs.ChangeKind.SET, "900");
 

@@ -6,6 +6,7 @@ import barnabas.metadata.command.ReplicaLimits;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.ConfigReview;
+import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Cordons;
 import barnabas.quorum.Identity;
 import barnabas.security.tls.TlsNetwork;
@@ -48,7 +49,6 @@ public record ServerSettings(
   /// Every node has the metadata of all partitions, and briefly twice while it loads a snapshot.
   private static final int METADATA_HEAP_BYTES = 2_000;
 
-  public static final String REPLICAS_KEY = ReplicaLimits.KEY;
   private static final String PARTITIONS_KEY = "max.partitions";
 
   /// Validates the given settings.
@@ -131,11 +131,11 @@ public record ServerSettings(
   static void deriveLimits(
       Map<String, String> fixed, ConfigCatalogue catalogue, long heapBytes, boolean replicated) {
     long replicas = heapBytes / (replicated ? REPLICATED_HEAP_BYTES : PARTITION_HEAP_BYTES);
-    long replicasMax = Long.parseLong(defaultOf(catalogue, REPLICAS_KEY));
+    long replicasMax = Long.parseLong(defaultOf(catalogue, ReplicaLimits.KEY));
     long limit =
-        ReplicaLimits.raised(
+        Configs.raisedReplicaLimit(
             Math.min(replicas, replicasMax), fixed.getOrDefault(PARTITIONS_KEY, "0"));
-    fixed.putIfAbsent(REPLICAS_KEY, Long.toString(limit));
+    fixed.putIfAbsent(ReplicaLimits.KEY, Long.toString(limit));
     long partitions = heapBytes / METADATA_HEAP_BYTES;
     if (partitions < Long.parseLong(defaultOf(catalogue, PARTITIONS_KEY))) {
       fixed.putIfAbsent(PARTITIONS_KEY, Long.toString(partitions));
