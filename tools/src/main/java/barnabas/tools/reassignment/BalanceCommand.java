@@ -107,10 +107,8 @@ public final class BalanceCommand implements Runnable {
       }
       if (json) {
         terminal.println(report.json(execute));
-      } else if (plan.decisions().isEmpty()) {
-        print("there is nothing to do");
       } else {
-        print(execute ? "done" : "nothing was changed; add --execute to do it");
+        print(report.conclusion(execute));
       }
     }
   }

@@ -59,6 +59,14 @@ record BalanceReport(BalancePlan plan) {
     return Json.of(object);
   }
 
+  /// The last line of the text.
+  String conclusion(boolean executed) {
+    if (plan.decisions().isEmpty()) {
+      return plan.imbalances().isEmpty() ? "there is nothing to do" : "nothing can be moved";
+    }
+    return executed ? "done" : "nothing was changed; add --execute to do it";
+  }
+
   private long bytes() {
     return plan.decisions().stream().mapToLong(each -> move(each).bytes()).sum();
   }
@@ -78,9 +86,12 @@ record BalanceReport(BalancePlan plan) {
   }
 
   private List<String> warnings() {
-    return plan.leadersMayMove()
-        ? List.of()
-        : List.of("leaders stay in place, since auto.leader.rebalance.enable is false");
+    List<String> warnings = new ArrayList<>();
+    if (!plan.leadersMayMove()) {
+      warnings.add("leaders stay in place, since auto.leader.rebalance.enable is false");
+    }
+    warnings.addAll(plan.imbalances());
+    return warnings;
   }
 
   private Table moves(int shown, boolean json) {

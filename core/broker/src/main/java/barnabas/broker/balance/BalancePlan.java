@@ -9,11 +9,16 @@ import java.util.Map;
 /// @param leadersMayMove false if a broker has `auto.leader.rebalance.enable=false`
 /// @param decisions at most one for a partition; those that copy nothing come first
 /// @param brokers those that are not cordoned, by id
+/// @param imbalances a sentence with the reasons for each measure that stays beyond its threshold
 public record BalancePlan(
-    String obstacle, boolean leadersMayMove, List<Decision> decisions, List<Forecast> brokers) {
+    String obstacle,
+    boolean leadersMayMove,
+    List<Decision> decisions,
+    List<Forecast> brokers,
+    List<String> imbalances) {
 
   static BalancePlan postponed(String obstacle) {
-    return new BalancePlan(obstacle, true, List.of(), List.of());
+    return new BalancePlan(obstacle, true, List.of(), List.of(), List.of());
   }
 
   /// The reassignment of one partition.

@@ -1,14 +1,20 @@
 package barnabas.broker.balance;
 
+import static java.util.Objects.requireNonNullElse;
+
 import barnabas.broker.balance.LoadDraft.Host;
 import barnabas.broker.balance.LoadDraft.Placement;
 import barnabas.broker.balance.LoadDraft.Shift;
 import barnabas.broker.peer.LoadMeasured;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Plans reassignments that spread traffic and size, as a pure function of the brokers' loads.
@@ -65,12 +71,17 @@ public final class BalancePlanner {
       pursue(goals.getFirst(), false);
     }
     goals.forEach(goal -> pursue(goal, true));
-    return new BalancePlan("", leadersMayMove, draft.decisions(), draft.forecasts());
+    List<String> imbalances = goals.stream().filter(this::isMissed).map(this::imbalance).toList();
+    return new BalancePlan("", leadersMayMove, draft.decisions(), draft.forecasts(), imbalances);
+  }
+
+  private boolean isMissed(Goal goal) {
+    return draft.hosts().stream().anyMatch(goal::isExceededBy);
   }
 
   /// Relieves the most loaded broker that has something to give, until none has.
   private void pursue(Goal goal, boolean copies) {
-    if (draft.hosts().stream().noneMatch(goal::isExceededBy)) {
+    if (!isMissed(goal)) {
       return;
     }
     Comparator<Host> byLoad = Comparator.comparingLong(host -> host.load(goal.measure));
@@ -101,7 +112,8 @@ public final class BalancePlanner {
         Shift shift = new Shift(placement, from, to, receivers != null);
         if (goal.isServedBy(shift)
             && (best == null || shift.gain(goal.measure) > best.gain(goal.measure))
-            && (!shift.copies() || mayCopy(shift, goal))) {
+            && shift.isPossible()
+            && hindrance(shift, goal) == null) {
           best = shift;
         }
       }
@@ -109,11 +121,61 @@ public final class BalancePlanner {
     return best;
   }
 
-  private boolean mayCopy(Shift shift, Goal goal) {
-    return (leadersMayMove || !shift.placement().isLedBy(shift.from()))
-        && shift.to().canReceive(shift.placement())
-        && draft.keepsRacks(shift.placement(), shift.from(), shift.to())
-        && goals.subList(0, goals.indexOf(goal)).stream().allMatch(each -> each.tolerates(shift));
+  /// What forbids a step that serves a goal; null if nothing does.
+  private @Nullable Hindrance hindrance(Shift shift, Goal goal) {
+    if (!leadersMayMove && shift.placement().isLedBy(shift.from())) {
+      return Hindrance.LEADERS;
+    }
+    if (!shift.copies()) {
+      return null;
+    }
+    if (shift.to().refusal(shift.placement()) instanceof Hindrance refusal) {
+      return refusal;
+    }
+    if (!draft.keepsRacks(shift.placement(), shift.from(), shift.to())) {
+      return Hindrance.RACKS;
+    }
+    return goals.subList(0, goals.indexOf(goal)).stream().allMatch(each -> each.tolerates(shift))
+        ? null
+        : Hindrance.EARLIER_GOAL;
+  }
+
+  /// Describes a goal that the plan misses, and why the most loaded broker gives no more.
+  private String imbalance(Goal goal) {
+    Measure measure = goal.measure;
+    List<Host> hosts = new ArrayList<>(draft.hosts());
+    hosts.sort(Comparator.comparingLong(host -> host.load(measure)));
+    Host from = hosts.getLast();
+    Set<Hindrance> found = EnumSet.noneOf(Hindrance.class);
+    servingShifts(goal, from, from.placements, hosts)
+        .forEach(
+            shift -> found.add(requireNonNullElse(hindrance(shift, goal), Hindrance.LATER_PLAN)));
+    if (servingShifts(goal, from, from.coolingDown, hosts).findAny().isPresent()) {
+      found.add(Hindrance.COOL_DOWN);
+    }
+    if (found.isEmpty()) {
+      found.add(Hindrance.WEIGHT);
+    }
+    return "%s stays uneven, from %s on broker %d to %s on broker %d: %s"
+        .formatted(
+            measure.label(),
+            measure.format((double) hosts.getFirst().load(measure)),
+            hosts.getFirst().id,
+            measure.format((double) from.load(measure)),
+            from.id,
+            found.stream().map(Hindrance::text).collect(Collectors.joining("; ")));
+  }
+
+  /// @param hosts by ascending load
+  private Stream<Shift> servingShifts(
+      Goal goal, Host from, List<Placement> placements, List<Host> hosts) {
+    return placements.stream()
+        .flatMap(
+            each ->
+                Stream.concat(
+                    draft.hostsOf(each).stream().map(to -> new Shift(each, from, to, false)),
+                    hosts.stream().limit(RECEIVERS_MAX).map(to -> new Shift(each, from, to, true))))
+        .filter(shift -> shift.isPossible() && goal.isServedBy(shift));
   }
 
   /// An even spread of one measure. Steps begin when a broker is further from the mean than the

@@ -41,10 +41,10 @@ final class LoadDraft {
     measured.forEach(
         (id, load) -> {
           for (PartitionLoad each : load.partitions()) {
-            if (!coolingDown.contains(new MovedPartition(each.topic(), each.index()))) {
-              Placement placement = new Placement(each, id);
-              hostsOf(placement).forEach(host -> host.placements.add(placement));
-            }
+            boolean stays = coolingDown.contains(new MovedPartition(each.topic(), each.index()));
+            Placement placement = new Placement(each, id);
+            hostsOf(placement)
+                .forEach(host -> (stays ? host.coolingDown : host.placements).add(placement));
           }
         });
   }
@@ -133,6 +133,9 @@ final class LoadDraft {
     /// The partitions whose replica here may move. A planned copy is not moved again.
     final List<Placement> placements = new ArrayList<>();
 
+    /// Those that may not move yet.
+    final List<Placement> coolingDown = new ArrayList<>();
+
     private final LoadMeasured measured;
     private final Map<Measure, Long> loads;
     private long freeBytes;
@@ -152,16 +155,24 @@ final class LoadDraft {
       return loads.getOrDefault(measure, 0L);
     }
 
-    boolean canReceive(Placement placement) {
-      return !placement.replicas.contains(id)
-          && !placement.given.replicas().contains(id)
-          && placement.given.sizeBytes() < freeBytes
-          && freeReplicas > 0
-          && (largeCopiesLeft > 0 || !placement.isLarge());
+    /// Whether it has a replica, before the plan or in it.
+    private boolean holds(Placement placement) {
+      return placement.replicas.contains(id) || placement.given.replicas().contains(id);
+    }
+
+    /// Why it has no room for a replica; null if it has.
+    @Nullable Hindrance refusal(Placement placement) {
+      if (freeReplicas <= 0) {
+        return Hindrance.REPLICA_LIMIT;
+      }
+      if (placement.given.sizeBytes() >= freeBytes) {
+        return Hindrance.SPACE;
+      }
+      return largeCopiesLeft <= 0 && placement.isLarge() ? Hindrance.LARGE_COPIES : null;
     }
   }
 
-  /// A partition that may move.
+  /// A partition that a broker has reported.
   static final class Placement {
     private final PartitionLoad given;
     private final List<Integer> replicas;
@@ -198,6 +209,11 @@ final class LoadDraft {
 
   /// One step of a plan: a broker passes a partition's replica, or only its leadership, to another.
   record Shift(Placement placement, Host from, Host to, boolean copies) {
+
+    /// A broker has at most one replica of a partition.
+    boolean isPossible() {
+      return !copies || !to.holds(placement);
+    }
 
     /// The load that changes sides.
     long weight(Measure measure) {
