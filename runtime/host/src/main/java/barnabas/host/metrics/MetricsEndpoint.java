@@ -139,25 +139,33 @@ public final class MetricsEndpoint implements AutoCloseable {
     server.stop(0);
   }
 
+  /// An exchange that fails is not closed, since that would send the last chunk of a page that is
+  /// cut short. The server drops the connection of a handler that throws.
   private void handle(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      String method = exchange.getRequestMethod();
-      boolean reads = method.equals("GET") || method.equals("HEAD");
-      String path = exchange.getRequestURI().getPath();
-      if (!reads) {
-        exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-        say(exchange, 405, "only GET\n");
-      } else if ("/health".equals(path) || "/ready".equals(path)) {
-        answerProbe(exchange, path.equals("/ready"));
-      } else if (guard == null && !rules.admitsScrape(exchange.getRequestHeaders()::getFirst)) {
-        say(exchange, 403, "unknown Host; ask by address, as localhost or by an advertised name\n");
-      } else if ("/metrics".equals(path)) {
-        answerIfAllowed(exchange);
-      } else {
-        say(exchange, 404, "metrics are at /metrics\n");
-      }
+    try {
+      route(exchange);
     } catch (RuntimeException bug) {
       LOG.error("failed to serve metrics", bug);
+      throw bug;
+    }
+    exchange.close();
+  }
+
+  private void route(HttpExchange exchange) throws IOException {
+    String method = exchange.getRequestMethod();
+    boolean reads = method.equals("GET") || method.equals("HEAD");
+    String path = exchange.getRequestURI().getPath();
+    if (!reads) {
+      exchange.getResponseHeaders().set("Allow", "GET, HEAD");
+      say(exchange, 405, "only GET\n");
+    } else if ("/health".equals(path) || "/ready".equals(path)) {
+      answerProbe(exchange, path.equals("/ready"));
+    } else if (guard == null && !rules.admitsScrape(exchange.getRequestHeaders()::getFirst)) {
+      say(exchange, 403, "unknown Host; ask by address, as localhost or by an advertised name\n");
+    } else if ("/metrics".equals(path)) {
+      answerIfAllowed(exchange);
+    } else {
+      say(exchange, 404, "metrics are at /metrics\n");
     }
   }
 
@@ -256,11 +264,13 @@ public final class MetricsEndpoint implements AutoCloseable {
       return;
     }
     exchange.sendResponseHeaders(200, 0);
-    OutputStream body = exchange.getResponseBody();
-    try (OutputStream out = zipped ? new FastGzip(body) : body) {
-      page.logs().write(new SeriesWriter(out, openMetrics));
-      // The library is last, since it ends a page of OpenMetrics.
-      writer.write(out, page.others(), EscapingScheme.UNDERSCORE_ESCAPING);
+    if (zipped) {
+      try (var gzip = new FastGzip(exchange.getResponseBody())) {
+        page.write(gzip, writer, openMetrics);
+        gzip.finish();
+      }
+    } else {
+      page.write(exchange.getResponseBody(), writer, openMetrics);
     }
   }
 
@@ -304,13 +314,26 @@ public final class MetricsEndpoint implements AutoCloseable {
     return registry;
   }
 
-  private record Page(LogSeries logs, MetricSnapshots others, long madeNanos) {}
+  private record Page(LogSeries logs, MetricSnapshots others, long madeNanos) {
+    void write(OutputStream out, ExpositionFormatWriter writer, boolean openMetrics)
+        throws IOException {
+      logs.write(new SeriesWriter(out, openMetrics));
+      // The library is last, since it ends a page of OpenMetrics.
+      writer.write(out, others, EscapingScheme.UNDERSCORE_ESCAPING);
+    }
+  }
 
   /// A gzip stream at the fastest level, since each scrape compresses for itself.
   private static final class FastGzip extends GZIPOutputStream {
     FastGzip(OutputStream out) throws IOException {
       super(out, 8 << 10);
       def.setLevel(Deflater.BEST_SPEED);
+    }
+
+    /// Frees the compressor, but ends neither the gzip stream nor the response.
+    @Override
+    public void close() {
+      def.end();
     }
   }
 }

@@ -6,6 +6,8 @@ import barnabas.broker.measure.ClusterMetrics;
 import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.MetricsQuery;
 import barnabas.broker.measure.NodeMetrics;
+import barnabas.broker.measure.ShardMetrics;
+import barnabas.broker.measure.TopicMetrics;
 import barnabas.broker.measure.TransactionReport;
 import barnabas.host.os.HostMeter;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPInputStream;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class MetricsEndpointTest {
   private final AtomicInteger asked = new AtomicInteger();
   private final List<MetricsQuery> queries = new CopyOnWriteArrayList<>();
+  private final List<ShardMetrics> shards = new CopyOnWriteArrayList<>();
   private MetricsEndpoint endpoint;
 
   @BeforeEach
@@ -42,7 +46,7 @@ class MetricsEndpointTest {
             1,
             false,
             ClusterMetrics.NONE,
-            List.of(),
+            shards,
             new LagReport(List.of(), Map.of(), 0, 0, 0, 0),
             TransactionReport.NONE);
     endpoint =
@@ -91,6 +95,30 @@ class MetricsEndpointTest {
         .contains("Transfer-encoding: chunked")
         .containsOnlyOnce("# EOF")
         .endsWith("0\r\n\r\n");
+  }
+
+  @Test
+  void aPageThatFailsMidwayHasNoLastChunk() {
+    var withoutCounts = new TopicMetrics("t", false, 0, 0, 0, 0, 0, null);
+    var totals = new ShardMetrics.Totals(0, 0, 0, 0, 0, 0, 0);
+    shards.add(
+        new ShardMetrics(
+            "loop-0",
+            new TreeMap<>(),
+            0,
+            0,
+            List.of(),
+            totals,
+            List.of(withoutCounts),
+            List.of(),
+            Map.of(),
+            Map.of()));
+
+    for (String encoding : List.of("identity", "gzip")) {
+      assertThat(answer("GET /metrics HTTP/1.1\r\nAccept-Encoding: " + encoding + "\r\n\r\n"))
+          .doesNotEndWith("\r\n0\r\n\r\n");
+    }
+    assertThat(answer("HEAD /metrics HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200");
   }
 
   @Test
