@@ -52,9 +52,9 @@ public interface Folder {
   /// Durably gives a folder of the directory itself, if it exists, an unused name that ends in
   /// `.set-aside`, and returns that name. Nothing reads or deletes such a folder.
   default String setAside(String name) throws IOException {
-    String aside = name + ".set-aside";
+    String aside = name + SET_ASIDE_SUFFIX;
     for (int i = 2; exists(aside); i++) {
-      aside = name + "." + i + ".set-aside";
+      aside = name + "." + i + SET_ASIDE_SUFFIX;
     }
     if (exists(name)) {
       rename(name, aside);
@@ -106,4 +106,7 @@ public interface Folder {
 
   /// The unit of [#openDurable], in bytes.
   int BLOCK_BYTES = 4096;
+
+  /// The end of the names that [#setAside] gives.
+  String SET_ASIDE_SUFFIX = ".set-aside";
 }

@@ -14,6 +14,7 @@ import barnabas.log.file.LogMetadata;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentScan;
+import barnabas.log.file.SummaryFile;
 import barnabas.log.producer.AbortedPageDamaged;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
@@ -43,7 +44,8 @@ public final class LogInspection {
     this.folder = new SmallLogFolders(folder);
   }
 
-  /// The logs here, sorted. A small log is shown as the folder that it would get.
+  /// The logs here, sorted. A small log is shown as the folder that it would get, and an unloaded
+  /// log whose folder is missing as one without segments.
   public List<LogId> logs() throws IOException {
     return folder.list("").stream()
         .filter(LogId::isFolderName)
@@ -81,6 +83,9 @@ public final class LogInspection {
 
   /// The first offset of a log that may be read.
   public long startOffset(LogId log) throws IOException {
+    if (folder.entryIfLost(log) instanceof Checkpoint.Entry lost) {
+      return lost.startOffset();
+    }
     LogMetadata.Stored stored = LogMetadata.read(folder, log);
     List<SegmentFile> segments = segments(log);
     if (stored != null) {
@@ -92,6 +97,9 @@ public final class LogInspection {
   /// Records that no segment holds, though the log begins before them.
   public List<Damage> missing(LogId log) throws IOException {
     long start = startOffset(log);
+    if (folder.entryIfLost(log) instanceof Checkpoint.Entry lost && lost.durableEnd() > start) {
+      return List.of(new Damage(start, lost.durableEnd(), "the log's folder is missing"));
+    }
     List<SegmentFile> segments = segments(log);
     long first = segments.isEmpty() ? knownEnd(log) : segments.getFirst().baseOffset();
     return first > start
@@ -122,6 +130,9 @@ public final class LogInspection {
 
   /// The problems with a log's auxiliary files, which recovery repairs.
   public List<String> faults(LogId log) throws IOException {
+    if (folder.entryIfLost(log) != null) {
+      return List.of(SummaryFile.NAME + ": it has a slot, but its folder is missing");
+    }
     var faults = new ArrayList<>(folder.faults(log));
     LogMetadata.Stored stored = LogMetadata.read(folder, log);
     if (stored == null) {

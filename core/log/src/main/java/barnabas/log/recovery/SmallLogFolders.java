@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// A read-only view of a log directory in which each small log has a folder, with `facts` and one
-/// segment. For use inside a disk task.
+/// segment. An unloaded log whose folder is missing has an empty one. For use inside a disk task.
 final class SmallLogFolders implements Folder {
   private final Folder stored;
 
@@ -37,6 +37,22 @@ final class SmallLogFolders implements Folder {
   Checkpoint.@Nullable Entry entryOf(LogId log) throws IOException {
     Found each = found().get(log.folderName());
     return each == null ? null : each.slot.summary().entry();
+  }
+
+  /// The entry in the summary of an unloaded log whose folder is missing; null for any other log.
+  Checkpoint.@Nullable Entry entryIfLost(LogId log) throws IOException {
+    return isLost(log.folderName()) ? entryOf(log) : null;
+  }
+
+  /// A deletion frees the slot before it renames the folder, and a move needs a loaded log. Only a
+  /// log that is set aside loses its folder first, so a crash may leave its slot.
+  private boolean isLost(String name) throws IOException {
+    Found each = found().get(name);
+    return each != null
+        && !each.slot.loaded()
+        && !each.slot.isSmall()
+        && !stored.exists(name)
+        && (!stored.exists(name + SET_ASIDE_SUFFIX) || Checkpoint.hasCleanMark(stored));
   }
 
   /// The problems of a small log that a scan of its segment does not show.
@@ -120,11 +136,16 @@ final class SmallLogFolders implements Folder {
     if (small != null) {
       return small.paths().stream().map(each -> each.substring(path.length() + 1)).toList();
     }
+    if (isLost(path)) {
+      return List.of();
+    }
     var names = new TreeSet<>(stored.list(path));
     if (path.isEmpty()) {
-      found().values().stream()
-          .filter(each -> each.slot.isSmall())
-          .forEach(each -> names.add(each.slot.log().folderName()));
+      for (Map.Entry<String, Found> each : found().entrySet()) {
+        if (each.getValue().slot.isSmall() || isLost(each.getKey())) {
+          names.add(each.getKey());
+        }
+      }
     }
     return List.copyOf(names);
   }

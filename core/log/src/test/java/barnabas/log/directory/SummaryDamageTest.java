@@ -4,8 +4,10 @@ import static barnabas.log.directory.LogWorld.LOG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.ReadResult;
+import barnabas.log.file.Damage;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogTasks;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.recovery.LogInspection;
 import barnabas.world.Disk;
@@ -116,6 +118,36 @@ class SummaryDamageTest extends UnloadFixture {
     w.medium().cut(LogFiles.segment(LOG, 0), 100);
 
     assertThat(verify().damages()).singleElement().matches(each -> each.toOffset() == 2);
+  }
+
+  @Test
+  void anInspectionFindsThatAnUnloadedLogHasLostItsFolder() {
+    stoppedWith("a", LARGE);
+    inspect(
+        folder -> {
+          LogTasks.deleteFolder(folder, LOG.folderName());
+          return true;
+        });
+
+    List<LogId> logs = inspect(folder -> new LogInspection(folder).logs());
+    List<Damage> missing = inspect(folder -> new LogInspection(folder).missing(LOG));
+
+    assertThat(logs).containsExactly(LOG);
+    assertThat(missing).containsExactly(new Damage(0, 2, "the log's folder is missing"));
+    assertThat(faults()).singleElement().asString().contains("folder is missing");
+  }
+
+  @Test
+  void aLogThatWasBeingSetAsideAtACrashIsNotMissing() {
+    crowdedWith("a", LARGE);
+    unload();
+    w.world.runFor(1_000);
+    inspect(folder -> folder.setAside(LOG.folderName()));
+    w.node.kill();
+
+    List<LogId> logs = inspect(folder -> new LogInspection(folder).logs());
+
+    assertThat(logs).isEmpty();
   }
 
   private List<String> faults() {
