@@ -104,6 +104,45 @@ class FetchTest {
     assertThat(node.world.nanos() - beganNanos).isLessThan(1_000_000_000L);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2_500})
+  void aFullResponseLoadsFewLogsAndTheOthersGetTheirTurn(int bytesMax) {
+    OneNode node = withUnloadedLogs(100);
+    Caller caller = node.caller();
+    long loads = node.machine.meter().value("log_loads");
+    FetchRequest request = fetchAll("flights", 100, 0).withMaxBytes(bytesMax);
+
+    FetchResponse first = caller.call(request, 12, FetchResponse.class);
+
+    assertThat(node.machine.meter().value("log_loads") - loads).isBetween(1L, 32L);
+    assertThat(first.responses().getFirst().partitions())
+        .hasSize(100)
+        .allMatch(each -> each.errorCode() == 0 && each.highWatermark() == 1);
+    FetchTopic topic = request.topics().getFirst();
+    List<FetchPartition> wanted = new ArrayList<>(topic.partitions());
+    for (int round = 0; round < 100; round++) {
+      FetchRequest next = request.withTopics(List.of(topic.withPartitions(List.copyOf(wanted))));
+      for (var each :
+          caller.call(next, 12, FetchResponse.class).responses().getFirst().partitions()) {
+        if (each.records().size() > 0) {
+          wanted.set(each.partitionIndex(), wanted.get(each.partitionIndex()).withFetchOffset(1));
+        }
+      }
+    }
+    assertThat(wanted).allMatch(each -> each.fetchOffset() == 1);
+  }
+
+  @Test
+  void aFetchLoadsAllLogsWhoseRecordsFit() {
+    Caller caller = withUnloadedLogs(100).caller();
+
+    FetchResponse response = caller.call(fetchAll("flights", 100, 0), 12, FetchResponse.class);
+
+    assertThat(response.responses().getFirst().partitions())
+        .hasSize(100)
+        .allMatch(each -> each.records().size() > 1_000);
+  }
+
   @Test
   void aBatchLargerThanEveryLimitComesWhole() {
     OneNode node = new OneNode(new SimWorld(1));
@@ -341,6 +380,19 @@ class FetchTest {
         .getFirst()
         .partitions()
         .getFirst();
+  }
+
+  /// A broker whose topic flights has a record of 1,000 bytes in each partition.
+  private static OneNode withUnloadedLogs(int partitions) {
+    var settings = Map.of("log.unload.idle.ms", "1000");
+    OneNode node = new OneNode(new SimWorld(1), 2, SessionLimits.DEFAULT, settings);
+    node.createTopic("flights", partitions);
+    Caller caller = node.caller();
+    for (int i = 0; i < partitions; i++) {
+      caller.call(produce("flights", i, batch("x".repeat(1_000))), 12, ProduceResponse.class);
+    }
+    node.world.runFor(10_000);
+    return node;
   }
 
   private static FetchRequest fetchAll(String topic, int partitions, long offset) {

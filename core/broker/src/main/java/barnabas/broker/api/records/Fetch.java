@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// or times out (long polling). Owned by the connection's loop.
 ///
 /// Each round reads every partition independently; the response is then filled in request order. So
-/// it does not depend on which loops own the partitions.
+/// it does not depend on which loops own the partitions, except for the unloaded logs that a
+/// [FetchRead] leaves out.
 final class Fetch {
   private static final int WAIT_MS_MAX = 300_000;
 
@@ -162,7 +163,7 @@ final class Fetch {
         return read;
       }
     }
-    FetchRead read = new FetchRead(shard, owner, this::answered);
+    FetchRead read = new FetchRead(shard, owner, bytesMax, this::answered);
     reads.add(read);
     return read;
   }

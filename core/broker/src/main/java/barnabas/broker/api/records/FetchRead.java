@@ -1,6 +1,7 @@
 package barnabas.broker.api.records;
 
 import barnabas.broker.shard.Shard;
+import barnabas.log.PartitionLog;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
 import barnabas.replica.model.ReadAnswer;
@@ -8,17 +9,36 @@ import barnabas.replica.model.ReadRequest;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads those partitions of a fetch request that one loop owns. Created on the connection's loop,
 /// sent to the partitions' loop, and sent back with the results.
+///
+/// Unloaded logs are read in request order, in groups of doubling size. Once the partitions before
+/// one have filled the response, its leader answers without records, and does not load it.
 final class FetchRead {
+  /// The loads of a group share a sync.
+  private static final int FIRST_LOADS = 16;
+
   private final Shard asking;
   private final Shard owner;
   private final Sink sink;
   private final List<Wanted> wanted = new ArrayList<>();
   private final List<Given> given = new ArrayList<>();
+  private final int bytesMax;
+  private int next;
+  private int unanswered;
+  private long bytes;
 
-  FetchRead(Shard asking, Shard owner, Sink sink) {
+  /// Of the current group. The first has none, since loaded logs may fill the response.
+  private int loadsMax;
+
+  private boolean paused;
+
+  /// @param bytesMax of the response's records
+  FetchRead(Shard asking, Shard owner, int bytesMax, Sink sink) {
+    // The first batch exceeds even a limit of 0.
+    this.bytesMax = Math.max(1, bytesMax);
     this.asking = asking;
     this.owner = owner;
     this.sink = sink;
@@ -37,13 +57,47 @@ final class FetchRead {
   }
 
   private void read() {
-    for (Wanted each : wanted) {
+    int loads = 0;
+    for (; next < wanted.size(); next++) {
+      Wanted each = wanted.get(next);
       Partition partition = owner.partition(each.topic, each.index);
+      ReadAnswer offsets = partition == null ? null : answerWithoutLoad(partition, each.request);
+      if (offsets != null && bytes < bytesMax && loads++ == loadsMax) {
+        paused = true;
+        resumeIfAnswered();
+        return;
+      }
+      unanswered++;
       if (partition == null) {
         give(each.slot, ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+      } else if (offsets != null && bytes >= bytesMax) {
+        give(each.slot, offsets);
       } else {
         read(each, partition);
       }
+    }
+  }
+
+  /// The offsets of a partition whose leader must load its log for the records; otherwise null.
+  private static @Nullable ReadAnswer answerWithoutLoad(Partition partition, ReadRequest request) {
+    PartitionLog log = partition.log();
+    if (log == null
+        || log.isLoaded()
+        || request.offset() < log.startOffset()
+        || request.offset() >= partition.highWatermark()
+        || (request.leaderEpoch() >= 0
+            && request.leaderEpoch() != partition.leadership().leaderEpoch())) {
+      return null;
+    }
+    return ReadAnswer.empty(
+        ErrorCode.NONE, partition.highWatermark(), partition.lastStableOffset(), log.startOffset());
+  }
+
+  private void resumeIfAnswered() {
+    if (paused && unanswered == 0) {
+      paused = false;
+      loadsMax = Math.max(FIRST_LOADS, 2 * loadsMax);
+      owner.loop().post(this::read);
     }
   }
 
@@ -57,6 +111,9 @@ final class FetchRead {
   }
 
   private void give(int slot, ReadAnswer answer) {
+    bytes += answer.records().size();
+    unanswered--;
+    resumeIfAnswered();
     if (asking == owner) {
       sink.answered(slot, answer);
       return;
