@@ -1,6 +1,7 @@
 package barnabas.tools.placement;
 
 import barnabas.client.TopicPartition;
+import barnabas.metadata.command.ReplicaLimits;
 import barnabas.tools.facts.Move;
 import barnabas.tools.placement.Plan.Share;
 import java.util.ArrayList;
@@ -148,13 +149,23 @@ final class LayoutDraft {
       return given.replicas().contains(brokerId);
     }
 
+    /// Whether the controller lets it exceed a broker's limit on replicas.
+    boolean isExempt() {
+      return ReplicaLimits.exempts(given.name().topic(), topic.partitions.size());
+    }
+
     /// Space that other moves free does not count: they may come later.
+    boolean hasSpaceOn(int brokerId) {
+      return wasOn(brokerId)
+          || incoming.getOrDefault(brokerId, Share.NONE).bytes() + bytes()
+              <= broker(brokerId).freeBytes();
+    }
+
+    /// The same, within the broker's limit on replicas.
     boolean fitsOn(int brokerId) {
       Share coming = incoming.getOrDefault(brokerId, Share.NONE);
       long count = sharesBefore.getOrDefault(brokerId, Share.NONE).replicas() + coming.replicas();
-      Layout.Broker broker = broker(brokerId);
-      return wasOn(brokerId)
-          || (coming.bytes() + bytes() <= broker.freeBytes() && count < broker.replicasMax());
+      return hasSpaceOn(brokerId) && (wasOn(brokerId) || count < broker(brokerId).replicasMax());
     }
 
     /// How many of its replicas are in a broker's rack, apart from those on some brokers.

@@ -146,7 +146,9 @@ public final class Planner {
         selected.add(one);
       }
     }
-    selected.sort(Comparator.comparingLong(Placement::bytes).reversed());
+    // Exempt replicas count against a broker's limit, and may be moved before the others.
+    selected.sort(
+        Comparator.comparing(Placement::isExempt).thenComparingLong(Placement::bytes).reversed());
     return selected;
   }
 
@@ -159,7 +161,7 @@ public final class Planner {
               .formatted(one.given().name()));
     }
     return others.stream()
-        .filter(one::fitsOn)
+        .filter(id -> one.isExempt() ? one.hasSpaceOn(id) : one.fitsOn(id))
         .min(
             Comparator.<Integer>comparingInt(id -> one.inRackOf(id, leaving))
                 .thenComparing(id -> !favoured.contains(id))

@@ -192,6 +192,22 @@ class PlannerTest {
   }
 
   @Test
+  void aFullBrokerTakesInternalReplicasOnlyFromOneThatLeaves() {
+    List<Broker> brokers = List.of(brokers(1, 0).getFirst(), new Broker(2, null, true, AMPLE, 1));
+    List<Partition> partitions = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      partitions.add(settled(new TopicPartition("__consumer_offsets", i), List.of(1), 0));
+    }
+    var internal = new Layout(brokers, List.copyOf(partitions));
+    partitions.add(on(0, GIB, 1));
+
+    assertThat(Planner.drain(internal, Set.of(1), false).moves()).hasSize(4);
+    assertThat(Planner.fill(internal, Set.of()).moves()).hasSize(1);
+    assertThatThrownBy(() -> Planner.drain(new Layout(brokers, partitions), Set.of(1), false))
+        .hasMessageContainingAll("t-0", "max.broker.partitions");
+  }
+
+  @Test
   void replicasInSyncAreKeptAndOfflinePartitionsLeftAlone() {
     var lagging = new Partition(new TopicPartition("t", 0), List.of(1, 2), List.of(2), 0, false);
     var offline = new Partition(new TopicPartition("t", 1), List.of(1, 2), List.of(), 0, false);

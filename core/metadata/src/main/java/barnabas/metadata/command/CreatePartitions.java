@@ -95,7 +95,8 @@ public record CreatePartitions(List<Wanted> topics, boolean validateOnly)
           wanted.name());
     }
     Verdict limits =
-        PartitionRules.count(situation.configs(), image, before, wanted.count(), spaceLeft);
+        PartitionRules.count(
+            situation.configs(), image, topic.name(), before, wanted.count(), spaceLeft);
     if (limits.refused()) {
       return limits;
     }
@@ -117,6 +118,7 @@ public record CreatePartitions(List<Wanted> topics, boolean validateOnly)
       List<List<Integer>> replicas) {
     int factor = topic.replicationFactor();
     int before = topic.partitions().size();
+    var limits = new ReplicaLimits(situation.configs(), image).of(topic.name(), wanted.count());
     List<List<Integer>> assigned = wanted.assignments();
     if (assigned != null) {
       if (assigned.size() != wanted.count() - before) {
@@ -127,13 +129,12 @@ public record CreatePartitions(List<Wanted> topics, boolean validateOnly)
             assigned.size());
       }
       replicas.addAll(assigned);
-      return PartitionRules.assignment(situation.configs(), image, assigned, factor);
+      return PartitionRules.assignment(image, limits, assigned, factor);
     }
     Verdict brokers = PartitionRules.factor(image, factor);
     if (brokers.refused()) {
       return brokers;
     }
-    var limits = new ReplicaLimits(situation.configs(), image);
     return ReplicaPlacement.place(
         situation, image, limits, before, wanted.count(), factor, replicas);
   }

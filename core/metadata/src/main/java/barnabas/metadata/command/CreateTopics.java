@@ -8,7 +8,6 @@ import static barnabas.wire.ErrorCode.POLICY_VIOLATION;
 import static barnabas.wire.ErrorCode.TOPIC_ALREADY_EXISTS;
 
 import barnabas.metadata.config.ConfigResource;
-import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.TopicNames;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
@@ -131,8 +130,6 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
 
   /// Plans the topics of one request; each is validated against those before it.
   private static final class TopicPlanner {
-    private static final int EXEMPT_PARTITIONS_MAX = 1_000;
-
     private final Situation situation;
     private final SortedMap<String, Integer> timesNamed;
     private final List<Event> events = new ArrayList<>();
@@ -212,22 +209,23 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
           wanted.replicationFactor() > 0
               ? wanted.replicationFactor()
               : (int) situation.configs().brokerNumber(image, "default.replication.factor");
-      // Groups and transactions must work in a full cluster too (KIP-578).
-      boolean exempt =
-          InternalTopic.isWrittenByBrokers(wanted.name()) && partitions <= EXEMPT_PARTITIONS_MAX;
       Verdict limits =
           PartitionRules.count(
-              situation.configs(), image, 0, partitions, PARTITIONS_MAX - partitionsMade);
-      if (limits.refused() && !exempt) {
+              situation.configs(),
+              image,
+              wanted.name(),
+              0,
+              partitions,
+              PARTITIONS_MAX - partitionsMade);
+      if (limits.refused()) {
         return limits;
       }
       Verdict brokers = PartitionRules.factor(image, factor);
       if (brokers.refused()) {
         return brokers;
       }
-      var room = new ReplicaLimits(situation.configs(), image);
-      return ReplicaPlacement.place(
-          situation, image, exempt ? room.lifted() : room, 0, (int) partitions, factor, replicas);
+      var room = new ReplicaLimits(situation.configs(), image).of(wanted.name(), partitions);
+      return ReplicaPlacement.place(situation, image, room, 0, (int) partitions, factor, replicas);
     }
 
     private Verdict assign(Wanted wanted, List<List<Integer>> replicas) {
@@ -239,7 +237,12 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
       int partitions = wanted.assignments().size();
       Verdict limits =
           PartitionRules.count(
-              situation.configs(), image, 0, partitions, PARTITIONS_MAX - partitionsMade);
+              situation.configs(),
+              image,
+              wanted.name(),
+              0,
+              partitions,
+              PARTITIONS_MAX - partitionsMade);
       if (limits.refused()) {
         return limits;
       }
@@ -250,8 +253,8 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
             "Partitions must be assigned from 0 on without a gap.");
       }
       replicas.addAll(wanted.assignments().values());
-      return PartitionRules.assignment(
-          situation.configs(), image, replicas, replicas.getFirst().size());
+      var room = new ReplicaLimits(situation.configs(), image).of(wanted.name(), partitions);
+      return PartitionRules.assignment(image, room, replicas, replicas.getFirst().size());
     }
 
     private Made make(Wanted wanted, List<List<Integer>> replicas) {

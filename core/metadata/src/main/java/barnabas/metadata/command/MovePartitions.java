@@ -73,7 +73,7 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
     Topic topic = image.topic(wanted.topic());
     PartitionId id = topic == null ? null : new PartitionId(topic.id(), wanted.index());
     PartitionState partition = id == null ? null : elections.partition(id);
-    if (id == null || partition == null) {
+    if (topic == null || id == null || partition == null) {
       return Verdict.of(
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
           "There is no partition %s-%d.",
@@ -84,7 +84,9 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
     Verdict verdict = target == null ? mayCancel(partition) : mayMove(image, partition, target);
     if (!verdict.refused() && target != null) {
       verdict =
-          limits.add(target.stream().filter(each -> !partition.replicas().contains(each)).toList());
+          limits
+              .of(topic.name(), topic.partitions().size())
+              .add(target.stream().filter(each -> !partition.replicas().contains(each)).toList());
     }
     if (!verdict.refused()) {
       elections.change(id, each -> each.moveTo(target == null ? partition.original() : target));

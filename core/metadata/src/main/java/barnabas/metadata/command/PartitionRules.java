@@ -23,7 +23,10 @@ final class PartitionRules {
   ///
   /// @param spaceLeft partitions that the request may still make
   static Verdict count(
-      Configs configs, ClusterImage image, int before, long wanted, long spaceLeft) {
+      Configs configs, ClusterImage image, String topic, int before, long wanted, long spaceLeft) {
+    if (ReplicaLimits.exempts(topic, wanted)) {
+      return Verdict.NONE;
+    }
     long topicMax = configs.brokerNumber(image, "max.partitions.per.topic");
     if (wanted > topicMax) {
       return Verdict.of(
@@ -70,7 +73,7 @@ final class PartitionRules {
 
   /// Whether new partitions may have these replicas: as many for each, and one that can lead.
   static Verdict assignment(
-      Configs configs, ClusterImage image, List<List<Integer>> partitions, int factor) {
+      ClusterImage image, ReplicaLimits limits, List<List<Integer>> partitions, int factor) {
     for (List<Integer> replicas : partitions) {
       Verdict verdict = replicas(image, replicas, List.of());
       if (verdict.refused()) {
@@ -90,7 +93,7 @@ final class PartitionRules {
             factor);
       }
     }
-    return new ReplicaLimits(configs, image).addAll(partitions);
+    return limits.addAll(partitions);
   }
 
   /// Whether a partition may have these replicas.

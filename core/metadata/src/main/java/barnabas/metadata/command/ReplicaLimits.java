@@ -3,6 +3,7 @@ package barnabas.metadata.command;
 import static barnabas.wire.ErrorCode.POLICY_VIOLATION;
 import static java.util.Objects.requireNonNull;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
@@ -18,23 +19,40 @@ import java.util.Map;
 public final class ReplicaLimits {
   public static final String KEY = "max.broker.partitions";
 
+  private static final int EXEMPT_PARTITIONS_MAX = 1_000;
+
   private final Configs configs;
   private final ClusterImage image;
-  private final Map<Integer, Long> free = new HashMap<>();
+  private final Map<Integer, Long> free;
+  private final boolean exempt;
 
   ReplicaLimits(Configs configs, ClusterImage image) {
-    this.configs = configs;
-    this.image = image;
+    this(configs, image, new HashMap<>(), false);
   }
 
-  /// Limits that no broker reaches.
-  ReplicaLimits lifted() {
-    image.brokers().keySet().forEach(id -> free.put(id, Long.MAX_VALUE));
-    return this;
+  private ReplicaLimits(
+      Configs configs, ClusterImage image, Map<Integer, Long> free, boolean exempt) {
+    this.configs = configs;
+    this.image = image;
+    this.free = free;
+    this.exempt = exempt;
+  }
+
+  /// Whether no limit on partitions or replicas refuses a topic of this size: groups, transactions
+  /// and schemas must work in a full cluster too (KIP-578). Its replicas still count.
+  public static boolean exempts(String topic, long partitions) {
+    return InternalTopic.isWrittenByBrokers(topic) && partitions <= EXEMPT_PARTITIONS_MAX;
+  }
+
+  /// The same counts, for adding the replicas of a topic that is to have this many partitions.
+  ReplicaLimits of(String topic, long partitions) {
+    return new ReplicaLimits(configs, image, free, exempts(topic, partitions));
   }
 
   boolean isFull(int brokerId) {
-    return free.computeIfAbsent(brokerId, id -> limit(id) - image.replicas().of(id)) <= 0;
+    // An exempt replica is subtracted too, so the broker's entry must exist.
+    long left = free.computeIfAbsent(brokerId, id -> limit(id) - image.replicas().of(id));
+    return left <= 0 && !exempt;
   }
 
   /// Adds a replica to each of these brokers, or to none if one is full.

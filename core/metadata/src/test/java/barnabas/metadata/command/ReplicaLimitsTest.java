@@ -97,6 +97,16 @@ class ReplicaLimitsTest {
     assertThat(cluster.created("b", 1, 1).code()).isEqualTo(POLICY_VIOLATION);
   }
 
+  @Test
+  void anInternalTopicMayBeAssignedAndMovedToAFullBroker() {
+    cluster.created("a", 10, 3);
+    cluster.alter(ConfigResource.ALL_BROKERS, "max.partitions", AlterConfigs.ChangeKind.SET, "10");
+
+    assertThat(cluster.assigned("__consumer_offsets", 1).topicId().isZero()).isFalse();
+    assertThat(move("__consumer_offsets", 2).code()).isEqualTo(NONE);
+    assertThat(replicas()).containsExactly(11, 11, 10);
+  }
+
   private Verdict move(String topic, int broker) {
     return cluster.decide(CommandRunner.move(topic, List.of(broker))).partitions().getFirst();
   }
