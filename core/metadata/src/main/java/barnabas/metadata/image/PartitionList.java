@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /// The partitions of a topic, in chunks that consecutive images share. Immutable.
-final class PartitionList extends AbstractList<PartitionState> implements RandomAccess {
+public final class PartitionList extends AbstractList<PartitionState> implements RandomAccess {
   static final PartitionList EMPTY = new PartitionList(new PartitionState[0][], 0);
 
   private static final int CHUNK = 128;

@@ -10,9 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A topic and its partitions, by index.
 ///
-/// @param partitions a [PartitionList]
 /// @param leaders the number of its partitions that each broker leads
-public record Topic(String name, Uuid id, List<PartitionState> partitions, BrokerTally leaders) {
+public record Topic(String name, Uuid id, PartitionList partitions, BrokerTally leaders) {
 
   /// The partition with that index, or null.
   @Nullable PartitionState partition(int index) {

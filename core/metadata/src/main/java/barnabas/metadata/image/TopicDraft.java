@@ -9,7 +9,7 @@ record TopicDraft(String name, Uuid id, PartitionList.Draft partitions, BrokerTa
     this(
         from.name(),
         from.id(),
-        new PartitionList.Draft((PartitionList) from.partitions()),
+        new PartitionList.Draft(from.partitions()),
         new BrokerTally.Draft(from.leaders()));
   }
 
