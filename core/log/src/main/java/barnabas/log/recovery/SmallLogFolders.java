@@ -10,8 +10,8 @@ import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.file.SummaryFile.Slot;
 import barnabas.world.DiskFile;
-import barnabas.world.FileSlice;
 import barnabas.world.Folder;
+import barnabas.world.ReadOnlyView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A read-only view of a log directory in which each small log has a folder, with `facts` and one
 /// segment. An unloaded log whose folder is missing has an empty one. For use inside a disk task.
-final class SmallLogFolders implements Folder {
+final class SmallLogFolders implements ReadOnlyView {
   private final Folder stored;
 
   /// By the names of the logs' folders; null until the first use.
@@ -119,7 +119,7 @@ final class SmallLogFolders implements Folder {
       var facts = new LogMetadata(0, 0, summary.journalFloor(), RecoveryPoint.start(0));
       return new Contents(new BytesFile(path, facts.newFile(log)));
     }
-    throw refused(path);
+    throw ReadOnlyView.refused(path);
   }
 
   @Override
@@ -157,36 +157,7 @@ final class SmallLogFolders implements Folder {
 
   @Override
   public DiskFile openDurable(String path) throws IOException {
-    throw refused(path);
-  }
-
-  @Override
-  public void makeFolders(String path) throws IOException {
-    throw refused(path);
-  }
-
-  @Override
-  public void rename(String from, String to) throws IOException {
-    throw refused(from);
-  }
-
-  @Override
-  public void delete(String path) throws IOException {
-    throw refused(path);
-  }
-
-  @Override
-  public void sync(String path) throws IOException {
-    throw refused(path);
-  }
-
-  @Override
-  public void setChanged(String path, long changedMs) throws IOException {
-    throw refused(path);
-  }
-
-  private static IOException refused(String path) {
-    return new IOException(path + " is opened read-only");
+    throw ReadOnlyView.refused(path);
   }
 
   /// @param copied whether the slot is damaged, and this is the copy in its block
@@ -197,7 +168,7 @@ final class SmallLogFolders implements Folder {
   }
 
   /// A file of a small log.
-  private record Contents(BytesFile file) implements DiskFile {
+  private record Contents(BytesFile file) implements ReadOnlyView.File {
     @Override
     public String path() {
       return file.path();
@@ -214,29 +185,8 @@ final class SmallLogFolders implements Folder {
     }
 
     @Override
-    public void write(long position, ByteBuffer source) throws IOException {
-      throw refused(path());
-    }
-
-    @Override
-    public void resize(long size) throws IOException {
-      throw refused(path());
-    }
-
-    @Override
-    public void sync() throws IOException {
-      throw refused(path());
-    }
-
-    @Override
     public void close() {
       // The bytes are on the heap.
-    }
-
-    /// Only an open log takes slices.
-    @Override
-    public FileSlice slice(long position, int size) {
-      throw new UnsupportedOperationException(path() + " is opened read-only");
     }
   }
 }

@@ -1,8 +1,7 @@
 package barnabas.host.disk;
 
 import barnabas.world.DiskFile;
-import barnabas.world.FileSlice;
-import barnabas.world.Folder;
+import barnabas.world.ReadOnlyView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -13,8 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 
-/// A read-only [Folder] for inspecting a log directory. Every modifying operation fails.
-public final class ReadOnlyFolder implements Folder {
+/// A [ReadOnlyView] of a directory in the host's file system.
+public final class ReadOnlyFolder implements ReadOnlyView {
 
   private final Path root;
 
@@ -43,42 +42,13 @@ public final class ReadOnlyFolder implements Folder {
   }
 
   @Override
-  public void makeFolders(String path) throws IOException {
-    throw refused(path);
-  }
-
-  @Override
-  public void rename(String from, String to) throws IOException {
-    throw refused(from);
-  }
-
-  @Override
-  public void delete(String path) throws IOException {
-    throw refused(path);
-  }
-
-  @Override
-  public void sync(String path) throws IOException {
-    throw refused(path);
-  }
-
-  @Override
   public Times times(String path) throws IOException {
     BasicFileAttributes file = Files.readAttributes(root.resolve(path), BasicFileAttributes.class);
     return new Times(file.creationTime().toMillis(), file.lastModifiedTime().toMillis());
   }
 
-  @Override
-  public void setChanged(String path, long changedMs) throws IOException {
-    throw refused(path);
-  }
-
-  private static IOException refused(String path) {
-    return new IOException(path + " is opened read-only");
-  }
-
   /// A read-only file of this folder.
-  private record FileReader(String path, FileChannel channel) implements DiskFile {
+  private record FileReader(String path, FileChannel channel) implements ReadOnlyView.File {
 
     @Override
     public int read(long position, ByteBuffer target) throws IOException {
@@ -94,21 +64,6 @@ public final class ReadOnlyFolder implements Folder {
     }
 
     @Override
-    public void write(long position, ByteBuffer source) throws IOException {
-      throw refused(path);
-    }
-
-    @Override
-    public void resize(long size) throws IOException {
-      throw refused(path);
-    }
-
-    @Override
-    public void sync() throws IOException {
-      throw refused(path);
-    }
-
-    @Override
     public long size() throws IOException {
       return channel.size();
     }
@@ -120,12 +75,6 @@ public final class ReadOnlyFolder implements Folder {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-    }
-
-    /// Only an open log takes slices, and no log is opened in a read-only folder.
-    @Override
-    public FileSlice slice(long position, int size) {
-      throw new UnsupportedOperationException(path + " is opened read-only");
     }
   }
 }
