@@ -182,7 +182,7 @@ public final class RestoreCommand implements Callable<Integer> {
         Manifest.StoredPartition stored = topic.partitions().get(partition.partition());
         long end = point.endOffset(stored, repository);
         hasRecords |= end > stored.startOffset();
-        if (point.cutsEarlierRecords(stored, repository)) {
+        if (point.cutsEarlierRecords(stored, end, repository)) {
           disordered.add(partition + " at offset " + end);
         }
       }

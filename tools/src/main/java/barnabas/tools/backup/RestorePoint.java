@@ -47,8 +47,7 @@ record RestorePoint(long timeMs, boolean isChosen) {
   }
 
   /// Whether records up to the chosen time follow one that is much later, and so are left out.
-  boolean cutsEarlierRecords(Manifest.StoredPartition partition, Repository repository) {
-    long end = endOffset(partition, repository);
+  boolean cutsEarlierRecords(Manifest.StoredPartition partition, long end, Repository repository) {
     List<Manifest.Piece> rest =
         partition.pieces().stream().filter(piece -> piece.endOffset() > end).limit(2).toList();
     boolean passedLater = false;
