@@ -170,11 +170,10 @@ final class LogLoader implements LogStorage {
   @Override
   public void loadSmall(LogId log, LogSummary summary, Outcome<ByteBuffer> outcome) {
     if (summary.sizeBytes() == 0) {
-      storeSmall(
-          log,
-          summary,
-          Reader.NO_BYTES,
-          Outcome.of(_ -> outcome.done(Reader.NO_BYTES), outcome::failed));
+      directory.<LogId>withSummaries(
+          (summaries, reserved) -> summaries.reserve(log, summary, reserved),
+          registry.loop(),
+          registry.watching(Outcome.of(_ -> outcome.done(Reader.NO_BYTES), outcome::failed)));
     } else {
       read(log, summary, outcome);
     }

@@ -1,11 +1,14 @@
 package barnabas.log.directory;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.log.file.Lanes;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.file.SummaryFile.Change;
 import barnabas.log.file.SummaryFile.Slot;
+import barnabas.wire.Reader;
 import barnabas.world.Disk;
 import barnabas.world.Invariant;
 import barnabas.world.Loop;
@@ -15,7 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,18 +27,28 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Assigns the slots of a directory's [SummaryFile], and writes and reads them in order, with one
-/// sync for all changes that have waited. Owned by the directory's journal loop.
+/// Assigns the slots of a directory's [SummaryFile], and writes and reads each slot in order, with
+/// one sync for all changes that have waited. Owned by the directory's journal loop.
 final class SummaryStore {
   private static final int OPERATIONS_AT_ONCE = 2_048;
   private static final long RETRY_MS = 500;
+
+  /// The blocks of so many adjacent slots are reserved together.
+  private static final int RESERVED_TOGETHER = 16;
 
   private final Loop loop;
   private final Disk disk;
   private final Consumer<Runnable> allowSummaries;
   private final Consumer<IOException> failed;
   private final Map<LogId, Place> places;
-  private final BitSet taken = new BitSet();
+
+  /// Null where a slot is free.
+  private final List<@Nullable Place> byNumber;
+
+  /// The callers that wait until a slot has its block, and until a slot is free.
+  private final Map<Place, List<Outcome<LogId>>> reserving = new HashMap<>();
+
+  private final Map<Place, List<Outcome<LogId>>> releasing = new HashMap<>();
   private final ArrayDeque<Operation> queue = new ArrayDeque<>();
 
   /// No earlier slot is free.
@@ -60,16 +73,17 @@ final class SummaryStore {
     this.allowSummaries = allowSummaries;
     this.failed = failed;
     this.places = HashMap.newHashMap(recovered.size());
+    this.byNumber = new ArrayList<>(Collections.nCopies(recovered.size(), null));
     for (int number = 0; number < recovered.size(); number++) {
       Slot slot = recovered.get(number);
       if (slot != null) {
-        Place place = new Place(number);
+        Place place = new Place(slot.log(), number);
         place.unloaded = slot.loaded() ? null : slot.summary();
         place.onDisk = true;
         place.hasBlock = slot.summary().small() && slot.summary().sizeBytes() > 0;
         place.unloadedOnDisk = !slot.loaded();
         places.put(slot.log(), place);
-        taken.set(number);
+        byNumber.set(number, place);
       }
     }
   }
@@ -84,26 +98,80 @@ final class SummaryStore {
   ///
   /// @param batches those of a small log; null if they have not changed
   void store(LogId log, LogSummary summary, @Nullable ByteBuffer batches, Outcome<LogId> outcome) {
+    Place place = placeOf(log);
+    place.unloaded = summary;
+    add(new Write(place, new Slot(log, summary, false), batches, outcome));
+  }
+
+  /// Durably stores an empty small log with its block, so that its appends have their disk space.
+  ///
+  /// Empty neighbours get their blocks too. A topic's partitions have adjacent slots and different
+  /// leaders, and scattered blocks take much longer to allocate and sync.
+  void reserve(LogId log, LogSummary empty, Outcome<LogId> outcome) {
+    Place place = placeOf(log);
+    if (!place.isEmpty()) {
+      store(log, empty, Reader.NO_BYTES, outcome);
+    } else if (failure != null) {
+      outcome.failed(failure);
+    } else if (place.isReserved()) {
+      outcome.done(log);
+    } else {
+      int first = place.number - place.number % RESERVED_TOGETHER;
+      int end = Math.min(first + RESERVED_TOGETHER, byNumber.size());
+      for (Place each : byNumber.subList(first, end)) {
+        if (each != null && each.isEmpty() && !each.isReserved()) {
+          reserving.computeIfAbsent(each, this::beginReserving);
+        }
+      }
+      requireNonNull(reserving.get(place)).add(outcome);
+    }
+  }
+
+  private List<Outcome<LogId>> beginReserving(Place place) {
+    List<Outcome<LogId>> waiting = new ArrayList<>(1);
+    store(
+        place.log,
+        requireNonNull(place.unloaded),
+        Reader.NO_BYTES,
+        Outcome.of(
+            log -> {
+              reserving.remove(place);
+              waiting.forEach(outcome -> outcome.done(log));
+            },
+            cause -> {
+              reserving.remove(place);
+              waiting.forEach(outcome -> outcome.failed(cause));
+            }));
+    return waiting;
+  }
+
+  /// The slot of a log, which gets a free one if it has none.
+  private Place placeOf(LogId log) {
     Place place = places.get(log);
     if (place == null) {
-      firstFree = taken.nextClearBit(firstFree);
-      taken.set(firstFree);
-      place = new Place(firstFree);
+      while (firstFree < byNumber.size() && byNumber.get(firstFree) != null) {
+        firstFree++;
+      }
+      place = new Place(log, firstFree);
       places.put(log, place);
+      if (firstFree == byNumber.size()) {
+        byNumber.add(place);
+      } else {
+        byNumber.set(firstFree, place);
+      }
     }
-    Invariant.check(place.released == null, "a deleted log must not be stored", log);
-    place.unloaded = summary;
-    add(new Write(log, place, new Slot(log, summary, false), batches, outcome));
+    Invariant.check(!releasing.containsKey(place), "a deleted log must not be stored", log);
+    return place;
   }
 
   /// Durably marks a log's summary as outdated, so that a start recovers the log from its folder.
   void markLoaded(LogId log, LogSummary summary, Outcome<LogId> outcome) {
     Place place = places.get(log);
-    if (place == null || place.released != null) {
+    if (place == null || releasing.containsKey(place)) {
       outcome.done(log);
     } else {
       place.unloaded = null;
-      add(new Write(log, place, new Slot(log, summary, true), null, outcome));
+      add(new Write(place, new Slot(log, summary, true), null, outcome));
     }
   }
 
@@ -112,32 +180,34 @@ final class SummaryStore {
     Place place = places.get(log);
     if (place == null) {
       outcome.done(log);
-    } else if (place.released != null) {
-      place.released.add(outcome);
+    } else if (releasing.get(place) instanceof List<Outcome<LogId>> waiting) {
+      waiting.add(outcome);
     } else {
+      List<Outcome<LogId>> waiting = new ArrayList<>(List.of(outcome));
       place.unloaded = null;
-      place.released = new ArrayList<>(List.of(outcome));
-      free(log, place, place.released);
+      releasing.put(place, waiting);
+      free(place, waiting);
     }
   }
 
-  private void free(LogId log, Place place, List<Outcome<LogId>> waiting) {
+  private void free(Place place, List<Outcome<LogId>> waiting) {
     Outcome<LogId> freed =
         Outcome.of(
-            _ -> {
+            log -> {
               places.remove(log);
-              taken.clear(place.number);
+              releasing.remove(place);
+              byNumber.set(place.number, null);
               firstFree = Math.min(firstFree, place.number);
               waiting.forEach(outcome -> outcome.done(log));
             },
             cause -> {
               if (failure == null) {
-                loop.after(RETRY_MS, () -> free(log, place, waiting));
+                loop.after(RETRY_MS, () -> free(place, waiting));
               } else {
                 waiting.forEach(outcome -> outcome.failed(cause));
               }
             });
-    add(new Write(log, place, null, null, freed));
+    add(new Write(place, null, null, freed));
   }
 
   /// Reads the first bytes of a small log's block.
@@ -207,19 +277,23 @@ final class SummaryStore {
     }
   }
 
-  /// A batch ends before a second operation on the same slot.
+  /// A second operation on the same slot waits for the next batch.
   private void runBatch() {
     Set<Place> touched = new HashSet<>();
     List<Write> writes = new ArrayList<>();
     List<Read> reads = new ArrayList<>();
-    while (!queue.isEmpty()
-        && touched.size() < OPERATIONS_AT_ONCE
-        && touched.add(queue.getFirst().place())) {
-      switch (queue.removeFirst()) {
-        case Write write -> writes.add(write);
-        case Read read -> reads.add(read);
+    List<Operation> deferred = new ArrayList<>();
+    for (int i = 0; i < OPERATIONS_AT_ONCE && !queue.isEmpty(); i++) {
+      Operation operation = queue.removeFirst();
+      if (!touched.add(operation.place())) {
+        deferred.add(operation);
+      } else if (operation instanceof Write write) {
+        writes.add(write);
+      } else {
+        reads.add((Read) operation);
       }
     }
+    deferred.reversed().forEach(queue::addFirst);
     List<Change> changes = writes.stream().map(Write::change).toList();
     List<SummaryFile.Range> ranges =
         reads.stream().map(each -> new SummaryFile.Range(each.place.number, each.bytes)).toList();
@@ -256,7 +330,7 @@ final class SummaryStore {
     }
     if (stored
         || (write.slot == null ? !write.place.onDisk : !unloads && !write.place.unloadedOnDisk)) {
-      write.outcome.done(write.log);
+      write.outcome.done(write.place.log);
     } else {
       write.outcome.failed(new ResourceExhaustion.DiskFull(disk.path()));
     }
@@ -264,6 +338,7 @@ final class SummaryStore {
 
   /// A log's slot.
   private static final class Place {
+    private final LogId log;
     private final int number;
     private @Nullable LogSummary unloaded;
 
@@ -275,11 +350,18 @@ final class SummaryStore {
     /// Whether its block in the file of small logs may have content.
     private boolean hasBlock;
 
-    /// The callers that wait until the slot is free; null unless it is being freed.
-    private @Nullable List<Outcome<LogId>> released;
-
-    Place(int number) {
+    Place(LogId log, int number) {
+      this.log = log;
       this.number = number;
+    }
+
+    /// Whether its newest summary is that of an empty small log.
+    boolean isEmpty() {
+      return unloaded != null && unloaded.small() && unloaded.sizeBytes() == 0;
+    }
+
+    boolean isReserved() {
+      return hasBlock && unloadedOnDisk;
     }
   }
 
@@ -290,11 +372,7 @@ final class SummaryStore {
   }
 
   private record Write(
-      LogId log,
-      Place place,
-      @Nullable Slot slot,
-      @Nullable ByteBuffer batches,
-      Outcome<LogId> outcome)
+      Place place, @Nullable Slot slot, @Nullable ByteBuffer batches, Outcome<LogId> outcome)
       implements Operation {
 
     boolean erases() {

@@ -57,7 +57,11 @@ public final class ChecksummedFile {
 
   /// The bytes of a whole file.
   public static ByteBuffer encode(int magic, int version, Encoder encoder) {
-    Writer out = new Writer();
+    return encode(new Writer(), magic, version, encoder);
+  }
+
+  /// The same with an empty writer.
+  static ByteBuffer encode(Writer out, int magic, int version, Encoder encoder) {
     out.int32(magic);
     out.int32(version);
     int begin = out.beginFrame();

@@ -1,6 +1,7 @@
 package barnabas.log.file;
 
 import barnabas.wire.Uuid;
+import barnabas.wire.Writer;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
@@ -238,9 +239,11 @@ public final class SummaryFile {
             });
   }
 
-  private static ByteBuffer encode(Slot slot) {
+  /// @param scratch memory for the result
+  private static ByteBuffer encode(Slot slot, ByteBuffer scratch) {
     ByteBuffer bytes =
         ChecksummedFile.encode(
+            new Writer(scratch.clear()),
             MAGIC,
             ChecksummedFile.VERSION,
             out -> {
@@ -253,7 +256,11 @@ public final class SummaryFile {
   }
 
   /// Writes the rows of one of the two files, adjacent ones together.
-  private record Table(String path, int rowBytes, Set<Integer> refused) {
+  private record Table(String path, int rowBytes, Set<Integer> refused, ByteBuffer scratch) {
+    Table(String path, int rowBytes, Set<Integer> refused) {
+      this(path, rowBytes, refused, ByteBuffer.allocate(2 * SLOT_BYTES));
+    }
+
     void write(Folder folder, List<Change> sorted) throws IOException {
       if (sorted.isEmpty()) {
         return;
@@ -303,7 +310,7 @@ public final class SummaryFile {
       for (int i = 0; i < adjacent.size(); i++) {
         Change change = adjacent.get(i);
         if (change.slot != null) {
-          rows.position(i * rowBytes).put(encode(change.slot));
+          rows.position(i * rowBytes).put(encode(change.slot, scratch));
         } else if (rowBytes == SLOT_BYTES) {
           rows.position(i * rowBytes).put(FREE.duplicate());
         }

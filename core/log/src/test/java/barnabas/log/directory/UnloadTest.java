@@ -5,6 +5,8 @@ import static barnabas.log.directory.LogWorld.LOG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.CompactionConfig;
+import barnabas.log.PartitionLog;
+import barnabas.log.file.LogId;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.journal.JournalFormat;
 import barnabas.record.BatchBuilder;
@@ -181,6 +183,34 @@ class UnloadTest extends UnloadFixture {
     w.until(() -> refused.equals(List.of(true)));
 
     assertEmptyAfterRestart();
+  }
+
+  @Test
+  void theFirstAppendOfANeighbourWaitsOnlyForTheJournal() {
+    LogId neighbour = new LogId(LOG.topicId(), LOG.partition() + 1);
+    w.start();
+    w.crowd();
+    w.create(neighbour);
+    PartitionLog second = w.log;
+    w.create(LOG);
+    append("a");
+    List<String> paths = new ArrayList<>();
+    w.medium()
+        .faults(
+            operation -> {
+              paths.add(operation.path());
+              return Fault.NONE;
+            });
+
+    w.log = second;
+    append("b");
+
+    assertThat(paths).isNotEmpty().doesNotContain(SummaryFile.NAME, SummaryFile.SMALL_LOGS);
+    w.node.cutPower();
+    w.node.powerOn();
+    w.start();
+    w.open(neighbour);
+    assertThat(w.records(0, 1 << 20)).containsExactly("0=b");
   }
 
   @Test
