@@ -207,7 +207,7 @@ public final class LogResidency {
   }
 
   /// Whether appending these batches needs the log's files.
-  boolean needsFiles(ByteBuffer batches) {
+  public boolean needsFiles(ByteBuffer batches) {
     if (summary != null) {
       return !summary.small() || !SmallLog.fits(this, summary.sizeBytes(), -1, batches);
     }

@@ -297,8 +297,7 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
 
   /// Starts a repair of the log's corrupt records, if there are other replicas.
   void repair() {
-    Replicator replicator = replicator();
-    if (replicator != null && log != null && !log.damages().isEmpty()) {
+    if (log != null && !log.damages().isEmpty() && replicator() instanceof Replicator replicator) {
       replicator.repairs().add(this, log.damages().getFirst());
     }
   }

@@ -91,7 +91,9 @@ final class Fetcher implements LinkHandler {
 
   void add(Follower follower) {
     followers.add(follower);
-    dial();
+    if (!isConnected()) {
+      dial();
+    }
   }
 
   void remove(Follower follower) {

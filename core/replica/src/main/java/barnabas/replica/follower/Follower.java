@@ -19,6 +19,8 @@ import barnabas.wire.Refusal;
 import barnabas.world.Invariant;
 import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,9 @@ public final class Follower {
 
   /// Null without a stream, except during a load, or if only leaders serve consumers.
   private @Nullable FollowerReads reads;
+
+  /// The parts that wait for the load of a small log; null if none does.
+  private @Nullable List<HeldPart> held;
 
   private long leaderEndOffset;
   private boolean served;
@@ -225,6 +230,10 @@ public final class Follower {
       replica.degrade("the log directory makes no progress");
       return;
     }
+    if (held != null) {
+      held.add(new HeldPart(part, memory, memory.hold(log.directory())));
+      return;
+    }
     if (part.purgedOffset() > log.purgedOffset() && !log.residency().hasFiles()) {
       log.residency().load(true, suspendForLoad());
       return;
@@ -232,7 +241,8 @@ public final class Follower {
     if (part.records() instanceof Payload.Memory records
         && records.size() > 0
         && !log.takes(records.bytes())) {
-      log.loadFor(records.bytes(), suspendForLoad());
+      boolean needsFiles = log.residency().needsFiles(records.bytes());
+      log.residency().load(needsFiles, needsFiles ? suspendForLoad() : holdForLoad(part, memory));
       return;
     }
     Objects.requireNonNull(flowControl).arrived(part);
@@ -288,6 +298,28 @@ public final class Follower {
       }
       if (stream == NO_STREAM) {
         stopReads();
+      }
+    };
+  }
+
+  /// Holds the stream's parts, and returns the callback of a load, which appends them. Only for a
+  /// small log: loading files can take long, and the parts use the memory of all partitions.
+  private Consumer<@Nullable Refusal> holdForLoad(Delivery.Part first, ReceiveMemory.Lease memory) {
+    List<HeldPart> parts = new ArrayList<>(1);
+    parts.add(new HeldPart(first, memory, memory.hold(log.directory())));
+    held = parts;
+    replica.requestHealthCheck();
+    return failure -> {
+      held = null;
+      if (failure != null && !stopped) {
+        suspend();
+        replica.degrade(failure.reason());
+      }
+      for (HeldPart each : parts) {
+        if (each.part.stream() == stream) {
+          take(each.part, each.memory);
+        }
+        each.release.run();
       }
     };
   }
@@ -445,6 +477,8 @@ public final class Follower {
               replica.degrade("records can't be deleted: " + cause.getMessage());
             }));
   }
+
+  private record HeldPart(Delivery.Part part, ReceiveMemory.Lease memory, Runnable release) {}
 
   private record LeaderOffsets(long start, long highWatermark, long everywhere) {}
 }

@@ -157,7 +157,12 @@ final class IsrPolicy implements IsrRequests.Proposer {
   }
 
   private boolean isUnsettled() {
-    return drain.isOverdue() || followers.stream().anyMatch(this::isUnsettled);
+    for (FollowerState follower : followers) {
+      if (isUnsettled(follower)) {
+        return true;
+      }
+    }
+    return drain.isOverdue();
   }
 
   private boolean isUnsettled(FollowerState follower) {

@@ -178,9 +178,10 @@ public final class SenderStream {
       done.run();
       return;
     }
-    int epoch = log.epochs().epochAt(nextOffset);
+    EpochHistory epochs = log.epochs();
+    int epoch = epochs.epochAt(nextOffset);
     EpochHistory.EpochEnd end =
-        epoch == log.epochs().latest() ? null : log.epochs().endOf(epoch, log.endOffset());
+        epoch == epochs.latest() ? null : epochs.endOf(epoch, log.endOffset());
     long epochEnd = Math.min(log.writtenOffset(), end == null ? Long.MAX_VALUE : end.endOffset());
     int allowedBytes = allowedBytes(source);
     long limit = allowedBytes == 0 ? nextOffset : epochEnd;
