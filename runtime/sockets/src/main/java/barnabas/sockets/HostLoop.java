@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// One iteration, called a turn, waits and then handles ready sockets, messages, due timers and
 /// end-of-turn tasks. Messages to other loops are also sent at the turn's end, before socket
 /// writes. The loop sleeps only when it has nothing to do, and only a message, a timer or a socket
-/// wakes it.
+/// wakes it. A burst of messages is spread over several turns, so that sockets are served in
+/// between; timers wait for its end.
 ///
 /// Short blocking work, such as a journal write, can run between two turns on the loop's own
 /// thread: see [#betweenTurns].
@@ -27,6 +28,7 @@ public final class HostLoop implements Loop {
 
   private static final long DELAY_MS_MAX = 365L * 24 * 3600 * 1000;
   private static final long NANOS_PER_MS = 1_000_000;
+  private static final long MESSAGES_NANOS_PER_TURN = 3 * NANOS_PER_MS;
   private static final int STANDBY_SECONDS = 60;
   private static final int SCRATCH_BYTES = 128 << 10;
 
@@ -47,6 +49,9 @@ public final class HostLoop implements Loop {
   private final SynchronousQueue<HostLoop> standby = new SynchronousQueue<>();
 
   private boolean running = true;
+
+  /// The first message that was taken from the mailbox and has not run yet.
+  private Mailbox.@Nullable Entry backlog;
 
   /// The thread that runs the loop; null while it does blocking work between two turns.
   private volatile @Nullable Thread thread;
@@ -306,18 +311,17 @@ public final class HostLoop implements Loop {
   }
 
   private void turn() throws IOException {
-    waiting.await(nanosToWait());
-    Mailbox.@Nullable Entry letter = mailbox.takeAll();
+    waiting.await(backlog == null ? nanosToWait() : 0);
+    if (backlog == null) {
+      backlog = mailbox.takeAll();
+    }
     watch.begin();
     for (SelectionKey key : waiting.ready()) {
       var handler = (WaitStrategy.Ready) key.attachment();
       handler.ready(key);
       watch.lap(handler);
     }
-    for (; letter != null; letter = letter.next) {
-      letter.message.run();
-      watch.lap(letter.message);
-    }
+    runMessages();
     for (var due = dueTimer(); due != null; due = dueTimer()) {
       due.task.run();
       watch.lap(due.task);
@@ -333,9 +337,22 @@ public final class HostLoop implements Loop {
     watch.end();
   }
 
-  /// Timers that fall due while others run wait for the next turn.
+  private void runMessages() {
+    long beganNanos = watch.lastLapNanos();
+    while (backlog != null && watch.lastLapNanos() - beganNanos < MESSAGES_NANOS_PER_TURN) {
+      Runnable message = backlog.message;
+      backlog = backlog.next;
+      message.run();
+      watch.lap(message);
+    }
+  }
+
+  /// Timers that fall due while others run wait for the next turn. A timeout does not overtake the
+  /// message that would cancel it.
   private TimerHeap.@Nullable Entry dueTimer() {
-    return timers.isEmpty() ? null : timers.takeDue(watch.beganNanos() + clock.aheadNanos());
+    return timers.isEmpty() || backlog != null
+        ? null
+        : timers.takeDue(watch.beganNanos() + clock.aheadNanos());
   }
 
   private long nanosToWait() {

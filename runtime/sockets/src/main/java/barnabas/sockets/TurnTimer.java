@@ -45,6 +45,11 @@ final class TurnTimer {
     return began;
   }
 
+  /// When the last task ended, or the turn began.
+  long lastLapNanos() {
+    return lastLap;
+  }
+
   /// The sum of all completed turns.
   long busyNanos() {
     return busyNanos;

@@ -7,6 +7,7 @@ import barnabas.world.Meter;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,35 @@ class HostLoopTest {
       loop.stop();
 
       assertThat(ran).hasSize(100);
+    }
+  }
+
+  @Test
+  void aBurstOfMessagesTakesSeveralTurnsAndNoTimerOvertakesIt() throws Exception {
+    HostLoop loop = HostLoop.selecting("loop-0", Meter.NONE, HostLoopTest::unexpected);
+    var ran = new ArrayList<String>();
+    var done = new CompletableFuture<List<String>>();
+
+    loop.post(
+        () -> {
+          loop.post(
+              () -> {
+                loop.after(0, () -> done.complete(List.copyOf(ran)));
+                loop.atTurnEnd(() -> ran.add("turn end"));
+                ran.add("first");
+                spinFor(4_000_000);
+              });
+          loop.post(() -> spinFor(4_000_000));
+          loop.post(() -> ran.add("last"));
+        });
+
+    assertThat(done.get(10, TimeUnit.SECONDS)).containsExactly("first", "turn end", "last");
+    loop.stop();
+  }
+
+  private static void spinFor(long nanos) {
+    for (long began = System.nanoTime(); System.nanoTime() - began < nanos; ) {
+      Thread.onSpinWait();
     }
   }
 
