@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -50,7 +51,7 @@ final class Elections {
   private final Map<List<Object>, Rules> sharedRules = new HashMap<>();
 
   /// The brokers with low ids that are active after the causes. A lookup in the image is slow.
-  private final boolean[] active = new boolean[LOW_IDS];
+  private final boolean[] active;
 
   private final PartitionLookup lookup;
   private final Map<PartitionId, PartitionState> changed = new LinkedHashMap<>();
@@ -64,7 +65,9 @@ final class Elections {
     this.causes = causes;
     this.leaders = new LeaderCounts(before);
     this.lookup = new PartitionLookup(before);
-    for (int broker : after.brokers().subMap(0, LOW_IDS).keySet()) {
+    SortedMap<Integer, ?> low = after.brokers().subMap(0, LOW_IDS);
+    this.active = new boolean[low.isEmpty() ? 0 : low.lastKey() + 1];
+    for (int broker : low.keySet()) {
       active[broker] = after.isActive(broker);
     }
   }
@@ -130,7 +133,7 @@ final class Elections {
   }
 
   private boolean isActive(int broker) {
-    return broker >= 0 && broker < LOW_IDS ? active[broker] : after.isActive(broker);
+    return broker >= 0 && broker < active.length ? active[broker] : after.isActive(broker);
   }
 
   private boolean isUnsettled(PartitionState partition) {

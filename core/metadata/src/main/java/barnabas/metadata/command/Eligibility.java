@@ -7,13 +7,9 @@ import barnabas.metadata.image.Move;
 import barnabas.metadata.image.PartitionState;
 import barnabas.world.Invariant;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +26,11 @@ final class Eligibility {
   private final IntPredicate active;
   private final IntUnaryOperator minIsr;
   private final List<Integer> replicas;
-  private final Set<Integer> isr;
-  private final Set<Integer> elr;
+  private final BrokerSet isr;
+  private final BrokerSet elr;
   private final LinkedHashSet<Integer> doubtful;
-  private final Set<Integer> adding;
-  private final Set<Integer> lost;
+  private final BrokerSet adding;
+  private final BrokerSet lost;
   private @Nullable Move move;
   private int leader;
   private boolean deposed;
@@ -63,11 +59,11 @@ final class Eligibility {
     this.active = active;
     this.minIsr = minIsr;
     replicas = new ArrayList<>(before.replicas());
-    isr = new TreeSet<>(before.isr());
-    elr = new TreeSet<>(before.elr());
+    isr = new BrokerSet(before.isr());
+    elr = new BrokerSet(before.elr());
     doubtful = new LinkedHashSet<>(before.lastKnownElr());
-    adding = new TreeSet<>(before.adding());
-    lost = new TreeSet<>(before.lost());
+    adding = new BrokerSet(before.adding());
+    lost = new BrokerSet(before.lost());
     move = before.move();
     leader = before.leader();
     for (int member : before.isr()) {
@@ -219,7 +215,7 @@ final class Eligibility {
       mayLose = true;
       return Election.DOUBTFUL;
     }
-    Integer any = best != null ? best : least(replicas, filledFirst().thenComparing(preference));
+    Integer any = best != null ? best : least(_ -> true, filledFirst().thenComparing(preference));
     if (any == null || !unclean) {
       return Election.NONE;
     }
@@ -248,14 +244,14 @@ final class Eligibility {
 
   /// An active replica other than the leader that has every committed record, or null.
   private @Nullable Integer complete(Comparator<Integer> preference) {
-    Integer inSync = least(isr, preference);
-    return inSync != null ? inSync : least(elr, preference);
+    Integer inSync = least(isr::contains, preference);
+    return inSync != null ? inSync : least(elr::contains, preference);
   }
 
-  private @Nullable Integer least(Collection<Integer> among, Comparator<Integer> preference) {
+  private @Nullable Integer least(IntPredicate among, Comparator<Integer> preference) {
     Integer least = null;
     for (int replica : replicas) {
-      boolean candidate = replica != leader && among.contains(replica) && active.test(replica);
+      boolean candidate = replica != leader && among.test(replica) && active.test(replica);
       if (candidate && (least == null || preference.compare(replica, least) < 0)) {
         least = replica;
       }
@@ -286,7 +282,7 @@ final class Eligibility {
   }
 
   private int minIsrInForce() {
-    return minIsr.applyAsInt(PartitionState.settled(original(), adding));
+    return minIsr.applyAsInt(PartitionState.settled(original(), ordered(adding)));
   }
 
   private void settleEligible() {
@@ -315,7 +311,8 @@ final class Eligibility {
 
   private void remove(List<Integer> gone) {
     replicas.removeAll(gone);
-    List.of(isr, elr, doubtful, adding, lost).forEach(each -> each.removeAll(gone));
+    doubtful.removeAll(gone);
+    List.of(isr, elr, adding, lost).forEach(each -> gone.forEach(each::remove));
     if (gone.contains(leader)) {
       leader = ordered(isr).getFirst();
     }
@@ -339,9 +336,9 @@ final class Eligibility {
         leader == NO_LEADER ? isr.isEmpty() : isr.contains(leader),
         "the ISR must contain the leader, and must be empty without one",
         before);
-    Invariant.check(replicas.containsAll(isr), "the ISR must consist of replicas", before);
-    Invariant.check(replicas.containsAll(elr), "the ELR must consist of replicas", before);
-    Invariant.check(Collections.disjoint(isr, elr), "ISR and ELR must be disjoint", before);
+    Invariant.check(isr.isWithin(replicas), "the ISR must consist of replicas", before);
+    Invariant.check(elr.isWithin(replicas), "the ELR must consist of replicas", before);
+    Invariant.check(!isr.intersects(elr), "ISR and ELR must be disjoint", before);
     if (leader != NO_LEADER && leader != before.leader()) {
       boolean complete = altered || before.isr().contains(leader) || before.elr().contains(leader);
       Invariant.check(complete || mayLose, "a clean election must use the ISR or ELR", before);
@@ -362,7 +359,7 @@ final class Eligibility {
   private PartitionState state(int partitionEpoch) {
     int leaderEpoch = Math.addExact(before.leaderEpoch(), needsNewLeaderEpoch() ? 1 : 0);
     return new PartitionState(
-        replicas,
+        replicas.equals(before.replicas()) ? before.replicas() : replicas,
         ordered(isr),
         leader,
         leaderEpoch,
@@ -375,9 +372,7 @@ final class Eligibility {
         move);
   }
 
-  private List<Integer> ordered(Set<Integer> some) {
-    List<Integer> ordered = new ArrayList<>(replicas);
-    ordered.retainAll(some);
-    return ordered;
+  private List<Integer> ordered(BrokerSet some) {
+    return some.inOrderOf(replicas);
   }
 }

@@ -8,6 +8,7 @@ import barnabas.metadata.image.Cordons;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Randomness;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -92,10 +93,14 @@ final class ReplicaPlacement {
       others.add(ring.get((leader + 1 + (round + i) % (size - 1)) % size));
     }
     fill(chosen, others, replicas);
-    List<Broker> reserve = new ArrayList<>(fenced);
-    Collections.rotate(reserve, -index);
-    fill(chosen, reserve, replicas);
-    return chosen.stream().map(Broker::id).toList();
+    if (chosen.size() < replicas) {
+      List<Broker> reserve = new ArrayList<>(fenced);
+      Collections.rotate(reserve, -index);
+      fill(chosen, reserve, replicas);
+    }
+    Integer[] ids = new Integer[chosen.size()];
+    Arrays.setAll(ids, i -> chosen.get(i).id());
+    return List.of(ids);
   }
 
   private static void fill(List<Broker> chosen, List<Broker> candidates, int replicas) {
@@ -105,11 +110,13 @@ final class ReplicaPlacement {
   }
 
   private static int firstInEmptiestRack(List<Broker> candidates, List<Broker> chosen) {
-    List<String> racks = chosen.stream().map(ReplicaPlacement::rack).toList();
     int first = 0;
     int fewest = Integer.MAX_VALUE;
     for (int i = 0; i < candidates.size() && fewest > 0; i++) {
-      int count = Collections.frequency(racks, rack(candidates.get(i)));
+      int count = 0;
+      for (Broker each : chosen) {
+        count += rack(each).equals(rack(candidates.get(i))) ? 1 : 0;
+      }
       if (count < fewest) {
         first = i;
         fewest = count;
