@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// at once. If the response still names that broker, they back off for longer than the controller
 /// needs to fence it.
 public final class ExpectedFencings {
-  private static final long WAIT_MS_MAX = 400;
+  /// The longest wait for a broker with few replicas.
+  private static final long WAIT_MS = 400;
+
   private static final int WAITING_MAX = 20_000;
 
   private final Shard shard;
@@ -40,7 +42,7 @@ public final class ExpectedFencings {
   /// The link to a broker has closed.
   void expect(int brokerId) {
     if (shard.image().isActive(brokerId) && brokers.add(brokerId) && timer == null) {
-      timer = shard.loop().after(WAIT_MS_MAX, this::release);
+      timer = shard.loop().after(WAIT_MS + shard.image().changeOfAllMs(brokerId), this::release);
     }
   }
 
