@@ -25,6 +25,13 @@ compiler_flags=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
 # Without trimming, the C library keeps the memory that the JIT compiler has freed.
 broker_flags=("${base_flags[@]}" "${compiler_flags[@]}" -Xms48m -XX:+UseCompactObjectHeaders
   -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=60000 -Djdk.nio.maxCachedBufferSize=262144)
+# A fail-over runs code once for each partition that has hardly run before. So a node of a cluster compiles the methods
+# that the start-up cache lists as soon as their class is used, and profiles and optimizes only those that stay hot (ADR 22).
+cluster_flags=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=1000
+  -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
+  -XX:Tier4BackEdgeThreshold=400000)
+# Other processes ignore that list: compiling it takes a quarter of a start's CPU time.
+quick_start_flags=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
 # A start-up cache that is made with these serves both collectors, and any heap below 32 GiB.
 training_flags=("${broker_flags[@]}" -XX:+UseSerialGC -Xmx128m -XX:MaxNewSize=20m)
 # By its own defaults, G1 grows the heap to five times its use to save a little CPU time, and lets garbage fill it. It returns
@@ -95,6 +102,21 @@ add_sizes() {
   fi
 }
 
+# Whether the arguments of `start`, a file among them or the environment name several controllers. This only chooses
+# compiler flags, so it need not parse the settings exactly.
+names_controllers() {
+  local word content text='' pattern=$'controller\\.quorum[^\n]*,|--nodes'
+  for word in "$@"; do
+    text+=$word$'\n'
+    if [ -f "$word" ] && [ -r "$word" ]; then
+      read -rd '' content <"$word" || true
+      text+=$content$'\n'
+    fi
+  done
+  for word in ${!KAFKA_CONTROLLER_QUORUM_*} ${!BARNABAS_CONTROLLER_QUORUM_*}; do text+=controller.quorum=${!word}$'\n'; done
+  [[ $text =~ $pattern ]]
+}
+
 # Sorts the jars by byte order in any locale: the start-up cache is valid for one order only.
 class_path() {
   local LC_ALL=C jar path=
@@ -125,15 +147,14 @@ report_missing_cache() {
   printf 'barnabas:   going on without the start-up cache %s: %s; see %s. Starts will take longer.\n' "$@" >&2
 }
 
-# Creates the broker's start-up cache: classes parsed and linked at build time. It has no method profiles, because
-# the JVM would compile all those methods during a start, which takes a quarter of its CPU time.
+# Creates the broker's start-up cache: classes parsed and linked at build time, and the list of the methods that were
+# compiled. The optimizing compiler is off, so that a broker optimizes for its own load and not for the training run's.
 make_cache() {
   local scratch status=0
   scratch=$(mktemp -d)
   : >"$1"
   record_cache "$lib/broker.aot" "$1" "$java" -XX:AOTCacheOutput="$lib/broker.aot" "${training_flags[@]}" \
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining \
-    -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" -Dbarnabas.sql="$lib/sql" \
+    -XX:TieredStopAtLevel=3 -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" -Dbarnabas.sql="$lib/sql" \
     -cp "$(class_path)" barnabas.tools.TrainingRun "$scratch/data" || status=$?
   rm -rf "$scratch"
   return "$status"
@@ -148,7 +169,7 @@ make_sql_caches() (
   local own=(-Djava.library.path="$lib/native" -Djava.io.tmpdir="$scratch")
   mkdir "$scratch/flink"
   : >"$1"
-  [ ! -e "$lib/broker.aot" ] || cache=(-XX:AOTCache="$lib/broker.aot")
+  [ ! -e "$lib/broker.aot" ] || cache=(-XX:AOTCache="$lib/broker.aot" "${quick_start_flags[@]}")
   # Without variables, which may hold the settings of another broker.
   env -i LC_ALL=C.UTF-8 "$java" "${training_flags[@]}" ${cache[@]+"${cache[@]}"} -XX:TieredStopAtLevel=1 -cp "$(class_path)" \
     barnabas.host.Main --override listeners=PLAINTEXT://127.0.0.1:0 --override log.dirs="$scratch/data" >>"$1" 2>&1 </dev/null &
@@ -283,6 +304,7 @@ launch() {
     [[ $launcher = /* ]] || launcher=$PWD/${launcher#./}
     flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher" -Dbarnabas.connect="$lib/connect"
       -Dbarnabas.sql="$lib/sql")
+    if names_controllers "$@"; then flags+=("${cluster_flags[@]}"); else flags+=("${quick_start_flags[@]}"); fi
     # glibc would keep freed direct buffers in its arenas, where no limit of the JVM counts them.
     export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-4} MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-65536}
     find_memory
@@ -291,7 +313,7 @@ launch() {
     add_options "${KAFKA_HEAP_OPTS:-}" "${BARNABAS_OPTS:-}"
     exec "$java" "${flags[@]}" -cp "$(class_path)" "$main" "$@"
   fi
-  flags+=("${common_flags[@]}")
+  flags+=("${common_flags[@]}" "${quick_start_flags[@]}")
   # Tools are quicker without the optimizing compiler, unless they may move records over TLS, or hash them.
   if [[ $1 =~ ^(import|backup|restore|bench)$ ]]; then
     flags+=("${compiler_flags[@]}" -Dbarnabas.s3="$lib/s3")

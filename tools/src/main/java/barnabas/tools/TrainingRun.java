@@ -1,14 +1,25 @@
 package barnabas.tools;
 
+import barnabas.application.Admin;
+import barnabas.application.Cluster;
+import barnabas.application.Producer;
+import barnabas.client.ProducerRecord;
+import barnabas.host.Server;
+import barnabas.host.config.LocalNodes;
+import barnabas.host.config.StartRefused;
 import barnabas.tools.output.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
-/// Training run for the JVM's ahead-of-time cache. At build time, the launcher runs a broker and
-/// some commands in one process, and the JVM records which classes are loaded and linked.
+/// Training run for the JVM's ahead-of-time cache. At build time, the launcher runs a broker, some
+/// commands and a cluster's fail-over in one process. The JVM records which classes are loaded and
+/// linked, and which methods are compiled.
 public final class TrainingRun {
 
   /// None has `--json`: a broker loads every class in the cache, and needs no Jackson.
@@ -24,8 +35,14 @@ public final class TrainingRun {
           "groups list",
           "cluster describe");
 
-  /// Takes one argument: the data directory, which the broker creates.
-  public static void main(String[] args) throws IOException {
+  private static final int NODES = 3;
+  private static final String TOPIC = "training";
+
+  /// Enough for the code that runs once for each partition to be compiled.
+  private static final int PARTITIONS = 1_000;
+
+  /// Takes one argument: the data directory, which the broker creates. The cluster's is beside it.
+  public static void main(String[] args) throws IOException, StartRefused {
     int port;
     try (var free = new ServerSocket(0)) {
       port = free.getLocalPort();
@@ -43,7 +60,42 @@ public final class TrainingRun {
     for (String command : COMMANDS) {
       code |= Main.run(terminal, (command + " -b " + address).split(" "));
     }
+    failOver(Path.of(args[0] + "-cluster"));
     System.exit(code);
+  }
+
+  /// Writes to each of many partitions, before and after a node has gone.
+  private static void failOver(Path folder) throws IOException, StartRefused {
+    LocalNodes nodes = LocalNodes.of(NODES, 0);
+    Map<String, String> settings =
+        Map.of(
+            "default.replication.factor",
+            Integer.toString(NODES),
+            "log.unload.replicas.threshold",
+            "0");
+    List<Server> servers = Server.start(nodes, folder, settings, TrainingRun::failed);
+    try (Cluster cluster = Cluster.of(Map.of("bootstrap.servers", nodes.bootstrapServers()));
+        Admin admin = cluster.admin();
+        Producer producer = cluster.producer()) {
+      admin.createTopic(TOPIC, PARTITIONS).join();
+      writeToEach(producer);
+      servers.getFirst().stopWithCluster();
+      writeToEach(producer);
+    }
+  }
+
+  private static void writeToEach(Producer producer) {
+    producer.sendAll(PARTITIONS, TrainingRun::record).join();
+  }
+
+  private static ProducerRecord record(int partition) {
+    return new ProducerRecord(
+        TOPIC, partition, ProducerRecord.NOW, null, ByteBuffer.allocate(100), List.of());
+  }
+
+  private static void failed(String reason) {
+    System.err.println(reason);
+    System.exit(1);
   }
 
   private TrainingRun() {}

@@ -109,6 +109,27 @@ class LauncherSizesTest {
         .containsExactly("-XX:MaxDirectMemorySize=600m");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "names_controllers|false",
+        "names_controllers one.properties|false",
+        "names_controllers --override log.dirs=a,b missing.properties|false",
+        "names_controllers --port 1 three.properties|true",
+        "names_controllers --override controller.quorum.bootstrap.servers=a:1,b:1|true",
+        "names_controllers --nodes 3|true",
+        "KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:1 names_controllers|false",
+        "export KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:1,2@b:1; names_controllers|true"
+      })
+  void onlyANodeOfAClusterGetsItsCompilerFlags(String command, boolean cluster) throws IOException {
+    write("one.properties", "controller.quorum.voters=1@a:1\nprocess.roles=broker,controller");
+    write("three.properties", "node.id=1\r\ncontroller.quorum.voters = 1@a:1,2@b:1,3@c:1\r");
+
+    assertThat(run(command + " && echo true || echo false", ""))
+        .containsExactly(Boolean.toString(cluster));
+  }
+
   private void machine(long memoryMib) throws IOException {
     write("proc/meminfo", "MemTotal:       " + (memoryMib << 10) + " kB\nMemFree: 1 kB");
   }
@@ -120,18 +141,27 @@ class LauncherSizesTest {
   }
 
   private List<String> flags(String options) throws IOException {
+    return run(
+        """
+        flags=("${broker_flags[@]}")
+        find_memory "$PWD"
+        add_sizes "$2"
+        add_options "$2"
+        printf '%s\\n' "${flags[@]}"
+        """,
+        options);
+  }
+
+  /// Runs commands with the launcher's functions, and returns the lines of their output.
+  private List<String> run(String commands, String options) throws IOException {
     write(
         "script",
         """
         set -euo pipefail
         unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
         . "$1"
-        flags=("${broker_flags[@]}")
-        find_memory "$PWD"
-        add_sizes "$2"
-        add_options "$2"
-        printf '%s\\n' "${flags[@]}"
-        """);
+        """
+            + commands);
     String launch = BuiltBroker.ROOT.resolve("packaging/launch.sh").toAbsolutePath().toString();
 
     Program.Ended ended = Program.run(root, "", List.of("bash", "script", launch, options));
