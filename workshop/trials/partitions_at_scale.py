@@ -14,6 +14,7 @@ Every acknowledged record must be there at the end.
 """
 
 import collections
+import concurrent.futures
 import contextlib
 import os
 import random
@@ -100,10 +101,7 @@ class Cluster(contextlib.AbstractContextManager):
 
     def await_served(self, led):
         """The end offset of each partition, once its leader answers."""
-        ends = {}
-        for node, parts in led.items():
-            self.repeat(node, parts, lambda connection, some: listed(connection.call(list_offsets(some))), ends)
-        return ends
+        return self.ask_leaders(led, lambda connection, some: listed(connection.call(list_offsets(some))))
 
     def write(self, led):
         data = batch(b"x" * 100, int(time.time() * 1000))
@@ -114,10 +112,14 @@ class Cluster(contextlib.AbstractContextManager):
                 topics[topic].append((partition, data))
             return connection.produce_by_partition(produce(list(topics.items())))
 
-        for node, parts in led.items():
-            bases = {}
-            self.repeat(node, parts, send, bases)
-            self.ends.update((part, base + 1) for part, base in bases.items())
+        self.ends.update((part, base + 1) for part, base in self.ask_leaders(led, send).items())
+
+    def ask_leaders(self, led, ask):
+        """The result for each partition. Like any Kafka client, it asks all leaders at the same time."""
+        results = {}
+        with concurrent.futures.ThreadPoolExecutor(len(NODES)) as threads:
+            list(threads.map(lambda node: self.repeat(node, led[node], ask, results), led))
+        return results
 
     def repeat(self, node, parts, ask, results):
         """Asks for so many partitions at once, and again for those that have an error."""
