@@ -60,7 +60,7 @@ final class MetricsCollector {
             asking.query(
                 shard,
                 () -> {
-                  int count = shard.partitions().all().size();
+                  int count = shard.partitions().count();
                   shard.query(asking, () -> answer.accept(count));
                 }),
         counts -> {

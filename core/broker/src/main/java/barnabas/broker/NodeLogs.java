@@ -5,6 +5,7 @@ import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionLookup;
 import barnabas.metadata.image.PartitionState;
 import barnabas.quorum.NodeFailure;
 import barnabas.world.Countdown;
@@ -57,9 +58,11 @@ final class NodeLogs {
 
   /// Deletes the logs of partitions that were deleted, or taken from this node, while it was down.
   void deleteStrays(ClusterImage image) {
+    var lookup = new PartitionLookup(image);
     for (LogDirectory directory : directories.values()) {
       for (LogId log : directory.logs()) {
-        PartitionState partition = image.partition(new PartitionId(log.topicId(), log.partition()));
+        PartitionState partition =
+            lookup.partition(new PartitionId(log.topicId(), log.partition()));
         if (partition == null || !partition.replicas().contains(node.id())) {
           Shard owner = node.shards().getFirst().owner(log.topicId(), log.partition());
           LOG.info("log {} in {} belongs to no partition of this node", log, directory.path());

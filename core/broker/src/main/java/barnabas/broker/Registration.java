@@ -3,6 +3,8 @@ package barnabas.broker;
 import barnabas.log.directory.LogDirectory;
 import barnabas.metadata.command.RegisterBroker;
 import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Offload;
 import barnabas.quorum.Identity;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
@@ -57,8 +59,20 @@ final class Registration {
     if (stopped) {
       return;
     }
-    LogLosses losses =
-        LogLosses.of(node.image(), node.id(), node.directories(), own, unknown.gone());
+    ClusterImage image = node.image();
+    List<LogDirectory> directories = node.directories();
+    // Only the steps of this registration change what the worker reads.
+    new Offload(node.ports().quorumLoop(), node.ports().metadataWork(), () -> false)
+        .run(
+            image.partitionCount() / Offload.READS_PER_ITEM,
+            () -> LogLosses.of(image, node.id(), directories, own, unknown.gone()),
+            this::register);
+  }
+
+  private void register(LogLosses losses) {
+    if (stopped) {
+      return;
+    }
     node.logs().keepOffline(losses.offline());
     own.begin(incarnation, Outcome.of(_ -> submit(losses), outcome::failed));
   }

@@ -50,6 +50,10 @@ final class UnknownLogs {
       }
     }
     unknown.removeAll(gone);
+    if (unknown.isEmpty()) {
+      done.run();
+      return;
+    }
     gone.addAll(unknown);
     Countdown all = new Countdown(node.directories().size(), done);
     for (LogDirectory directory : node.directories()) {

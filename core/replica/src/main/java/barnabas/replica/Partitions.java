@@ -25,12 +25,12 @@ import barnabas.replica.repair.RepairService;
 import barnabas.wire.Uuid;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
+import barnabas.world.SlicedWork;
 import barnabas.world.Work;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 /// request never meets older metadata than the loop's.
 public final class Partitions {
   private static final long SWEEP_MS = 5_000;
+  private static final int CHANGES_PER_SLICE = 64;
 
   /// The most logs per loop iteration, so that requests are served in between.
   private static final int SWEEP_LOGS_MAX = 500;
@@ -63,7 +64,11 @@ public final class Partitions {
   private final LogOpener opener;
   private final SettingsCache settings;
   private final SlicedWork changes;
-  private final Map<PartitionId, Partition> partitions = new LinkedHashMap<>();
+  private final Map<PartitionId, Partition> partitions = new HashMap<>();
+
+  /// The same partitions, each at its [Partition#position]. Copying a map takes too long.
+  private final List<Partition> listed = new ArrayList<>();
+
   private final List<Consumer<Partition>> arrivals = new ArrayList<>();
   private ClusterImage image = ClusterImage.EMPTY;
   private long brokerEpoch = -1;
@@ -105,7 +110,7 @@ public final class Partitions {
             new RequestTimeouts(loop),
             () -> cluster == null ? null : replicator(),
             new LinkedHashSet<>());
-    this.changes = new SlicedWork(loop);
+    this.changes = new SlicedWork(loop, CHANGES_PER_SLICE);
     this.opener = new LogOpener(loop, logs);
     this.settings = new SettingsCache(brokerId, settings);
   }
@@ -135,10 +140,15 @@ public final class Partitions {
     return changes.isRunning();
   }
 
-  /// All partitions, in order of creation.
-  public Collection<Partition> all() {
+  /// A copy of the list of all partitions.
+  public List<Partition> all() {
     loop.requireCurrent();
-    return Collections.unmodifiableCollection(partitions.values());
+    return new ArrayList<>(listed);
+  }
+
+  public int count() {
+    loop.requireCurrent();
+    return listed.size();
   }
 
   /// Registers a task to run for each partition that is created from now on.
@@ -165,8 +175,7 @@ public final class Partitions {
     if (replicator != null && !delta.changedBrokers().isEmpty()) {
       Replicator running = replicator;
       running.redial();
-      changes.add(
-          List.copyOf(partitions.values()).iterator(), each -> brokersChanged(running, each));
+      changes.add(all().iterator(), each -> brokersChanged(running, each));
     }
     changes.start();
   }
@@ -230,7 +239,7 @@ public final class Partitions {
     stopped = true;
     changes.clear();
     opener.stop();
-    for (Partition partition : List.copyOf(partitions.values())) {
+    for (Partition partition : all()) {
       partition.replica().stopped();
     }
     if (replicator != null) {
@@ -289,7 +298,7 @@ public final class Partitions {
   }
 
   private List<Followers> allFollowers() {
-    return partitions.values().stream()
+    return listed.stream()
         .map(partition -> partition.replica().followers())
         .filter(Objects::nonNull)
         .toList();
@@ -327,6 +336,8 @@ public final class Partitions {
     Partition partition =
         new Partition(new Replica(id, topic, replicaContext, current, leadership));
     partitions.put(id, partition);
+    partition.position = listed.size();
+    listed.add(partition);
     if (!sweeping) {
       sweeping = true;
       loop.after(SWEEP_MS, this::sweep);
@@ -356,6 +367,9 @@ public final class Partitions {
   private void delete(PartitionId id) {
     Partition partition = partitions.remove(id);
     if (partition != null) {
+      listed.getLast().position = partition.position;
+      listed.set(partition.position, listed.getLast());
+      listed.removeLast();
       events()
           .add(
               image.topic(id.topicId()) == null

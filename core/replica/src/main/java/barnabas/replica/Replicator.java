@@ -15,7 +15,8 @@ import barnabas.replica.repair.Repairs;
 import barnabas.replica.sender.FollowerSession;
 import barnabas.replica.sender.ReplicationSenders;
 import barnabas.replica.sender.StreamAcceptor;
-import java.util.ArrayDeque;
+import barnabas.world.SlicedWork;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Time is counted in ticks that ran, so a paused process does not blame its peers for the pause.
 /// Each tick checks all connections, but only the replicas that asked for it.
 final class Replicator {
+  private static final int CHECKS_PER_SLICE = 512;
+
   private final ReplicationContext context;
   private final ReplicationSenders senders;
   private final Fetchers fetchers;
@@ -37,7 +40,8 @@ final class Replicator {
   private final Throttle leaderThrottle;
   private final Throttle followerThrottle;
   private final Set<FollowerSession> sessions = new LinkedHashSet<>();
-  private final ArrayDeque<Runnable> watched = new ArrayDeque<>();
+  private final SlicedWork checks;
+  private List<Runnable> watched = new ArrayList<>();
   private boolean ticking;
 
   /// @param leaders finds a partition of this loop that has followers
@@ -52,6 +56,7 @@ final class Replicator {
     this.fetchers = new Fetchers(context, pool);
     this.requests = new IsrRequests(context);
     this.repairs = new Repairs(context);
+    this.checks = new SlicedWork(context.loop(), CHECKS_PER_SLICE);
     this.logsOpened = logsOpened;
     this.leaderThrottle = new Throttle(context.loop());
     this.followerThrottle = new Throttle(context.loop());
@@ -116,11 +121,12 @@ final class Replicator {
 
   /// Runs a task at the next tick.
   void watch(Runnable task) {
-    watched.addLast(task);
+    watched.add(task);
     tickLater();
   }
 
   void stop() {
+    checks.clear();
     fetchers.stop();
   }
 
@@ -139,9 +145,9 @@ final class Replicator {
     context.tick();
     List.copyOf(sessions).forEach(FollowerSession::tick);
     fetchers.tick();
-    for (int left = watched.size(); left > 0; left--) {
-      watched.removeFirst().run();
-    }
+    checks.add(watched.iterator(), Runnable::run);
+    watched = new ArrayList<>();
+    checks.start();
     if (!sessions.isEmpty() || !fetchers.isEmpty()) {
       tickLater();
     }

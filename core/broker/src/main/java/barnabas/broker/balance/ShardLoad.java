@@ -46,7 +46,7 @@ final class ShardLoad {
   ShardLoad(Shard shard, boolean leadersReturn) {
     this.shard = shard;
     this.leadersReturn = leadersReturn;
-    this.partitions = new ArrayList<>(shard.partitions().all());
+    this.partitions = shard.partitions().all();
     this.writtenBefore = new long[partitions.size()];
     this.epochsBefore = new int[partitions.size()];
     this.beganNanos = shard.loop().nanos();

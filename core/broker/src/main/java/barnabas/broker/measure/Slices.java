@@ -2,26 +2,26 @@ package barnabas.broker.measure;
 
 import barnabas.broker.shard.Shard;
 import barnabas.replica.Partition;
-import java.util.ArrayList;
+import barnabas.world.Slice;
 import java.util.Iterator;
 import java.util.function.Consumer;
 
 /// Spreads read-only work on many items over several turns of a loop, so that requests are served
 /// in between.
 public final class Slices {
-  /// Takes about a millisecond before the code is compiled.
   static final int ITEMS_PER_TURN = 256;
 
   private Slices() {}
 
   /// Visits the partitions that the shard has now. Some may be deleted before their turn.
   public static void visitPartitions(Shard shard, Consumer<Partition> visitor, Runnable done) {
-    visit(shard, new ArrayList<>(shard.partitions().all()).iterator(), visitor, done);
+    visit(shard, shard.partitions().all().iterator(), visitor, done);
   }
 
   /// Visits the items and then runs `done`, at once if they are few. On the shard's loop.
   public static <T> void visit(Shard shard, Iterator<T> items, Consumer<T> visitor, Runnable done) {
-    for (int i = 0; i < ITEMS_PER_TURN && items.hasNext(); i++) {
+    for (Slice slice = new Slice(shard.loop(), ITEMS_PER_TURN);
+        items.hasNext() && slice.admitItem(); ) {
       visitor.accept(items.next());
     }
     if (items.hasNext()) {

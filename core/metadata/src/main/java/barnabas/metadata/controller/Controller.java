@@ -56,9 +56,6 @@ public final class Controller {
   /// The events of an urgent command in one entry: some 2 MB.
   private static final int ENTRY_EVENTS_MAX = 30_000;
 
-  /// Any command may read all partitions. So many of them count as one item of [Offload].
-  private static final int READS_PER_ITEM = 16;
-
   private final Consensus consensus;
   private final ImageFollower committed;
   private final Configs configs;
@@ -193,8 +190,9 @@ public final class Controller {
     deciding = true;
     ClusterImage image = newest;
     long decidedVersion = version;
-    offload.run(
-        Offload.CLUSTER_ITEMS_MIN + next.items() + image.partitionCount() / READS_PER_ITEM,
+    // Any command may read all partitions.
+    offload.decide(
+        next.items() + image.partitionCount() / Offload.READS_PER_ITEM,
         () -> next.decide().apply(image),
         conclusion -> {
           deciding = false;

@@ -8,6 +8,7 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionLookup;
 import barnabas.metadata.image.PartitionState;
 import barnabas.world.Loop;
+import barnabas.world.SlicedWork;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,14 +27,15 @@ final class DepartingLeaders {
   private static final long RETRY_MS = 5_000;
 
   private static final int STEP_PARTITIONS_MAX = 500;
+  private static final int READS_PER_SLICE = 4_000;
 
   private final Loop loop;
   private final ImageFollower committed;
   private final BiConsumer<FinishMoves, Runnable> controller;
   private final Set<PartitionId> departing = new LinkedHashSet<>();
   private final SequencedSet<PartitionId> due = new LinkedHashSet<>();
+  private final SlicedWork reads;
   private Loop.@Nullable Timer timer;
-  private @Nullable PartitionScan scan;
   private boolean finishing;
   private boolean stopped;
 
@@ -43,6 +45,7 @@ final class DepartingLeaders {
     this.loop = loop;
     this.committed = committed;
     this.controller = controller;
+    this.reads = new SlicedWork(loop, READS_PER_SLICE);
     this.timer = loop.after(FIRST_READ_MS, this::readImage);
   }
 
@@ -51,21 +54,19 @@ final class DepartingLeaders {
     if (timer != null) {
       timer.cancel();
     }
-    if (scan != null) {
-      scan.stop();
-    }
+    reads.clear();
   }
 
   void changed(ClusterDelta delta) {
     var after = new PartitionLookup(delta.after());
-    delta.changedPartitions().forEach(id -> note(id, after.partition(id)));
-    finishDue();
+    reads.add(delta.changedPartitions().iterator(), id -> note(id, after.partition(id)));
+    reads.add(this::finishDue);
+    reads.start();
   }
 
   private void readImage() {
     timer = null;
-    scan = new PartitionScan(loop, committed.image(), each -> each.move() != null, this::note);
-    scan.run(this::finishDue);
+    changed(ClusterDelta.whole(committed.index(), committed.image()));
   }
 
   private void retry() {

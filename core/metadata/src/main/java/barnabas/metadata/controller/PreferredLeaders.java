@@ -1,5 +1,7 @@
 package barnabas.metadata.controller;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.metadata.command.ReturnLeaders;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterDelta;
@@ -10,6 +12,7 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionLookup;
 import barnabas.metadata.image.PartitionState;
 import barnabas.world.Loop;
+import barnabas.world.SlicedWork;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,13 +42,15 @@ final class PreferredLeaders {
   /// Partitions in one tick, so that clients and followers don't all start over at once.
   private static final int STEP_PARTITIONS_MAX = 500;
 
+  private static final int READS_PER_SLICE = 4_000;
+
   private final Loop loop;
   private final ImageFollower committed;
   private final BiConsumer<ReturnLeaders, Runnable> controller;
   private final long waitTicksMax;
   private final Map<Integer, Candidate> candidates = new TreeMap<>();
+  private final SlicedWork reads;
   private Loop.@Nullable Timer ticker;
-  private @Nullable PartitionScan scan;
   private long ticks;
   private boolean returning;
 
@@ -58,6 +63,7 @@ final class PreferredLeaders {
     this.loop = loop;
     this.committed = committed;
     this.controller = controller;
+    this.reads = new SlicedWork(loop, READS_PER_SLICE);
     this.waitTicksMax = configs.brokerNumber(ClusterImage.EMPTY, WAIT_MAX_KEY);
   }
 
@@ -70,23 +76,27 @@ final class PreferredLeaders {
     if (ticker != null) {
       ticker.cancel();
     }
-    if (scan != null) {
-      scan.stop();
-    }
+    reads.clear();
   }
 
   void changed(ClusterDelta delta) {
     var before = new PartitionLookup(delta.before());
     var after = new PartitionLookup(delta.after());
-    for (PartitionId id : delta.changedPartitions()) {
-      PartitionState was = before.partition(id);
-      PartitionState is = after.partition(id);
-      if (was != null && is != null) {
-        changed(id, was, is, delta);
-      }
-    }
-    candidates.keySet().retainAll(delta.after().brokers().keySet());
-    tickWhileAnyWaits();
+    reads.add(
+        delta.changedPartitions().iterator(),
+        id -> {
+          PartitionState was = before.partition(id);
+          PartitionState is = after.partition(id);
+          if (was != null && is != null) {
+            changed(id, was, is, delta);
+          }
+        });
+    reads.add(
+        () -> {
+          candidates.keySet().retainAll(delta.after().brokers().keySet());
+          tickWhileAnyWaits();
+        });
+    reads.start();
   }
 
   private void changed(PartitionId id, PartitionState was, PartitionState is, ClusterDelta delta) {
@@ -104,14 +114,12 @@ final class PreferredLeaders {
   }
 
   private void scan() {
-    scan = new PartitionScan(loop, committed.image(), ReturnLeaders::isDisplaced, this::note);
-    scan.run(this::tick);
-  }
-
-  private void note(PartitionId id) {
-    if (committed.image().partition(id) instanceof PartitionState partition) {
-      note(id, partition);
-    }
+    var partitions = new PartitionLookup(committed.image());
+    reads.add(
+        ClusterDelta.whole(committed.index(), committed.image()).changedPartitions().iterator(),
+        id -> note(id, requireNonNull(partitions.partition(id))));
+    reads.add(this::tick);
+    reads.start();
   }
 
   private void note(PartitionId id, PartitionState partition) {

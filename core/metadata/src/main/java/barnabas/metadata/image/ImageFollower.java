@@ -62,21 +62,36 @@ public final class ImageFollower {
   /// @param applied runs once the image is that of the snapshot, possibly before this call returns
   public void restore(long snapshotIndex, List<ByteBuffer> pieces, Runnable applied) {
     ClusterImage before = image;
-    boolean withDelta = publishing;
-    offload.run(
-        publishing && pieces.size() > 1 ? Long.MAX_VALUE : 0,
-        () -> read(snapshotIndex, pieces, before, withDelta),
-        result -> take(result, applied));
+    long bytes = 0;
+    for (ByteBuffer piece : pieces) {
+      bytes += piece.remaining();
+    }
+    run(bytes, withDelta -> read(snapshotIndex, pieces, before, withDelta), applied);
   }
 
   /// @param applied runs once the image has the entry, possibly before this call returns
   public void apply(Consensus.Entry entry, Runnable applied) {
     ClusterImage before = image;
+    run(entry.bytes().remaining(), withDelta -> read(entry, before, withDelta), applied);
+  }
+
+  /// If publishing begins while the worker reads, it reads again for the delta.
+  private void run(long bytes, Reading reading, Runnable applied) {
     boolean withDelta = publishing;
     offload.run(
-        publishing ? entry.bytes().remaining() / ITEM_BYTES : 0,
-        () -> read(entry, before, withDelta),
-        result -> take(result, applied));
+        bytes / ITEM_BYTES,
+        () -> reading.read(withDelta),
+        result -> {
+          if (withDelta == publishing) {
+            take(result, applied);
+          } else {
+            run(bytes, reading, applied);
+          }
+        });
+  }
+
+  private interface Reading {
+    Applied read(boolean withDelta);
   }
 
   /// An entry or a snapshot, applied to the image before it.
@@ -94,7 +109,7 @@ public final class ImageFollower {
   private Applied read(Consensus.Entry entry, ClusterImage before, boolean withDelta) {
     List<Event> events;
     try {
-      events = EventCodec.decode(entry.bytes());
+      events = EventCodec.decode(entry.bytes().duplicate());
     } catch (MalformedMessageException e) {
       return new Applied.Unreadable(e);
     }
@@ -117,7 +132,7 @@ public final class ImageFollower {
     for (ByteBuffer piece : pieces) {
       List<Event> events;
       try {
-        events = EventCodec.decode(piece);
+        events = EventCodec.decode(piece.duplicate());
       } catch (MalformedMessageException e) {
         return new Applied.Unreadable(e);
       }

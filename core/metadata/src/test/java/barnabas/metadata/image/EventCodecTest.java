@@ -134,6 +134,32 @@ class EventCodecTest {
   }
 
   @Test
+  void aLargeSnapshotLeavesTheLoopAndIsPublishedIfPublishingBeginsMeanwhile() {
+    SimWorld world = new SimWorld(1);
+    SimNode node = world.node("n");
+    List<ClusterDelta> deltas = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
+    var offload = new Offload(node.loop("l"), node.work(), () -> false);
+    var follower = new ImageFollower(ConfigCatalogue.load(), offload, deltas::add, failures::add);
+    List<Event> topics = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      topics.add(new TopicCreated(new Uuid(1, i), "topic-" + i, List.of()));
+    }
+
+    offload
+        .loop()
+        .post(
+            () -> {
+              follower.restore(10, List.of(EventCodec.encode(topics)), () -> {});
+              follower.publish();
+            });
+    world.runFor(1_000);
+
+    assertThat(deltas).extracting(delta -> delta.createdTopics().size()).containsExactly(0, 1_000);
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
   void unknownTagsSurviveASnapshotAndGoWithTheirSubject() {
     List<UnknownTag> tags = List.of(new UnknownTag(77, ByteBuffer.wrap(new byte[] {1, 2})));
     Uuid id = new Uuid(1, 2);

@@ -5,6 +5,7 @@ import barnabas.replica.common.LoopRef;
 import barnabas.replica.schema.Delivery;
 import barnabas.replica.schema.Poll;
 import barnabas.world.Invariant;
+import barnabas.world.SlicedWork;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,6 +32,8 @@ final class ReplicationSender {
 
   /// How long a new high watermark waits for records to travel with.
   private static final long LINGER_MS = 100;
+
+  private static final int ENDS_PER_SLICE = 1_024;
 
   private final LoopRef<ReplicationSenders> owner;
   private final int brokerId;
@@ -102,7 +105,9 @@ final class ReplicationSender {
   /// Ends all streams because the link is lost.
   void close(int silentTicks) {
     senders().remove(this);
-    streams.values().forEach(stream -> stream.lost(silentTicks));
+    var ending = new SlicedWork(owner.loop(), ENDS_PER_SLICE);
+    ending.add(streams.values().iterator(), stream -> stream.lost(silentTicks));
+    ending.start();
   }
 
   /// Serves the stream that is held for a partition, if that can be done now.

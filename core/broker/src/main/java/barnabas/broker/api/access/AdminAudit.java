@@ -61,12 +61,20 @@ public final class AdminAudit {
   /// Audits a request once it is answered, even if its client has disconnected. An unauthorized
   /// client must not use up the rate limit for admin entries.
   public static void watch(RequestContext context, ConfigCatalogue catalogue) {
-    if (covers(context.key()) && isAudited(context)) {
+    if (covers(context.key()) && context.key() != ApiKey.CREATE_TOPICS && isAudited(context)) {
       Reader body =
           Objects.requireNonNull(
               context.bodyAgain(), "a request must be retained until its response is sent");
       // Handlers ignore what follows a request, and librdkafka relies on that.
-      RequestMessage request = context.key().readLeadingRequest(body, context.version());
+      watch(context, catalogue, context.key().readLeadingRequest(body, context.version()));
+    }
+  }
+
+  /// The same for a decoded request. The handler of CreateTopics calls it, since that request may
+  /// be too large to be decoded on the loop.
+  public static void watch(
+      RequestContext context, ConfigCatalogue catalogue, RequestMessage request) {
+    if (isAudited(context)) {
       var actions =
           new AdminActions(catalogue, (action, outcome) -> write(context, action, outcome));
       context.onAllowedAnswer(response -> actions.describe(request, response));

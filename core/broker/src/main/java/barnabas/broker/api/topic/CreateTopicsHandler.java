@@ -1,5 +1,6 @@
 package barnabas.broker.api.topic;
 
+import barnabas.broker.api.access.AdminAudit;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Authorizations;
 import barnabas.broker.api.common.Handler;
@@ -97,6 +98,10 @@ record CreateTopicsHandler(ApiContext apis) implements Handler {
   }
 
   private void submit(RequestContext context, Checked checked) {
+    AdminAudit.watch(
+        context,
+        apis.configs().catalogue(),
+        CreateTopicsRequest.DEFAULT.withValidateOnly(checked.command().validateOnly()));
     MutationQuota.admit(
         context,
         checked.partitions(),

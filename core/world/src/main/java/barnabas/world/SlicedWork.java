@@ -1,60 +1,64 @@
-package barnabas.replica;
+package barnabas.world;
 
-import barnabas.world.Loop;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.Consumer;
 
-/// Runs tasks for many partitions in order, a slice in each loop iteration, so that requests are
-/// served in between. Owned by the partitions' loop.
-final class SlicedWork {
-  /// Takes a few milliseconds before the code is compiled.
-  private static final int ITEMS_PER_TURN = 64;
-
+/// Runs tasks for many items in order, a [Slice] in each loop iteration, so that requests are
+/// served in between. Owned by that loop.
+public final class SlicedWork {
   private final Loop loop;
+  private final int itemsPerSlice;
   private final ArrayDeque<Job<?>> jobs = new ArrayDeque<>();
   private boolean running;
   private boolean due;
 
-  SlicedWork(Loop loop) {
+  public SlicedWork(Loop loop, int itemsPerSlice) {
     this.loop = loop;
+    this.itemsPerSlice = itemsPerSlice;
   }
 
-  <T> void add(Iterator<T> items, Consumer<T> task) {
+  public <T> void add(Iterator<T> items, Consumer<T> task) {
     jobs.addLast(new Job<>(items, task));
   }
 
+  /// Adds a task that runs after all earlier items.
+  public void add(Runnable task) {
+    add(List.of(task).iterator(), Runnable::run);
+  }
+
   /// Runs the first slice now, unless earlier work is waiting.
-  void start() {
-    if (!due) {
+  public void start() {
+    if (!due && !running) {
       runSlice();
     }
   }
 
   /// Whether work is left for a later loop iteration.
-  boolean isBehind() {
+  public boolean isBehind() {
     return due;
   }
 
   /// Whether a task is running.
-  boolean isRunning() {
+  public boolean isRunning() {
     return running;
   }
 
   /// Runs a task ahead of its turn.
-  void runNow(Runnable task) {
+  public void runNow(Runnable task) {
     running = true;
     task.run();
     running = false;
   }
 
-  void clear() {
+  public void clear() {
     jobs.clear();
   }
 
   private void runSlice() {
     running = true;
-    for (int left = ITEMS_PER_TURN; left > 0 && !jobs.isEmpty(); left--) {
+    for (Slice slice = new Slice(loop, itemsPerSlice); !jobs.isEmpty() && slice.admitItem(); ) {
       if (!jobs.getFirst().runNext()) {
         jobs.removeFirst();
       }
