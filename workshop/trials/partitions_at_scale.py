@@ -205,10 +205,11 @@ def fail_over(cluster, victim):
     connections = {node: broker.connect(WAIT_S) for node, broker in cluster.brokers.items() if node != victim}
 
     def ask(parts):
-        served = set()
+        request, served = list_offsets(parts), set()
+        for connection in connections.values():
+            connection.send(request)
         for node, connection in connections.items():
-            answers = listed(connection.call(list_offsets(rest))) if (rest := [part for part in parts if part not in served]) else {}
-            led[node] += [part for part, (error, _) in answers.items() if error == 0]
+            led[node] += [part for part, (error, _) in listed(connection.receive()).items() if error == 0 and part not in served]
             served.update(led[node])
         left[:] = [part for part in left if part not in served]
         return served.issuperset(parts)
@@ -217,7 +218,7 @@ def fail_over(cluster, victim):
     cluster.brokers[victim].kill()
     sample = left[::-len(left) // 20]
     wait(lambda: ask(list(set(sample).intersection(left))), "a sample has new leaders", 0.02)
-    wait(lambda: ask(left[:]), "all partitions have new leaders", 0.05)
+    wait(lambda: not left or ask(left[:]), "all partitions have new leaders", 0.05)
     served_s = time.monotonic() - began
     cluster.write(led)
     say(f"kill of node {victim}: {sum(map(len, led.values()))} new leaders serve after {served_s:.2f} s, "
