@@ -66,7 +66,7 @@ public final class Partitions {
   private final SlicedWork changes;
   private final Map<PartitionId, Partition> partitions = new HashMap<>();
 
-  /// The same partitions, each at its [Partition#position]. Copying a map takes too long.
+  /// The same partitions, each at its [Replica#position]. Copying a map takes too long.
   private final List<Partition> listed = new ArrayList<>();
 
   private final List<Consumer<Partition>> arrivals = new ArrayList<>();
@@ -336,7 +336,7 @@ public final class Partitions {
     Partition partition =
         new Partition(new Replica(id, topic, replicaContext, current, leadership));
     partitions.put(id, partition);
-    partition.position = listed.size();
+    partition.replica().position = listed.size();
     listed.add(partition);
     if (!sweeping) {
       sweeping = true;
@@ -367,8 +367,9 @@ public final class Partitions {
   private void delete(PartitionId id) {
     Partition partition = partitions.remove(id);
     if (partition != null) {
-      listed.getLast().position = partition.position;
-      listed.set(partition.position, listed.getLast());
+      int position = partition.replica().position;
+      listed.getLast().replica().position = position;
+      listed.set(position, listed.getLast());
       listed.removeLast();
       events()
           .add(

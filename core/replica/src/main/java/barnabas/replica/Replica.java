@@ -50,6 +50,9 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   private @Nullable ReplicaHealth health;
   private boolean deleted;
 
+  /// Its partition's index in the list of [Partitions].
+  int position;
+
   /// Whether it has followed another leader. A reassignment may have made it the only replica
   /// since.
   private boolean followed;

@@ -2,6 +2,7 @@ package barnabas.replica.sender;
 
 import barnabas.metadata.image.PartitionId;
 import barnabas.replica.common.LoopRef;
+import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.schema.Delivery;
 import barnabas.replica.schema.Poll;
 import barnabas.world.Invariant;
@@ -74,6 +75,10 @@ final class ReplicationSender {
 
   int brokerId() {
     return brokerId;
+  }
+
+  ReplicationContext context() {
+    return senders().context();
   }
 
   long brokerEpoch() {
@@ -166,7 +171,7 @@ final class ReplicationSender {
 
   private void open(Poll.Open open) {
     senders().add(this);
-    SenderStream stream = new SenderStream(this, open, senders().context());
+    SenderStream stream = new SenderStream(this, open);
     streams.put(open.stream(), stream);
     PartitionId id = stream.partition();
     held.put(id, stream);

@@ -4,7 +4,6 @@ import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.file.EpochHistory;
 import barnabas.metadata.image.PartitionId;
-import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.schema.Delivery;
 import barnabas.replica.schema.Poll;
 import barnabas.wire.Payload;
@@ -20,7 +19,9 @@ public final class SenderStream {
   private final ReplicationSender sender;
   private final long number;
   private final int partBytesMax;
-  private final SendCredit credit;
+
+  /// Null until the stream is metered or its follower is outside the ISR with a backlog.
+  private @Nullable SendCredit credit;
 
   /// Null once the stream is served, since a broker may have a hundred thousand of them.
   private Poll.@Nullable Open position;
@@ -33,12 +34,11 @@ public final class SenderStream {
   /// Whether the last read failed. The next one waits for a tick.
   private boolean failed;
 
-  SenderStream(ReplicationSender sender, Poll.Open position, ReplicationContext context) {
+  SenderStream(ReplicationSender sender, Poll.Open position) {
     this.sender = sender;
     this.number = position.stream();
     this.partBytesMax = position.partBytesMax();
     this.position = position;
-    this.credit = new SendCredit(context, sender.brokerId(), this::resume);
     this.reported =
         Poll.Report.DEFAULT
             .withStartOffset(position.startOffset())
@@ -93,7 +93,7 @@ public final class SenderStream {
       schedule();
     }
     reported = report;
-    if (credit.take(report)) {
+    if ((credit != null || report.metered() || report.grantBytes() > 0) && credit().take(report)) {
       resume();
     }
     count();
@@ -144,7 +144,7 @@ public final class SenderStream {
     StreamSource served = source;
     source = null;
     sender.forget(this);
-    credit.spend(0);
+    spend(0);
     if (served != null) {
       served.ended();
     }
@@ -218,7 +218,20 @@ public final class SenderStream {
   private int allowedBytes(StreamSource served) {
     return isExempt(served) || !hasBacklog(served)
         ? Integer.MAX_VALUE
-        : credit.claim(served.replica());
+        : credit().claim(served.replica());
+  }
+
+  private SendCredit credit() {
+    if (credit == null) {
+      credit = new SendCredit(sender.context(), sender.brokerId(), this::resume);
+    }
+    return credit;
+  }
+
+  private void spend(int sentBytes) {
+    if (credit != null) {
+      credit.spend(sentBytes);
+    }
   }
 
   /// A follower that producers wait for is never throttled.
@@ -238,7 +251,7 @@ public final class SenderStream {
             nextOffset, next, "a stream's offset must not decrease", served.log().id());
         nextOffset = next;
         if (records.size() > 0) {
-          credit.spend(records.size());
+          spend(records.size());
         }
         sender.deliver(served.part(number, epoch, records));
         resume();
