@@ -1,5 +1,7 @@
 package barnabas.quorum;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.quorum.Consensus.Leadership;
 import barnabas.quorum.Consensus.Proposal;
 import barnabas.quorum.Consensus.Rejection;
@@ -10,6 +12,7 @@ import barnabas.quorum.raft.Raft;
 import barnabas.quorum.raft.RaftMessage;
 import barnabas.wire.Refusal;
 import barnabas.world.Loop;
+import barnabas.world.Slice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -27,6 +30,8 @@ import org.slf4j.LoggerFactory;
 final class Driver {
   private static final Logger LOG = LoggerFactory.getLogger(Driver.class);
   private static final long SNAPSHOT_PAUSE_MS = 1;
+
+  private static final int ENTRIES_PER_SLICE = 1_024;
 
   private final Loop loop;
   private final NodeKey self;
@@ -47,6 +52,10 @@ final class Driver {
 
   private Leadership reported = new Leadership(0, Leadership.NOBODY);
   private boolean flushDue;
+
+  /// Limits the entries that one flush applies.
+  private @Nullable Slice slice;
+
   private boolean stopped;
 
   /// The driver's callbacks to the node.
@@ -165,6 +174,7 @@ final class Driver {
   }
 
   private void flush() {
+    slice = new Slice(loop, ENTRIES_PER_SLICE);
     List<Effect> effects = takeEffects();
     while (!stopped && !applying && !deferred.isEmpty()) {
       carryOut(deferred.remove());
@@ -222,14 +232,22 @@ final class Driver {
     applying = true;
     delivery.accept(
         () -> {
-          applying = false;
-          then.run();
-          if (late) {
-            late = false;
-            flushLater();
+          if (late || requireNonNull(slice).admitItem()) {
+            applied(then);
+          } else {
+            loop.post(() -> applied(then));
           }
         });
     late = applying;
+  }
+
+  private void applied(Runnable then) {
+    applying = false;
+    then.run();
+    if (late) {
+      late = false;
+      flushLater();
+    }
   }
 
   private void report(Effect.Announce announce) {
