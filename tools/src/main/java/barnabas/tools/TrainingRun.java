@@ -7,6 +7,8 @@ import barnabas.client.ProducerRecord;
 import barnabas.host.Server;
 import barnabas.host.config.LocalNodes;
 import barnabas.host.config.StartRefused;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.EventCodec;
 import barnabas.tools.output.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -61,6 +63,8 @@ public final class TrainingRun {
       code |= Main.run(terminal, (command + " -b " + address).split(" "));
     }
     failOver(Path.of(args[0] + "-cluster"));
+    // The metadata log is too short for a snapshot.
+    EventCodec.pieces(ClusterImage.EMPTY, 0).forEach(EventCodec::decode);
     System.exit(code);
   }
 
