@@ -57,17 +57,22 @@ final class NodeLogs {
   }
 
   /// Deletes the logs of partitions that were deleted, or taken from this node, while it was down.
+  /// The partitions' loops look for them, since they serve nothing yet and this one does.
   void deleteStrays(ClusterImage image) {
+    List<LogDirectory> all = directories();
+    for (Shard shard : node.shards()) {
+      shard.loop().post(() -> all.forEach(directory -> deleteStrays(image, directory, shard)));
+    }
+  }
+
+  private void deleteStrays(ClusterImage image, LogDirectory directory, Shard shard) {
     var lookup = new PartitionLookup(image);
-    for (LogDirectory directory : directories.values()) {
-      for (LogId log : directory.logs()) {
-        PartitionState partition =
-            lookup.partition(new PartitionId(log.topicId(), log.partition()));
-        if (partition == null || !partition.replicas().contains(node.id())) {
-          Shard owner = node.shards().getFirst().owner(log.topicId(), log.partition());
-          LOG.info("log {} in {} belongs to no partition of this node", log, directory.path());
-          owner.loop().post(() -> node.logs(owner).delete(log));
-        }
+    for (LogId log : directory.logs()) {
+      PartitionState partition = lookup.partition(new PartitionId(log.topicId(), log.partition()));
+      if ((partition == null || !partition.replicas().contains(node.id()))
+          && shard.owner(log.topicId(), log.partition()) == shard) {
+        LOG.info("log {} in {} belongs to no partition of this node", log, directory.path());
+        node.logs(shard).delete(log);
       }
     }
   }
