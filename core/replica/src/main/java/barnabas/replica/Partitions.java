@@ -24,16 +24,15 @@ import barnabas.replica.model.Placement;
 import barnabas.replica.repair.RepairService;
 import barnabas.wire.Uuid;
 import barnabas.world.Countdown;
+import barnabas.world.LargeMap;
 import barnabas.world.Loop;
 import barnabas.world.SlicedWork;
 import barnabas.world.Work;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -64,9 +63,9 @@ public final class Partitions {
   private final LogOpener opener;
   private final SettingsCache settings;
   private final SlicedWork changes;
-  private final Map<PartitionId, Partition> partitions = new HashMap<>();
+  private final LargeMap<PartitionId, Partition> partitions = new LargeMap<>();
 
-  /// The same partitions, each at its [Replica#position]. Copying a map takes too long.
+  /// The same partitions, each at its [Replica#position].
   private final List<Partition> listed = new ArrayList<>();
 
   private final List<Consumer<Partition>> arrivals = new ArrayList<>();

@@ -9,6 +9,7 @@ import barnabas.log.file.LogId;
 import barnabas.replica.model.Logs;
 import barnabas.wire.Payload;
 import barnabas.wire.Uuid;
+import barnabas.world.LargeMap;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import barnabas.world.Payloads;
@@ -38,7 +39,7 @@ public final class ShardLogs implements Logs {
   private final Loop loop;
   private final List<LogRegistry> registries = new ArrayList<>();
   private final Map<LogRegistry, LogDirectory> directoryOf = new HashMap<>();
-  private final Map<LogId, LogRegistry> homeOf = new HashMap<>();
+  private final LargeMap<LogId, LogRegistry> homeOf = new LargeMap<>();
   private final Map<LogId, LogRegistry> preferred = new LinkedHashMap<>();
   private final Set<LogId> keptOffline = new HashSet<>();
   private final StaleFolders stale = new StaleFolders();
@@ -55,8 +56,10 @@ public final class ShardLogs implements Logs {
     registries.add(registry);
     directoryOf.put(registry, directory);
     for (LogId log : directory.logs()) {
-      LogRegistry other = homeOf.putIfAbsent(log, registry);
-      if (other != null) {
+      LogRegistry other = homeOf.get(log);
+      if (other == null) {
+        homeOf.put(log, registry);
+      } else {
         boolean ahead = directory.isAheadOf(Objects.requireNonNull(directoryOf.get(other)), log);
         homeOf.put(log, ahead ? registry : other);
         stale.add(log, ahead ? other : registry);

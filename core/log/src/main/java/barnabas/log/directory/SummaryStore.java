@@ -11,6 +11,7 @@ import barnabas.log.file.SummaryFile.Slot;
 import barnabas.wire.Reader;
 import barnabas.world.Disk;
 import barnabas.world.Invariant;
+import barnabas.world.LargeMap;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
@@ -40,7 +41,7 @@ final class SummaryStore {
   private final Disk disk;
   private final Consumer<Runnable> allowSummaries;
   private final Consumer<IOException> failed;
-  private final Map<LogId, Place> places;
+  private final LargeMap<LogId, Place> places = new LargeMap<>();
 
   /// Null where a slot is free.
   private final List<@Nullable Place> byNumber;
@@ -72,7 +73,6 @@ final class SummaryStore {
     this.disk = disk;
     this.allowSummaries = allowSummaries;
     this.failed = failed;
-    this.places = HashMap.newHashMap(recovered.size());
     this.byNumber = new ArrayList<>(Collections.nCopies(recovered.size(), null));
     for (int number = 0; number < recovered.size(); number++) {
       Slot slot = recovered.get(number);
