@@ -29,7 +29,7 @@ broker_flags=("${base_flags[@]}" "${compiler_flags[@]}" -Xms48m -XX:+UseCompactO
 # that the start-up cache lists as soon as their class is used, and profiles and optimizes only those that stay hot (ADR 22).
 cluster_flags=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=1000
   -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
-  -XX:Tier4BackEdgeThreshold=400000)
+  -XX:Tier4BackEdgeThreshold=400000 '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.001')
 # Other processes ignore that list: compiling it takes a quarter of a start's CPU time.
 quick_start_flags=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
 # A start-up cache that is made with these serves both collectors, and any heap below 32 GiB.
@@ -105,7 +105,7 @@ add_sizes() {
 # Whether the arguments of `start`, a file among them or the environment name several controllers. This only chooses
 # compiler flags, so it need not parse the settings exactly.
 names_controllers() {
-  local word content text='' pattern=$'controller\\.quorum[^\n]*,|--nodes'
+  local word content text='' pattern=$'(^|\n)[^#!\n]*controller\\.quorum[^\n]*,|--nodes'
   for word in "$@"; do
     text+=$word$'\n'
     if [ -f "$word" ] && [ -r "$word" ]; then

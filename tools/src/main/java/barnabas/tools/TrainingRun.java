@@ -44,7 +44,7 @@ public final class TrainingRun {
   private static final int PARTITIONS = 1_000;
 
   /// Takes one argument: the data directory, which the broker creates. The cluster's is beside it.
-  public static void main(String[] args) throws IOException, StartRefused {
+  public static void main(String[] args) throws IOException {
     int port;
     try (var free = new ServerSocket(0)) {
       port = free.getLocalPort();
@@ -62,7 +62,11 @@ public final class TrainingRun {
     for (String command : COMMANDS) {
       code |= Main.run(terminal, (command + " -b " + address).split(" "));
     }
-    failOver(Path.of(args[0] + "-cluster"));
+    try {
+      failOver(Path.of(args[0] + "-cluster"));
+    } catch (IOException | StartRefused | RuntimeException cause) {
+      System.err.println("the cache lacks the fail-over of a cluster: " + cause);
+    }
     // The metadata log is too short for a snapshot.
     EventCodec.pieces(ClusterImage.EMPTY, 0).forEach(EventCodec::decode);
     System.exit(code);
@@ -77,7 +81,7 @@ public final class TrainingRun {
             Integer.toString(NODES),
             "log.unload.replicas.threshold",
             "0");
-    List<Server> servers = Server.start(nodes, folder, settings, TrainingRun::failed);
+    List<Server> servers = Server.start(nodes, folder, settings, System.err::println);
     try (Cluster cluster = Cluster.of(Map.of("bootstrap.servers", nodes.bootstrapServers()));
         Admin admin = cluster.admin();
         Producer producer = cluster.producer()) {
@@ -95,11 +99,6 @@ public final class TrainingRun {
   private static ProducerRecord record(int partition) {
     return new ProducerRecord(
         TOPIC, partition, ProducerRecord.NOW, null, ByteBuffer.allocate(100), List.of());
-  }
-
-  private static void failed(String reason) {
-    System.err.println(reason);
-    System.exit(1);
   }
 
   private TrainingRun() {}

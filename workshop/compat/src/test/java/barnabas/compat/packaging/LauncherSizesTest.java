@@ -123,7 +123,9 @@ class LauncherSizesTest {
         "export KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:1,2@b:1; names_controllers|true"
       })
   void onlyANodeOfAClusterGetsItsCompilerFlags(String command, boolean cluster) throws IOException {
-    write("one.properties", "controller.quorum.voters=1@a:1\nprocess.roles=broker,controller");
+    write(
+        "one.properties",
+        "#controller.quorum.voters=1@a:1,2@b:1\ncontroller.quorum.voters=1@a:1\nprocess.roles=broker,controller");
     write("three.properties", "node.id=1\r\ncontroller.quorum.voters = 1@a:1,2@b:1,3@c:1\r");
 
     assertThat(run(command + " && echo true || echo false", ""))
