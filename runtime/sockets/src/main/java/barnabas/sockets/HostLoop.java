@@ -53,6 +53,9 @@ public final class HostLoop implements Loop {
   /// The first message that was taken from the mailbox and has not run yet.
   private Mailbox.@Nullable Entry backlog;
 
+  /// When the mailbox was last read.
+  private long takenNanos;
+
   /// The thread that runs the loop; null while it does blocking work between two turns.
   private volatile @Nullable Thread thread;
 
@@ -312,10 +315,10 @@ public final class HostLoop implements Loop {
 
   private void turn() throws IOException {
     waiting.await(backlog == null ? nanosToWait() : 0);
-    if (backlog == null) {
-      backlog = mailbox.takeAll();
-    }
+    boolean takes = backlog == null;
+    backlog = takes ? mailbox.takeAll() : backlog;
     watch.begin();
+    takenNanos = takes ? watch.lastLapNanos() : takenNanos;
     for (SelectionKey key : waiting.ready()) {
       var handler = (WaitStrategy.Ready) key.attachment();
       handler.ready(key);
@@ -347,12 +350,12 @@ public final class HostLoop implements Loop {
     }
   }
 
-  /// Timers that fall due while others run wait for the next turn. A timeout does not overtake the
-  /// message that would cancel it.
+  /// A timer runs after all messages that had arrived when it fell due, so that a timeout does not
+  /// overtake the message that would cancel it.
   private TimerHeap.@Nullable Entry dueTimer() {
     return timers.isEmpty() || backlog != null
         ? null
-        : timers.takeDue(watch.beganNanos() + clock.aheadNanos());
+        : timers.takeDue(takenNanos + clock.aheadNanos());
   }
 
   private long nanosToWait() {

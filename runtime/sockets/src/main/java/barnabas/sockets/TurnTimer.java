@@ -41,10 +41,6 @@ final class TurnTimer {
     longestNanos = 0;
   }
 
-  long beganNanos() {
-    return began;
-  }
-
   /// When the last task ended, or the turn began.
   long lastLapNanos() {
     return lastLap;

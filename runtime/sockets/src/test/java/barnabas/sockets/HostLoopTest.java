@@ -67,13 +67,15 @@ class HostLoopTest {
                 loop.after(0, () -> done.complete(List.copyOf(ran)));
                 loop.atTurnEnd(() -> ran.add("turn end"));
                 ran.add("first");
+                loop.post(() -> ran.add("sent meanwhile"));
                 spinFor(4_000_000);
               });
           loop.post(() -> spinFor(4_000_000));
           loop.post(() -> ran.add("last"));
         });
 
-    assertThat(done.get(10, TimeUnit.SECONDS)).containsExactly("first", "turn end", "last");
+    assertThat(done.get(10, TimeUnit.SECONDS))
+        .containsExactly("first", "turn end", "last", "sent meanwhile");
     loop.stop();
   }
 
