@@ -207,11 +207,18 @@ public final class LogResidency {
   }
 
   /// Whether appending these batches needs the log's files.
-  public boolean needsFiles(ByteBuffer batches) {
+  boolean needsFiles(ByteBuffer batches) {
     if (summary != null) {
       return !summary.small() || !SmallLog.fits(this, summary.sizeBytes(), -1, batches);
     }
     return small == null || !small.fits(batches);
+  }
+
+  /// Whether a load for these batches waits for no folder, neither its own nor another caller's.
+  public boolean staysSmallWith(ByteBuffer batches) {
+    return isSmall()
+        && !needsFiles(batches)
+        && (waiting == null || waiting.stream().noneMatch(Waiter::withFiles));
   }
 
   /// Loads the log, then calls `then` with null or the failure; possibly before this call returns.

@@ -241,8 +241,8 @@ public final class Follower {
     if (part.records() instanceof Payload.Memory records
         && records.size() > 0
         && !log.takes(records.bytes())) {
-      boolean needsFiles = log.residency().needsFiles(records.bytes());
-      log.residency().load(needsFiles, needsFiles ? suspendForLoad() : holdForLoad(part, memory));
+      boolean quick = log.residency().staysSmallWith(records.bytes());
+      log.loadFor(records.bytes(), quick ? holdForLoad(part, memory) : suspendForLoad());
       return;
     }
     Objects.requireNonNull(flowControl).arrived(part);
