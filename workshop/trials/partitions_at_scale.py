@@ -30,6 +30,8 @@ from rig import APACHE_JARS, COUNTED, Broker, Sampler, folder, gone, say
 TOPIC_PARTITIONS_MAX = 5_000
 AT_ONCE = 1_000
 WAIT_S = 300
+# In the first, the JVM still compiles.
+IDLE_PERIODS = 3
 NODES = (1, 2, 3)
 
 
@@ -183,7 +185,8 @@ def one(partitions=100_000, records=1, idle_s=60):
         time.sleep(5)
         say(f"creation {created_s:.1f} s, writes {written_s:.1f} s; {broker.cpu_s() - cpu:.1f} s of CPU with the next 5 s; "
             f"at most {memory.end():.0f} MiB resident")
-        say(f"idle: {idle_share(cluster, idle_s):.2%} of a core; {broker.sizes()}")
+        shares = ", ".join(f"{idle_share(cluster, idle_s):.2%}" for _ in range(IDLE_PERIODS))
+        say(f"idle, in periods of {idle_s} s: {shares} of a core; {broker.sizes()}")
         if not APACHE_JARS:
             for _ in range(2):
                 began = time.monotonic()
