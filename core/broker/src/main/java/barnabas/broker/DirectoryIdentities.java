@@ -3,6 +3,7 @@ package barnabas.broker;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
 import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.RecoveredImage;
 import barnabas.quorum.Identity;
 import barnabas.quorum.IncarnationMarker;
@@ -128,9 +129,9 @@ final class DirectoryIdentities {
 
   /// Whether all directories are new, and the node's last registration is from before a recovery.
   /// The recovery has given up its earlier disks.
-  boolean replacesLostNode() {
+  boolean replacesLostNode(ClusterImage image) {
     return known != null
-        && RecoveredImage.predatesRecovery(node.image(), known)
+        && RecoveredImage.predatesRecovery(image, known)
         && Collections.disjoint(known.directories(), ids());
   }
 

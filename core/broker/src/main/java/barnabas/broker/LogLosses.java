@@ -58,7 +58,7 @@ record LogLosses(
       return new LogLosses(
           partitions(shortened), partitions(absent.ids()), partitions(stale), Set.of());
     }
-    boolean mayReturn = own.outdated().isEmpty() && !own.replacesLostNode();
+    boolean mayReturn = own.outdated().isEmpty() && !own.replacesLostNode(image);
     AbsentLogs offline =
         AbsentLogs.of(
             image,

@@ -339,7 +339,7 @@ public final class Partitions {
     listed.add(partition);
     if (!sweeping) {
       sweeping = true;
-      loop.after(SWEEP_MS, this::sweep);
+      sweepLater();
     }
     for (Consumer<Partition> arrival : arrivals) {
       arrival.accept(partition);
@@ -349,16 +349,14 @@ public final class Partitions {
 
   /// Runs the periodic work of the logs with loaded files: retention and producer expiration.
   private void sweep() {
-    sweepSome(List.copyOf(replicaContext.loaded()).iterator());
+    var sweeps = new SlicedWork(loop, SWEEP_LOGS_MAX);
+    sweeps.add(List.copyOf(replicaContext.loaded()).iterator(), Replica::sweep);
+    sweeps.add(this::sweepLater);
+    sweeps.start();
   }
 
-  private void sweepSome(Iterator<Replica> left) {
-    for (int i = 0; i < SWEEP_LOGS_MAX && left.hasNext(); i++) {
-      left.next().sweep();
-    }
-    if (left.hasNext()) {
-      loop.post(() -> sweepSome(left));
-    } else if (!stopped) {
+  private void sweepLater() {
+    if (!stopped) {
       loop.after(SWEEP_MS, this::sweep);
     }
   }

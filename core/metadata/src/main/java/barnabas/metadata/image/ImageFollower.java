@@ -5,6 +5,7 @@ import barnabas.metadata.schema.BrokerEpochsTaken;
 import barnabas.metadata.schema.Event;
 import barnabas.quorum.Consensus;
 import barnabas.wire.MalformedMessageException;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -75,18 +76,15 @@ public final class ImageFollower {
     run(entry.bytes().remaining(), withDelta -> read(entry, before, withDelta), applied);
   }
 
-  /// If publishing begins while the worker reads, it reads again for the delta.
   private void run(long bytes, Reading reading, Runnable applied) {
     boolean withDelta = publishing;
     offload.run(
         bytes / ITEM_BYTES,
         () -> reading.read(withDelta),
         result -> {
-          if (withDelta == publishing) {
-            take(result, applied);
-          } else {
-            run(bytes, reading, applied);
-          }
+          Invariant.check(
+              withDelta == publishing, "publishing must begin between two entries", index);
+          take(result, applied);
         });
   }
 
@@ -109,7 +107,7 @@ public final class ImageFollower {
   private Applied read(Consensus.Entry entry, ClusterImage before, boolean withDelta) {
     List<Event> events;
     try {
-      events = EventCodec.decode(entry.bytes().duplicate());
+      events = EventCodec.decode(entry.bytes());
     } catch (MalformedMessageException e) {
       return new Applied.Unreadable(e);
     }
@@ -132,7 +130,7 @@ public final class ImageFollower {
     for (ByteBuffer piece : pieces) {
       List<Event> events;
       try {
-        events = EventCodec.decode(piece.duplicate());
+        events = EventCodec.decode(piece);
       } catch (MalformedMessageException e) {
         return new Applied.Unreadable(e);
       }

@@ -134,7 +134,7 @@ class EventCodecTest {
   }
 
   @Test
-  void aLargeSnapshotLeavesTheLoopAndIsPublishedIfPublishingBeginsMeanwhile() {
+  void aLargeSnapshotLeavesTheLoopAlsoAtTheStart() {
     SimWorld world = new SimWorld(1);
     SimNode node = world.node("n");
     List<ClusterDelta> deltas = new ArrayList<>();
@@ -150,12 +150,12 @@ class EventCodecTest {
         .loop()
         .post(
             () -> {
-              follower.restore(10, List.of(EventCodec.encode(topics)), () -> {});
-              follower.publish();
+              follower.restore(10, List.of(EventCodec.encode(topics)), follower::publish);
+              assertThat(follower.image().topics()).isEmpty();
             });
     world.runFor(1_000);
 
-    assertThat(deltas).extracting(delta -> delta.createdTopics().size()).containsExactly(0, 1_000);
+    assertThat(deltas).extracting(delta -> delta.createdTopics().size()).containsExactly(1_000);
     assertThat(failures).isEmpty();
   }
 
