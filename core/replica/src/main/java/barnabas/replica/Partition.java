@@ -260,7 +260,7 @@ public final class Partition {
 
   /// Registers a listener for leadership changes and commits.
   public void listen(PartitionListener listener) {
-    replica.listeners().add(listener);
+    replica.addListener(listener);
   }
 
   /// Whether this broker leads and the log is open.

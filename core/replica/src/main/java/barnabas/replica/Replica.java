@@ -19,8 +19,8 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Invariant;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +42,7 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   private final ReplicaContext context;
   private final RefusedProducers refused = new RefusedProducers();
   private final PartitionCounts counts = new PartitionCounts();
-  private final List<PartitionListener> listeners = new ArrayList<>(0);
+  private List<PartitionListener> listeners = List.of();
   private PartitionSettings settings;
   private Leadership leadership;
   private Role role;
@@ -99,8 +99,13 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
     return leadership;
   }
 
-  List<PartitionListener> listeners() {
+  @Override
+  public List<PartitionListener> listeners() {
     return listeners;
+  }
+
+  void addListener(PartitionListener listener) {
+    listeners = Stream.concat(listeners.stream(), Stream.of(listener)).toList();
   }
 
   @Override
@@ -380,9 +385,7 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
       // Another leader may have accepted the batches that were rejected here.
       refused.clear();
     }
-    var leader =
-        new Leader(
-            this, open, context.leaders(), refused, listeners, this::parked, this::committed);
+    var leader = new Leader(this, open, context.leaders(), refused, this::parked, this::committed);
     boolean carries = leader.takeOver(opening.carried());
     role = new Role.Leading(leader);
     LOG.debug(

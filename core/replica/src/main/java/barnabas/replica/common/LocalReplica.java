@@ -4,9 +4,11 @@ import barnabas.log.PartitionLog;
 import barnabas.metadata.image.PartitionId;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.PartitionCounts;
+import barnabas.replica.model.PartitionListener;
 import barnabas.replica.model.PartitionSettings;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// This broker's replica of a partition, as its leader, follower and repair code see it. Used on
@@ -50,4 +52,7 @@ public interface LocalReplica {
 
   /// Takes the partition offline after an unexpected exception, which may have left any state.
   void failAfterBug(RuntimeException bug);
+
+  /// Immutable.
+  List<PartitionListener> listeners();
 }

@@ -16,7 +16,6 @@ import barnabas.replica.model.ImportRequest;
 import barnabas.replica.model.LeaderSettings;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.ListedOffset;
-import barnabas.replica.model.PartitionListener;
 import barnabas.replica.model.ReadAnswer;
 import barnabas.replica.model.ReadRequest;
 import barnabas.replica.model.Watch;
@@ -24,7 +23,6 @@ import barnabas.replica.sender.ReplicationSenders;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +49,6 @@ public final class Leader {
   private final CommittedLog committed;
   private final LeaderContext context;
   private final RefusedProducers refused;
-  private final List<PartitionListener> listeners;
 
   /// Null until something is appended, and again after [#trim].
   private @Nullable Writers writers;
@@ -60,7 +57,6 @@ public final class Leader {
   private @Nullable Followers followers;
 
   /// @param refused kept by the replica across leader epochs
-  /// @param listeners a live view
   /// @param parked called when a request begins to wait, so that its timeout is checked
   /// @param advanced called when the high watermark has advanced
   public Leader(
@@ -68,7 +64,6 @@ public final class Leader {
       PartitionLog log,
       LeaderContext context,
       RefusedProducers refused,
-      List<PartitionListener> listeners,
       Runnable parked,
       Runnable advanced) {
     Leadership leadership = replica.leadership();
@@ -82,7 +77,6 @@ public final class Leader {
         new CommittedLog(log, leadership.leaderEpoch(), commits::highWatermark, commits::isStopped);
     this.context = context;
     this.refused = refused;
-    this.listeners = listeners;
   }
 
   private Writers writers() {
@@ -92,7 +86,7 @@ public final class Leader {
           new Writers(
               new Appender(context, log, commits, verifications, settings, refused, replica),
               new Transactions(
-                  context.loop(), log, commits, this::appendOwn, verifications, listeners));
+                  context.loop(), log, commits, this::appendOwn, verifications, replica));
     }
     return writers;
   }

@@ -5,9 +5,9 @@ import barnabas.log.PartitionLog;
 import barnabas.log.producer.ProducerEntry;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
+import barnabas.replica.common.LocalReplica;
 import barnabas.replica.model.Marker;
 import barnabas.replica.model.OpenTransaction;
-import barnabas.replica.model.PartitionListener;
 import barnabas.replica.model.Verifier;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
@@ -32,22 +32,21 @@ public final class Transactions {
   private final CommitTracker commits;
   private final Function<RecordBatch, AppendResult> appendOwn;
   private final Verifications verifications;
-  private final List<PartitionListener> listeners;
+  private final LocalReplica replica;
 
-  /// @param listeners a live view
   Transactions(
       Loop loop,
       PartitionLog log,
       CommitTracker commits,
       Function<RecordBatch, AppendResult> appendOwn,
       Verifications verifications,
-      List<PartitionListener> listeners) {
+      LocalReplica replica) {
     this.loop = loop;
     this.log = log;
     this.commits = commits;
     this.appendOwn = appendOwn;
     this.verifications = verifications;
-    this.listeners = listeners;
+    this.replica = replica;
   }
 
   /// See `Partition.appendMarker`.
@@ -129,7 +128,9 @@ public final class Transactions {
     switch (appendOwn.apply(batch)) {
       case AppendResult.Refused(Refusal refusal) -> answer.accept(refusal.code());
       case AppendResult.Appended(long _, long endOffset) -> {
-        listeners.forEach(listener -> listener.marked(producerId, marker.committed(), endOffset));
+        replica
+            .listeners()
+            .forEach(listener -> listener.marked(producerId, marker.committed(), endOffset));
         answerAt(
             endOffset,
             ErrorCode.NONE,

@@ -8,8 +8,8 @@ public final class PartitionCounts {
   private long records;
   private long bytes;
   private long refused;
-  private long isrShrinks;
-  private long isrExpands;
+  private int isrShrinks;
+  private int isrExpands;
   private long truncatedRecords;
   private long copiedBytes;
 

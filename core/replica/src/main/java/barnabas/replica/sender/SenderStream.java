@@ -26,7 +26,12 @@ public final class SenderStream {
   /// Null once the stream is served, since a broker may have a hundred thousand of them.
   private Poll.@Nullable Open position;
 
-  private Poll.Report reported;
+  /// From the follower's last report.
+  private long startOffset;
+
+  private long safeOffset;
+  private boolean serving;
+  private boolean watched;
   private long nextOffset;
   private @Nullable StreamSource source;
   private boolean reading;
@@ -39,10 +44,8 @@ public final class SenderStream {
     this.number = position.stream();
     this.partBytesMax = position.partBytesMax();
     this.position = position;
-    this.reported =
-        Poll.Report.DEFAULT
-            .withStartOffset(position.startOffset())
-            .withSafeOffset(position.safeOffset());
+    this.startOffset = position.startOffset();
+    this.safeOffset = position.safeOffset();
     this.nextOffset = position.endOffset();
   }
 
@@ -74,9 +77,7 @@ public final class SenderStream {
 
   /// Whether the follower would serve a consumer at an offset.
   public boolean servesConsumersAt(long offset) {
-    return reported.serving()
-        && offset >= reported.startOffset()
-        && offset <= reported.safeOffset();
+    return serving && offset >= startOffset && offset <= safeOffset;
   }
 
   /// Starts to send records and to apply the follower's reports.
@@ -89,10 +90,13 @@ public final class SenderStream {
   }
 
   void take(Poll.Report report) {
-    if (report.watched() && !reported.watched()) {
+    if (report.watched() && !watched) {
       schedule();
     }
-    reported = report;
+    startOffset = report.startOffset();
+    safeOffset = report.safeOffset();
+    serving = report.serving();
+    watched = report.watched();
     if ((credit != null || report.metered() || report.grantBytes() > 0) && credit().take(report)) {
       resume();
     }
@@ -125,7 +129,7 @@ public final class SenderStream {
 
   /// Schedules new offsets: at once if consumers wait at the follower, else after the linger time.
   public void offsetsMoved() {
-    if (reported.watched()) {
+    if (watched) {
       schedule();
     } else {
       sender.linger(this);
@@ -266,7 +270,7 @@ public final class SenderStream {
 
   private void count() {
     if (source != null) {
-      source.reported(reported.startOffset(), Math.min(reported.safeOffset(), nextOffset));
+      source.reported(startOffset, Math.min(safeOffset, nextOffset));
     }
   }
 }
