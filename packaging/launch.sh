@@ -27,9 +27,9 @@ broker_flags=("${base_flags[@]}" "${compiler_flags[@]}" -Xms48m -XX:+UseCompactO
   -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=60000 -Djdk.nio.maxCachedBufferSize=262144)
 # A fail-over runs code once for each partition that has hardly run before. So a node of a cluster compiles the methods
 # that the start-up cache lists as soon as their class is used, and profiles and optimizes only those that stay hot (ADR 22).
-cluster_flags=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=1000
-  -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
-  -XX:Tier4BackEdgeThreshold=400000 '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.001')
+cluster_flags=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=100
+  -XX:Tier4InvocationThreshold=20000 -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000
+  -XX:Tier4BackEdgeThreshold=160000 '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.0025')
 # Other processes ignore that list: compiling it takes a quarter of a start's CPU time.
 quick_start_flags=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
 # A start-up cache that is made with these serves both collectors, and any heap below 32 GiB.
