@@ -96,12 +96,15 @@ public record Replicas(Admin admin, Machines machines, Statistics figures) {
     figures.count(COMPARED, earlier.getFirst().count());
   }
 
-  private List<Path> folders(int node, Committed partition) {
-    return machines.directories(node).stream()
-        .flatMap(
-            directory ->
-                Stream.of(partition.folder, partition.folder + ".future").map(directory::resolve))
-        .filter(Files::isDirectory)
-        .toList();
+  private List<Path> folders(int node, Committed partition) throws IOException {
+    List<Path> folders = new ArrayList<>();
+    for (Path directory : machines.directories(node)) {
+      Stream.of(partition.folder, partition.folder + ".future")
+          .map(directory::resolve)
+          .filter(Files::isDirectory)
+          .forEach(folders::add);
+      SmallLogs.extract(directory, partition.folder).ifPresent(folders::add);
+    }
+    return folders;
   }
 }
