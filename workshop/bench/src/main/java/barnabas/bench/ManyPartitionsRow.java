@@ -76,7 +76,9 @@ final class ManyPartitionsRow implements ClusterRow {
       }
       double cpuBefore = cpuSeconds();
       long began = System.nanoTime();
-      cluster.admin().createTopics(topics).all().get();
+      // Apache Kafka refuses a request that makes more than 10,000 metadata records.
+      cluster.admin().createTopics(topics.subList(0, topics.size() / 2)).all().get();
+      cluster.admin().createTopics(topics.subList(topics.size() / 2, topics.size())).all().get();
       learnTopics();
       write(partitions);
       figures.put("creation until all are served, s", secondsSince(began));
