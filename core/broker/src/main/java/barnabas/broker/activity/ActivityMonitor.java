@@ -200,6 +200,8 @@ public final class ActivityMonitor {
   private final class Sample {
     private final boolean complete;
     private boolean reading;
+    private long written;
+    private boolean idle;
 
     Sample(boolean complete) {
       this.complete = complete;
@@ -209,10 +211,23 @@ public final class ActivityMonitor {
     void read(LagReport lag) {
       if (!reading) {
         reading = true;
-        long atMs = nowMs(loop);
-        ResultCollector.<Shard, ShardReading>all(
-            shard.shards(), this::readShard, shards -> compute(atMs, shards, lag));
+        ResultCollector.<Shard, Long>all(shard.shards(), this::sumWritten, sums -> read(sums, lag));
       }
+    }
+
+    private void sumWritten(Shard other, Consumer<Long> answer) {
+      shard.query(
+          other,
+          () ->
+              ShardReading.sumWritten(other, sum -> other.query(shard, () -> answer.accept(sum))));
+    }
+
+    private void read(List<Long> sums, LagReport lag) {
+      long atMs = nowMs(loop);
+      sums.forEach(sum -> written += sum);
+      idle = !complete && written == writtenBytes;
+      ResultCollector.<Shard, ShardReading>all(
+          shard.shards(), this::readShard, shards -> compute(atMs, shards, lag));
     }
 
     private void readShard(Shard other, Consumer<ShardReading> answer) {
@@ -224,15 +239,11 @@ public final class ActivityMonitor {
                   sampler(other),
                   connections.applyAsInt(other),
                   complete,
+                  idle,
                   found -> other.query(shard, () -> answer.accept(found))));
     }
 
     private void compute(long atMs, List<ShardReading> shards, LagReport lag) {
-      long written = 0;
-      for (ShardReading each : shards) {
-        written += each.writtenBytes;
-      }
-      boolean idle = !complete && written == writtenBytes;
       writtenBytes = written;
       List<DiskUsage.Reading> spaces = new ArrayList<>();
       for (Disk disk : disks) {
@@ -240,9 +251,9 @@ public final class ActivityMonitor {
       }
       NodeReading node =
           new NodeReading(
-              atMs, complete, shard.image(), shards, spaces, lag, Set.copyOf(requested));
+              atMs, complete, idle, shard.image(), shards, spaces, lag, Set.copyOf(requested));
       ActivitySnapshot before = snapshot == null ? new ActivitySnapshot(startedMs) : snapshot;
-      if (idle && node.size() <= INLINE_SIZE_MAX) {
+      if (idle && node.size() + before.topics.size() <= INLINE_SIZE_MAX) {
         finish(this, new ActivitySnapshot(before, node), node.size());
       } else {
         OffLoop.compute(

@@ -111,6 +111,9 @@ public final class ActivitySnapshot {
   private void addTopics(ActivitySnapshot before, NodeReading reading) {
     Map<Uuid, List<PartitionCounters>> partitions = new LinkedHashMap<>();
     Map<Uuid, Long> fetched = new HashMap<>();
+    if (reading.idle()) {
+      before.topics.values().forEach(each -> partitions.put(each.topic().id(), List.of()));
+    }
     for (ShardReading shard : reading.shards()) {
       for (PartitionCounters each : shard.partitions) {
         partitions.computeIfAbsent(each.topicId(), _ -> new ArrayList<>(1)).add(each);
@@ -128,9 +131,12 @@ public final class ActivitySnapshot {
             if (earlier == null || !earlier.topic().id().equals(id)) {
               earlier = TopicTraffic.none(topic);
             }
+            long fetchedBytes = fetched.getOrDefault(id, 0L);
             topics.put(
                 topic.name(),
-                earlier.next(topic, counters, fetched.getOrDefault(id, 0L), atMs - before.atMs));
+                reading.idle()
+                    ? earlier.nextIdle(topic, fetchedBytes, atMs - before.atMs)
+                    : earlier.next(topic, counters, fetchedBytes, atMs - before.atMs));
           }
         });
   }

@@ -21,27 +21,34 @@ final class ShardReading {
   final LatencyHistogram.Reading produceLatency;
   final int connections;
 
-  /// Bytes that leaders and followers have appended.
-  long writtenBytes;
-
   private ShardReading(Shard shard, ProduceSampler sampler, int connections) {
     this.samples = sampler.read();
     this.produceLatency = shard.requests().latency(ApiKey.PRODUCE);
     this.connections = connections;
   }
 
+  /// Sums the bytes that a shard's leaders and followers have appended.
+  static void sumWritten(Shard shard, Consumer<Long> done) {
+    long[] sum = {0};
+    Slices.visitPartitions(
+        shard, each -> sum[0] += each.counts().writtenBytes(), () -> done.accept(sum[0]));
+  }
+
   /// Reads a shard, over several turns of its loop if it is large.
   ///
   /// @param complete whether to include the partitions that have had no traffic
+  /// @param idle whether to leave out all partitions
   static void take(
       Shard shard,
       ProduceSampler sampler,
       int connections,
       boolean complete,
+      boolean idle,
       Consumer<ShardReading> done) {
     ShardReading reading = new ShardReading(shard, sampler, connections);
-    Slices.visitPartitions(
+    Slices.visit(
         shard,
+        (idle ? List.<Partition>of() : shard.partitions().all()).iterator(),
         partition -> reading.add(partition, complete),
         () ->
             Slices.visit(
@@ -53,7 +60,6 @@ final class ShardReading {
 
   private void add(Partition partition, boolean complete) {
     PartitionCounts.Reading counts = partition.counts().read();
-    writtenBytes += counts.bytes() + counts.copiedBytes();
     PartitionLog log = partition.isLeading() ? partition.log() : null;
     if (counts.bytes() > 0 || (complete && log != null)) {
       partitions.add(

@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// A topic's traffic on this broker, as of one sample. Immutable.
 ///
 /// @param partitions those that this broker leads or has led, in order
-record TopicTraffic(Topic topic, List<PartitionTraffic> partitions, Rate bytesOut) {
+/// @param idleMs the age of the partitions' rates; nothing was appended since
+record TopicTraffic(Topic topic, List<PartitionTraffic> partitions, long idleMs, Rate bytesOut) {
   /// The number of values in [#latest].
   static final int WIDTH = 3;
 
   static TopicTraffic none(Topic topic) {
-    return new TopicTraffic(topic, List.of(), Rate.ZERO);
+    return new TopicTraffic(topic, List.of(), 0, Rate.ZERO);
   }
 
   /// The traffic as of the next sample.
@@ -32,8 +33,8 @@ record TopicTraffic(Topic topic, List<PartitionTraffic> partitions, Rate bytesOu
         earlier++;
       }
       boolean known = earlier < partitions.size() && partitions.get(earlier).index == each.index();
-      Rate bytes = known ? partitions.get(earlier).bytesIn : Rate.ZERO;
-      Rate records = known ? partitions.get(earlier).recordsIn : Rate.ZERO;
+      Rate bytes = known ? aged(partitions.get(earlier).bytesIn) : Rate.ZERO;
+      Rate records = known ? aged(partitions.get(earlier).recordsIn) : Rate.ZERO;
       next.add(
           new PartitionTraffic(
               each.index(),
@@ -43,12 +44,25 @@ record TopicTraffic(Topic topic, List<PartitionTraffic> partitions, Rate bytesOu
               bytes.next(each.appended().bytes(), elapsedMs),
               records.next(each.appended().records(), elapsedMs)));
     }
-    return new TopicTraffic(now, List.copyOf(next), bytesOut.next(fetchedBytes, elapsedMs));
+    return new TopicTraffic(now, List.copyOf(next), 0, bytesOut.next(fetchedBytes, elapsedMs));
+  }
+
+  /// The same if nothing was appended, without a cost for each partition.
+  TopicTraffic nextIdle(Topic now, long fetchedBytes, long elapsedMs) {
+    return new TopicTraffic(
+        now, partitions, idleMs + elapsedMs, bytesOut.next(fetchedBytes, elapsedMs));
+  }
+
+  private Rate aged(Rate rate) {
+    return idleMs == 0 ? rate : rate.next(rate.total(), idleMs);
   }
 
   /// The rates of bytes in, bytes out and records in since the previous sample.
   float[] latest() {
     float[] rates = {0, bytesOut.latest(), 0};
+    if (idleMs > 0) {
+      return rates;
+    }
     for (PartitionTraffic partition : partitions) {
       rates[0] += partition.bytesIn.latest();
       rates[2] += partition.recordsIn.latest();

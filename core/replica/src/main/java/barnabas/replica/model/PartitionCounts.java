@@ -35,6 +35,11 @@ public final class PartitionCounts {
     copiedBytes += moreBytes;
   }
 
+  /// The bytes that were appended as leader or follower.
+  public long writtenBytes() {
+    return bytes + copiedBytes;
+  }
+
   public Reading read() {
     return new Reading(
         records, bytes, refused, isrShrinks, isrExpands, truncatedRecords, copiedBytes);
