@@ -128,6 +128,13 @@ final class ControllerBench implements ClusterListener, LocalLeaders {
         id, metadata.image().replicas().of(id), led, seconds, ownNanos / 1e9);
   }
 
+  private void restore(ImageFollower follower, List<ByteBuffer> pieces) {
+    boolean[] applied = {false};
+    loop.post(() -> follower.restore(metadata.index(), pieces, () -> applied[0] = true));
+    Invariant.check(
+        world.runUntil(() -> applied[0], TIMEOUT_MS), "a snapshot must be read", pieces.size());
+  }
+
   /// Another node's image, from a snapshot.
   private void restore() {
     List<ByteBuffer> pieces = new ArrayList<>();
@@ -142,7 +149,7 @@ final class ControllerBench implements ClusterListener, LocalLeaders {
             reason -> failed(NodeFailure.fault(reason)));
     long bytes = pieces.stream().mapToLong(ByteBuffer::remaining).sum();
     long heapBefore = liveHeapBytes();
-    double decoding = cpuSeconds(() -> follower.restore(metadata.index(), pieces, () -> {}));
+    double decoding = cpuSeconds(() -> restore(follower, pieces));
     long imageBytes = liveHeapBytes() - heapBefore;
     Invariant.check(
         follower.image().equals(metadata.image()), "the images must be equal", pieces.size());
