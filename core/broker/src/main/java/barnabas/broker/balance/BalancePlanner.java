@@ -121,7 +121,7 @@ public final class BalancePlanner {
     return best;
   }
 
-  /// What forbids a step that serves a goal; null if nothing does.
+  /// The obstacle to a step that serves a goal; null if there is none.
   private @Nullable Hindrance hindrance(Shift shift, Goal goal) {
     if (!leadersMayMove && shift.placement().isLedBy(shift.from())) {
       return Hindrance.LEADERS;

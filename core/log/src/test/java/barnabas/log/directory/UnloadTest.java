@@ -55,13 +55,7 @@ class UnloadTest extends UnloadFixture {
     crowdedWith("a", LARGE);
     unload();
     w.world.runFor(100);
-    List<String> paths = new ArrayList<>();
-    w.medium()
-        .faults(
-            operation -> {
-              paths.add(operation.path());
-              return Fault.NONE;
-            });
+    List<String> paths = recordPaths();
     w.restart();
 
     assertThat(w.log.endOffset()).isEqualTo(2);
@@ -194,13 +188,7 @@ class UnloadTest extends UnloadFixture {
     PartitionLog second = w.log;
     w.create(LOG);
     append("a");
-    List<String> paths = new ArrayList<>();
-    w.medium()
-        .faults(
-            operation -> {
-              paths.add(operation.path());
-              return Fault.NONE;
-            });
+    List<String> paths = recordPaths();
 
     w.log = second;
     append("b");
@@ -327,6 +315,18 @@ class UnloadTest extends UnloadFixture {
     }
 
     assertThat(w.log.segmentCount()).isGreaterThan(1);
+  }
+
+  /// The paths of all disk operations from now on.
+  private List<String> recordPaths() {
+    List<String> paths = new ArrayList<>();
+    w.medium()
+        .faults(
+            operation -> {
+              paths.add(operation.path());
+              return Fault.NONE;
+            });
+    return paths;
   }
 
   private void sweepUntilEmpty() {
