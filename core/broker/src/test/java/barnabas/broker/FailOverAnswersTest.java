@@ -29,6 +29,23 @@ class FailOverAnswersTest {
   }
 
   @Test
+  void metadataWaitsForAFencingOneMillisecondLongerForEveryTwentyReplicas() {
+    nodes.createTopic("orders", 200);
+    int controller = nodes.controller();
+    int victim = controller % 3 + 1;
+    Caller caller = nodes.caller(victim % 3 + 1);
+    world.wires().cut(Nodes.host(victim), Nodes.host(controller));
+
+    long killedNanos = world.nanos();
+    nodes.kill(victim);
+    world.runFor(1);
+    caller.call(MetadataRequest.DEFAULT, MetadataResponse.class);
+
+    assertThat((world.nanos() - killedNanos) / 1_000_000).isEqualTo(400 + 200 / 20);
+    assertThat(nodes.image().isActive(victim)).isTrue();
+  }
+
+  @Test
   void findCoordinatorDoesNotWaitBehindAFetch() {
     nodes.createTopic("orders", 1);
     Caller caller = nodes.caller(nodes.state("orders", 0).leader());
