@@ -200,8 +200,6 @@ public final class ActivityMonitor {
   private final class Sample {
     private final boolean complete;
     private boolean reading;
-    private long written;
-    private boolean idle;
 
     Sample(boolean complete) {
       this.complete = complete;
@@ -209,9 +207,15 @@ public final class ActivityMonitor {
 
     /// Reads the loops' counters. Only the first call counts.
     void read(LagReport lag) {
-      if (!reading) {
-        reading = true;
-        ResultCollector.<Shard, Long>all(shard.shards(), this::sumWritten, sums -> read(sums, lag));
+      if (reading) {
+        return;
+      }
+      reading = true;
+      if (complete) {
+        read(SampleScope.COMPLETE, lag);
+      } else {
+        ResultCollector.<Shard, Long>all(
+            shard.shards(), this::sumWritten, sums -> read(scopeAfter(sums), lag));
       }
     }
 
@@ -222,15 +226,23 @@ public final class ActivityMonitor {
               ShardReading.sumWritten(other, sum -> other.query(shard, () -> answer.accept(sum))));
     }
 
-    private void read(List<Long> sums, LagReport lag) {
-      long atMs = nowMs(loop);
-      sums.forEach(sum -> written += sum);
-      idle = !complete && written == writtenBytes;
-      ResultCollector.<Shard, ShardReading>all(
-          shard.shards(), this::readShard, shards -> compute(atMs, shards, lag));
+    /// @param sums the bytes that each loop has appended
+    private SampleScope scopeAfter(List<Long> sums) {
+      long before = writtenBytes;
+      writtenBytes = 0;
+      sums.forEach(sum -> writtenBytes += sum);
+      return writtenBytes == before ? SampleScope.IDLE : SampleScope.ACTIVE;
     }
 
-    private void readShard(Shard other, Consumer<ShardReading> answer) {
+    private void read(SampleScope scope, LagReport lag) {
+      long atMs = nowMs(loop);
+      ResultCollector.<Shard, ShardReading>all(
+          shard.shards(),
+          (other, answer) -> readShard(other, scope, answer),
+          shards -> compute(atMs, scope, shards, lag));
+    }
+
+    private void readShard(Shard other, SampleScope scope, Consumer<ShardReading> answer) {
       shard.query(
           other,
           () ->
@@ -238,22 +250,19 @@ public final class ActivityMonitor {
                   other,
                   sampler(other),
                   connections.applyAsInt(other),
-                  complete,
-                  idle,
+                  scope,
                   found -> other.query(shard, () -> answer.accept(found))));
     }
 
-    private void compute(long atMs, List<ShardReading> shards, LagReport lag) {
-      writtenBytes = written;
+    private void compute(long atMs, SampleScope scope, List<ShardReading> shards, LagReport lag) {
       List<DiskUsage.Reading> spaces = new ArrayList<>();
       for (Disk disk : disks) {
         spaces.add(new DiskUsage.Reading(disk.path(), shard.isOffline(disk.path()), disk.space()));
       }
       NodeReading node =
-          new NodeReading(
-              atMs, complete, idle, shard.image(), shards, spaces, lag, Set.copyOf(requested));
+          new NodeReading(atMs, scope, shard.image(), shards, spaces, lag, Set.copyOf(requested));
       ActivitySnapshot before = snapshot == null ? new ActivitySnapshot(startedMs) : snapshot;
-      if (idle && node.size() + before.topics.size() <= INLINE_SIZE_MAX) {
+      if (scope == SampleScope.IDLE && node.size() + before.topics.size() <= INLINE_SIZE_MAX) {
         finish(this, new ActivitySnapshot(before, node), node.size());
       } else {
         OffLoop.compute(

@@ -59,7 +59,7 @@ public final class ActivitySnapshot {
   ActivitySnapshot(ActivitySnapshot before, NodeReading reading) {
     this.startedMs = before.startedMs;
     this.atMs = Math.max(reading.atMs(), before.atMs + 1);
-    this.complete = reading.complete();
+    this.complete = reading.scope() == SampleScope.COMPLETE;
     this.lagAtWallMs = reading.lag().nowMs();
     int open = 0;
     LatencyHistogram.Reading latency = LatencyHistogram.Reading.NONE;
@@ -111,7 +111,8 @@ public final class ActivitySnapshot {
   private void addTopics(ActivitySnapshot before, NodeReading reading) {
     Map<Uuid, List<PartitionCounters>> partitions = new LinkedHashMap<>();
     Map<Uuid, Long> fetched = new HashMap<>();
-    if (reading.idle()) {
+    boolean idle = reading.scope() == SampleScope.IDLE;
+    if (idle) {
       before.topics.values().forEach(each -> partitions.put(each.topic().id(), List.of()));
     }
     for (ShardReading shard : reading.shards()) {
@@ -134,7 +135,7 @@ public final class ActivitySnapshot {
             long fetchedBytes = fetched.getOrDefault(id, 0L);
             topics.put(
                 topic.name(),
-                reading.idle()
+                idle
                     ? earlier.nextIdle(topic, fetchedBytes, atMs - before.atMs)
                     : earlier.next(topic, counters, fetchedBytes, atMs - before.atMs));
           }

@@ -9,13 +9,10 @@ import java.util.Set;
 /// One sample of a node: the input from which the next [ActivitySnapshot] is computed. Immutable.
 ///
 /// @param atMs by the monotonic clock
-/// @param complete whether it includes the partitions that have had no traffic
-/// @param idle whether nothing was appended since the previous sample; it then has no partitions
 /// @param requested the topics and groups whose history users have asked for
 record NodeReading(
     long atMs,
-    boolean complete,
-    boolean idle,
+    SampleScope scope,
     ClusterImage image,
     List<ShardReading> shards,
     List<DiskUsage.Reading> disks,

@@ -35,21 +35,17 @@ final class ShardReading {
   }
 
   /// Reads a shard, over several turns of its loop if it is large.
-  ///
-  /// @param complete whether to include the partitions that have had no traffic
-  /// @param idle whether to leave out all partitions
   static void take(
       Shard shard,
       ProduceSampler sampler,
       int connections,
-      boolean complete,
-      boolean idle,
+      SampleScope scope,
       Consumer<ShardReading> done) {
     ShardReading reading = new ShardReading(shard, sampler, connections);
     Slices.visit(
         shard,
-        (idle ? List.<Partition>of() : shard.partitions().all()).iterator(),
-        partition -> reading.add(partition, complete),
+        (scope == SampleScope.IDLE ? List.<Partition>of() : shard.partitions().all()).iterator(),
+        partition -> reading.add(partition, scope == SampleScope.COMPLETE),
         () ->
             Slices.visit(
                 shard,
