@@ -68,9 +68,11 @@ final class NodeLogs {
   private void deleteStrays(ClusterImage image, LogDirectory directory, Shard shard) {
     var lookup = new PartitionLookup(image);
     for (LogId log : directory.logs()) {
+      if (shard.owner(log.topicId(), log.partition()) != shard) {
+        continue;
+      }
       PartitionState partition = lookup.partition(new PartitionId(log.topicId(), log.partition()));
-      if ((partition == null || !partition.replicas().contains(node.id()))
-          && shard.owner(log.topicId(), log.partition()) == shard) {
+      if (partition == null || !partition.replicas().contains(node.id())) {
         LOG.info("log {} in {} belongs to no partition of this node", log, directory.path());
         node.logs(shard).delete(log);
       }
