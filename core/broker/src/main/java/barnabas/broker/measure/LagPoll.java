@@ -12,6 +12,7 @@ import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupSnapshot;
 import barnabas.coordinator.GroupSnapshot.Position;
 import barnabas.metadata.image.Topic;
+import barnabas.world.Slice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -141,7 +142,8 @@ final class LagPoll {
   /// The queries for each broker, about as many positions as one turn of a loop may take.
   private SortedMap<Integer, List<Question>> nextQuestions() {
     SortedMap<Integer, List<Question>> questions = new TreeMap<>();
-    for (int i = 0; i < Slices.ITEMS_PER_TURN && !unasked.isEmpty(); i++) {
+    Slice slice = new Slice(asking.loop(), Slices.ITEMS_PER_TURN);
+    while (!unasked.isEmpty() && slice.admitItem()) {
       GroupSnapshot group = unasked.getFirst();
       if (nextPosition == group.positions().size()) {
         unasked.removeFirst();

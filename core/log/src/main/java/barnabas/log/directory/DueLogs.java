@@ -3,6 +3,7 @@ package barnabas.log.directory;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
 import barnabas.world.Countdown;
+import barnabas.world.Slice;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -52,7 +53,8 @@ final class DueLogs {
     List<PartitionLog> due = new ArrayList<>();
     LogId last = null;
     Iterator<PartitionLog> logs = registry.logsAfter(first).iterator();
-    for (int i = 0; i < CHECKS_PER_TURN && due.size() < LOADS_PER_PAUSE && logs.hasNext(); i++) {
+    Slice slice = new Slice(registry.loop(), CHECKS_PER_TURN);
+    while (due.size() < LOADS_PER_PAUSE && logs.hasNext() && slice.admitItem()) {
       PartitionLog log = logs.next();
       last = log.id();
       if (log.residency().isMaintenanceDue()) {

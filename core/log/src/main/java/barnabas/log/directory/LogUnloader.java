@@ -2,6 +2,7 @@ package barnabas.log.directory;
 
 import barnabas.log.PartitionLog;
 import barnabas.world.Loop;
+import barnabas.world.Slice;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -101,7 +102,8 @@ final class LogUnloader {
 
   private void check() {
     checking = true;
-    for (int i = 0; i < CHECKS_PER_TURN && unloading < UNLOADS_AT_ONCE && !left.isEmpty(); i++) {
+    Slice slice = new Slice(loop, CHECKS_PER_TURN);
+    while (unloading < UNLOADS_AT_ONCE && !left.isEmpty() && slice.admitItem()) {
       PartitionLog log = left.removeFirst();
       Usage usage = loaded.get(log);
       if (usage != null && !usage.unloading && (stopping || isIdle(log, usage))) {
