@@ -36,6 +36,9 @@ public final class Partition {
   private final LogId id;
   private final Replica replica;
 
+  /// Its index in the list of [Partitions].
+  int position;
+
   Partition(Replica replica) {
     this.id = new LogId(replica.id().topicId(), replica.id().index());
     this.replica = replica;

@@ -65,7 +65,7 @@ public final class Partitions {
   private final SlicedWork changes;
   private final LargeMap<PartitionId, Partition> partitions = new LargeMap<>();
 
-  /// The same partitions, each at its [Replica#position].
+  /// The same partitions, each at its [Partition#position].
   private final List<Partition> listed = new ArrayList<>();
 
   private final List<Consumer<Partition>> arrivals = new ArrayList<>();
@@ -335,7 +335,7 @@ public final class Partitions {
     Partition partition =
         new Partition(new Replica(id, topic, replicaContext, current, leadership));
     partitions.put(id, partition);
-    partition.replica().position = listed.size();
+    partition.position = listed.size();
     listed.add(partition);
     if (!sweeping) {
       sweeping = true;
@@ -364,8 +364,8 @@ public final class Partitions {
   private void delete(PartitionId id) {
     Partition partition = partitions.remove(id);
     if (partition != null) {
-      int position = partition.replica().position;
-      listed.getLast().replica().position = position;
+      int position = partition.position;
+      listed.getLast().position = position;
       listed.set(position, listed.getLast());
       listed.removeLast();
       events()

@@ -50,9 +50,6 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   private @Nullable ReplicaHealth health;
   private boolean deleted;
 
-  /// Its partition's index in the list of [Partitions].
-  int position;
-
   /// Whether it has followed another leader. A reassignment may have made it the only replica
   /// since.
   private boolean followed;
