@@ -17,7 +17,7 @@ import java.util.Map;
 /// Counts the replicas that a command adds against each broker's `max.broker.partitions` (KIP-578).
 /// Owned by that command while it runs.
 public final class ReplicaLimits {
-  public static final String KEY = "max.broker.partitions";
+  public static final String KEY = Configs.REPLICA_LIMIT_KEY;
 
   private static final int EXEMPT_PARTITIONS_MAX = 1_000;
 

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// @param fixed this broker's static configuration, by key; keys that are not in the catalogue have
 ///   no effect
 public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, String> fixed) {
+  /// The key that limits the replicas on one broker.
+  public static final String REPLICA_LIMIT_KEY = "max.broker.partitions";
 
   /// The default replication factor, if there are enough brokers.
   public static final int DEFAULT_REPLICAS = 3;
@@ -304,7 +306,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     if (key != null && key.defaultValue() != null) {
       set.add(new Synonym(name, defaultValue(image, key), Source.DEFAULT));
     }
-    if (own == null && all == null && name.equals("max.broker.partitions")) {
+    if (own == null && all == null && name.equals(REPLICA_LIMIT_KEY)) {
       raiseReplicaLimit(image, set);
     }
     return set;
