@@ -2,6 +2,7 @@ package barnabas.bench;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +52,7 @@ final class ManyPartitionsRow implements ClusterRow {
       var life = new Phases(cluster, options, producer, new LinkedHashMap<>());
       life.create();
       life.rest();
-      life.kill("a broker", 1 + cluster.controller() % Cluster.NODES);
-      life.kill("the controller", cluster.controller());
+      life.killInTurn();
       life.stop(1 + cluster.controller() % Cluster.NODES);
       return life.figures();
     }
@@ -97,16 +97,31 @@ final class ManyPartitionsRow implements ClusterRow {
       }
     }
 
+    /// Kills another broker and the controller in turn.
+    void killInTurn() throws IOException, InterruptedException, ExecutionException {
+      List<Double> seconds = new ArrayList<>();
+      for (int kill = 0; kill < options.kills(); kill++) {
+        int controller = cluster.controller();
+        seconds.add(kill(kill % 2 == 0 ? 1 + controller % Cluster.NODES : controller));
+        restart("restart after SIGKILL, slowest, s");
+      }
+      Collections.sort(seconds);
+      figures.put("SIGKILL until all are served, fastest, s", seconds.getFirst());
+      figures.put("SIGKILL until all are served, median, s", Results.median(seconds));
+      figures.put("SIGKILL until all are served, slowest, s", seconds.getLast());
+    }
+
     /// The partitions that lose their leader have just been written to.
-    void kill(String who, int id) throws IOException, InterruptedException, ExecutionException {
+    ///
+    /// @return the seconds until all of them are served again
+    private double kill(int id) throws InterruptedException, ExecutionException {
       List<TopicPartition> led = ledBy(id);
       write(led);
       MeasurementContext.pause(options.warmSeconds());
       long began = System.nanoTime();
       cluster.kill(id);
       write(led);
-      figures.put("SIGKILL of " + who + " until all are served, s", secondsSince(began));
-      restart("restart after SIGKILL of " + who + ", s");
+      return secondsSince(began);
     }
 
     void stop(int id) throws IOException, InterruptedException {
@@ -117,7 +132,7 @@ final class ManyPartitionsRow implements ClusterRow {
     private void restart(String figure) throws IOException, InterruptedException {
       long began = System.nanoTime();
       cluster.bringInSync();
-      figures.put(figure, secondsSince(began));
+      figures.merge(figure, secondsSince(began), Math::max);
       cluster.makeWhole();
     }
 

@@ -171,7 +171,7 @@ final class Results {
     return median(rounds.stream().sorted().toList()) / median(reference.stream().sorted().toList());
   }
 
-  private static double median(List<Double> sorted) {
+  static double median(List<Double> sorted) {
     return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
   }
 
