@@ -25,11 +25,16 @@ import barnabas.wire.DescribeLogDirsRequest;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.InitProducerIdRequest;
+import barnabas.wire.ListOffsetsRequest;
+import barnabas.wire.ListOffsetsRequest.ListOffsetsPartition;
+import barnabas.wire.ListOffsetsRequest.ListOffsetsTopic;
+import barnabas.wire.ListOffsetsResponse;
 import barnabas.wire.ListTransactionsRequest;
 import barnabas.wire.ListTransactionsResponse;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataRequest.MetadataRequestTopic;
 import barnabas.wire.MetadataResponse;
+import barnabas.wire.ProduceResponse;
 import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -231,6 +236,37 @@ class LargeRequestsTest {
       var response = (DescribeLogDirsResponse) caller.await(ApiKey.DESCRIBE_LOG_DIRS, 4, 1);
       assertThat(response.results().getFirst().topics().getFirst().partitions()).hasSize(600);
     }
+  }
+
+  @Test
+  void offsetsOfManyPartitionsAreListedInRoundsAndInOrder() {
+    OneNode node = node(2, 4 << 20);
+    node.createTopic("wide", 1_100);
+    Caller caller = node.caller();
+    caller.call(OneNode.produce("wide", 1_050, OneNode.batch("a", "b")), 9, ProduceResponse.class);
+    var latest = ListOffsetsPartition.DEFAULT.withTimestamp(-1);
+    var partitions =
+        IntStream.concat(IntStream.range(0, 2_500), IntStream.of(7))
+            .mapToObj(latest::withPartitionIndex)
+            .toList();
+    var request =
+        ListOffsetsRequest.DEFAULT.withTopics(List.of(new ListOffsetsTopic("wide", partitions)));
+    Caller leaving = node.caller();
+
+    leaving.send(request, 7);
+    leaving.close();
+    var answers = caller.call(request, 7, ListOffsetsResponse.class).topics().getFirst();
+
+    assertThat(answers.partitions()).hasSize(2_501);
+    for (var answer : answers.partitions()) {
+      int index = answer.partitionIndex();
+      ErrorCode usual = index < 1_100 ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      ErrorCode error = index == 7 ? ErrorCode.INVALID_REQUEST : usual;
+      assertThat(answer.errorCode()).isEqualTo(error.code());
+      assertThat(answer.offset()).isEqualTo(error != ErrorCode.NONE ? -1 : index == 1_050 ? 2 : 0);
+    }
+    node.world.runFor(100);
+    assertThat(node.receivedBytes() + node.unsentBytes() + node.bugs()).isZero();
   }
 
   private static OneNode node(int loops, long unsentBytesMax) {

@@ -3,10 +3,13 @@ package barnabas.broker.api.records;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.PartitionCalls;
+import barnabas.broker.session.LargeRequests;
+import barnabas.broker.session.Permissions;
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.transaction.PartitionName;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.model.ListedOffset;
 import barnabas.wire.ErrorCode;
@@ -23,6 +26,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// ListOffsets, key 2, versions 1 to 11: finds the offset for a timestamp, or the first and last
 /// offsets.
@@ -45,38 +49,91 @@ record ListOffsetsHandler(ApiContext apis) implements Handler {
     -2, -2, -2, -2, -2, -2, -2, -3, -4, -5, -5, -6
   };
 
+  /// The partitions that are queried at a time. Other requests are served in between.
+  private static final int PARTITIONS_PER_ROUND = 512;
+
   @Override
   public void handle(RequestContext context) {
-    ListOffsetsRequest request = ListOffsetsRequest.read(context.body(), context.version());
-    PartitionCalls<ListedOffset> calls =
+    ClusterImage image = apis.shard().image();
+    short version = context.version();
+    LargeRequests.compute(
+        context,
+        LargeRequests.entriesOfBody(context),
+        client -> check(client, image, ListOffsetsRequest.read(context.body(), version), version),
+        checked -> queryNext(context, checked, new ArrayList<>(checked.queries().size())));
+  }
+
+  /// A request with one query for each of its partitions.
+  private record Checked(ListOffsetsRequest request, List<Query> queries) {}
+
+  /// @param topic null if it does not exist
+  /// @param refusal NONE if the partition is to be asked
+  private record Query(@Nullable Topic topic, ListOffsetsPartition partition, ErrorCode refusal) {}
+
+  /// Touches nothing that the loop owns.
+  private static Checked check(
+      Permissions client, ClusterImage image, ListOffsetsRequest request, short version) {
+    Set<PartitionName> twice = namedTwice(request);
+    List<Query> queries = new ArrayList<>();
+    for (ListOffsetsTopic topic : request.topics()) {
+      boolean allowed = client.allows(Operation.DESCRIBE, Resource.topic(topic.name()));
+      Topic known = image.topic(topic.name());
+      for (ListOffsetsPartition partition : topic.partitions()) {
+        ErrorCode refusal = ErrorCode.NONE;
+        if (!allowed) {
+          refusal = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+        } else if (partition.timestamp() < LOWEST_TIMESTAMP_BY_VERSION[version]) {
+          refusal = ErrorCode.UNSUPPORTED_VERSION;
+        } else if (twice.contains(new PartitionName(topic.name(), partition.partitionIndex()))) {
+          refusal = ErrorCode.INVALID_REQUEST;
+        }
+        queries.add(new Query(known, partition, refusal));
+      }
+    }
+    return new Checked(request, queries);
+  }
+
+  /// Runs the next round of queries.
+  ///
+  /// @param answers those of the earlier rounds
+  private void queryNext(RequestContext context, Checked checked, List<ListedOffset> answers) {
+    var calls =
         new PartitionCalls<>(
             apis.shard(),
             context,
             ListedOffset::refused,
-            answers -> context.answer(response(request, context.version(), answers)));
-    Set<PartitionName> twice = namedTwice(request);
-    boolean stable = request.isolationLevel() == FetchResponseBuilder.READ_COMMITTED;
-    for (ListOffsetsTopic topic : request.topics()) {
-      boolean allowed = context.allows(Operation.DESCRIBE, Resource.topic(topic.name()));
-      Topic known = apis.shard().image().topic(topic.name());
-      for (ListOffsetsPartition partition : topic.partitions()) {
-        long timestamp = partition.timestamp();
-        if (!allowed) {
-          calls.answer(ListedOffset.refused(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
-        } else if (timestamp < LOWEST_TIMESTAMP_BY_VERSION[context.version()]) {
-          calls.answer(ListedOffset.refused(ErrorCode.UNSUPPORTED_VERSION));
-        } else if (twice.contains(new PartitionName(topic.name(), partition.partitionIndex()))) {
-          calls.answer(ListedOffset.refused(ErrorCode.INVALID_REQUEST));
-        } else {
-          calls.ask(
-              known,
-              partition.partitionIndex(),
-              (asked, answer) ->
-                  asked.listOffset(timestamp, partition.currentLeaderEpoch(), stable, answer));
-        }
+            more -> {
+              answers.addAll(more);
+              endRound(context, checked, answers);
+            });
+    boolean stable = checked.request().isolationLevel() == FetchResponseBuilder.READ_COMMITTED;
+    int end = Math.min(checked.queries().size(), answers.size() + PARTITIONS_PER_ROUND);
+    for (Query query : checked.queries().subList(answers.size(), end)) {
+      ListOffsetsPartition wanted = query.partition();
+      if (query.refusal() != ErrorCode.NONE) {
+        calls.answer(ListedOffset.refused(query.refusal()));
+      } else {
+        calls.ask(
+            query.topic(),
+            wanted.partitionIndex(),
+            (partition, answer) ->
+                partition.listOffset(
+                    wanted.timestamp(), wanted.currentLeaderEpoch(), stable, answer));
       }
     }
     calls.go();
+  }
+
+  private void endRound(RequestContext context, Checked checked, List<ListedOffset> answers) {
+    short version = context.version();
+    if (answers.size() == checked.queries().size()) {
+      LargeRequests.answer(
+          context, answers.size(), _ -> response(checked.request(), version, answers));
+    } else if (context.session().isClosing()) {
+      context.answerNothing();
+    } else {
+      apis.shard().loop().post(() -> context.step(() -> queryNext(context, checked, answers)));
+    }
   }
 
   @Override
