@@ -40,8 +40,9 @@ public final class TrainingRun {
   private static final int NODES = 3;
   private static final String TOPIC = "training";
 
-  /// Enough for the code that runs once for each partition to be compiled.
-  private static final int PARTITIONS = 1_000;
+  /// Enough for the code that runs once for each partition to be compiled, and for Metadata to be a
+  /// large request.
+  private static final int PARTITIONS = 3_000;
 
   /// Takes one argument: the data directory, which the broker creates. The cluster's is beside it.
   public static void main(String[] args) throws IOException {
