@@ -148,7 +148,8 @@ report_missing_cache() {
 }
 
 # Creates the broker's start-up cache: classes parsed and linked at build time, and the list of the methods that were
-# compiled. The optimizing compiler is off, so that a broker optimizes for its own load and not for the training run's.
+# compiled. Profiling is off, so that a broker optimizes for its own load and not for the training run's. No method
+# leaves the compiler's queue for having waited too long, since it would be missing from the list.
 make_cache() {
   local scratch status=0
   scratch=$(mktemp -d)
