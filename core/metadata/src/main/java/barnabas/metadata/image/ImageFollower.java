@@ -9,7 +9,6 @@ import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,27 +67,29 @@ public final class ImageFollower {
     for (ByteBuffer piece : pieces) {
       bytes += piece.remaining();
     }
-    boolean withDelta = publishing;
-    run(bytes, () -> read(snapshotIndex, pieces, before, withDelta), applied);
+    run(bytes, withDelta -> read(snapshotIndex, pieces, before, withDelta), applied);
   }
 
   /// @param applied runs once the image has the entry, possibly before this call returns
   public void apply(Consensus.Entry entry, Runnable applied) {
     ClusterImage before = image;
-    boolean withDelta = publishing;
-    run(entry.bytes().remaining(), () -> read(entry, before, withDelta), applied);
+    run(entry.bytes().remaining(), withDelta -> read(entry, before, withDelta), applied);
   }
 
-  private void run(long bytes, Supplier<Applied> reading, Runnable applied) {
+  private void run(long bytes, Reading reading, Runnable applied) {
     boolean withDelta = publishing;
     offload.run(
         bytes / ITEM_BYTES,
-        reading,
+        () -> reading.read(withDelta),
         result -> {
           Invariant.check(
               withDelta == publishing, "publishing must begin between two entries", index);
           take(result, applied);
         });
+  }
+
+  private interface Reading {
+    Applied read(boolean withDelta);
   }
 
   /// An entry or a snapshot, applied to the image before it.
