@@ -155,7 +155,8 @@ make_cache() {
   scratch=$(mktemp -d)
   : >"$1"
   record_cache "$lib/broker.aot" "$1" "$java" -XX:AOTCacheOutput="$lib/broker.aot" "${training_flags[@]}" \
-    -XX:TieredStopAtLevel=2 -XX:TieredCompileTaskTimeout=60000 -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" -Dbarnabas.sql="$lib/sql" \
+    -XX:TieredStopAtLevel=2 -XX:TieredCompileTaskTimeout=60000 \
+    -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" -Dbarnabas.sql="$lib/sql" \
     -cp "$(class_path)" barnabas.tools.TrainingRun "$scratch/data" || status=$?
   rm -rf "$scratch"
   return "$status"
