@@ -43,6 +43,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that requests which a worker thread answers keep their order, permissions, audit, quotas
 /// and memory limits.
@@ -238,9 +240,10 @@ class LargeRequestsTest {
     }
   }
 
-  @Test
-  void offsetsOfManyPartitionsAreListedInRoundsAndInOrder() {
-    OneNode node = node(2, 4 << 20);
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void offsetsOfManyPartitionsAreListedAfterRequestsThatFail(int loops) {
+    OneNode node = node(loops, 4 << 20);
     node.createTopic("wide", 1_100);
     Caller caller = node.caller();
     caller.call(OneNode.produce("wide", 1_050, OneNode.batch("a", "b")), 9, ProduceResponse.class);
@@ -252,9 +255,13 @@ class LargeRequestsTest {
     var request =
         ListOffsetsRequest.DEFAULT.withTopics(List.of(new ListOffsetsTopic("wide", partitions)));
     Caller leaving = node.caller();
+    Caller malformed = node.caller();
+    ByteBuffer frame = Caller.frame(request, 7, 1);
 
     leaving.send(request, 7);
     leaving.close();
+    malformed.sendBytes(frame.limit(frame.limit() - 100).putInt(0, frame.limit() - 4));
+    assertThat(malformed.awaitClosed()).isTrue();
     var answers = caller.call(request, 7, ListOffsetsResponse.class).topics().getFirst();
 
     assertThat(answers.partitions()).hasSize(2_501);

@@ -54,11 +54,21 @@ record ListOffsetsHandler(ApiContext apis) implements Handler {
 
   @Override
   public void handle(RequestContext context) {
+    int entries = LargeRequests.entriesOfBody(context);
+    if (entries > LargeRequests.SMALL_ENTRIES_MAX) {
+      // The decoded request stays on the heap during all its rounds.
+      LargeRequests.inTurn(context, () -> start(context, entries));
+    } else {
+      start(context, entries);
+    }
+  }
+
+  private void start(RequestContext context, int entries) {
     ClusterImage image = apis.shard().image();
     short version = context.version();
     LargeRequests.compute(
         context,
-        LargeRequests.entriesOfBody(context),
+        entries,
         client -> check(client, image, ListOffsetsRequest.read(context.body(), version), version),
         checked -> queryNext(context, checked, new ArrayList<>(checked.queries().size())));
   }
