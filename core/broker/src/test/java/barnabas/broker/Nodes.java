@@ -8,8 +8,6 @@ import barnabas.broker.session.Interception;
 import barnabas.broker.session.SessionLimits;
 import barnabas.broker.shard.Shard;
 import barnabas.link.Peer;
-import barnabas.log.directory.LogDirectorySettings;
-import barnabas.log.directory.UnloadSettings;
 import barnabas.metadata.command.Command;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.image.ClusterImage;
@@ -277,7 +275,7 @@ public final class Nodes {
         SessionLimits.DEFAULT,
         64 << 20,
         128 << 20,
-        directorySettings(),
+        OneNode.directorySettings(settings),
         QuorumSettings.DEFAULT,
         clusters.getOrDefault(
             id,
@@ -289,15 +287,6 @@ public final class Nodes {
                 "",
                 Map.of())),
         users);
-  }
-
-  private LogDirectorySettings directorySettings() {
-    LogDirectorySettings usual = LogDirectorySettings.DEFAULT;
-    String threshold = settings.get("log.unload.replicas.threshold");
-    return threshold == null
-        ? usual
-        : usual.withUnload(
-            new UnloadSettings(usual.unload().idleMs(), Integer.parseInt(threshold)));
   }
 
   private static NodeSettings.Listener listener(String name, int id, int port) {

@@ -159,7 +159,7 @@ public final class OneNode {
             limits,
             requestBytesMax,
             heapBytes,
-            directorySettings(),
+            directorySettings(fixed),
             QuorumSettings.DEFAULT,
             ClusterSettings.ALONE,
             List.of());
@@ -378,12 +378,14 @@ public final class OneNode {
     return response.responses().getFirst().partitions().getFirst();
   }
 
-  private LogDirectorySettings directorySettings() {
-    LogDirectorySettings usual = LogDirectorySettings.DEFAULT;
-    String idleMs = fixed.get("log.unload.idle.ms");
-    return idleMs == null
-        ? usual
-        : usual.withUnload(
-            new UnloadSettings(Long.parseLong(idleMs), usual.unload().replicasThreshold()));
+  /// The defaults, with the settings for unloading.
+  static LogDirectorySettings directorySettings(Map<String, String> settings) {
+    UnloadSettings usual = LogDirectorySettings.DEFAULT.unload();
+    String idleMs = settings.get("log.unload.idle.ms");
+    String threshold = settings.get("log.unload.replicas.threshold");
+    return LogDirectorySettings.DEFAULT.withUnload(
+        new UnloadSettings(
+            idleMs == null ? usual.idleMs() : Long.parseLong(idleMs),
+            threshold == null ? usual.replicasThreshold() : Integer.parseInt(threshold)));
   }
 }
