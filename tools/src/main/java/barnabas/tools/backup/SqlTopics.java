@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -71,7 +70,7 @@ final class SqlTopics {
     if (manifest.topic(PROGRESS) != null
         || (manifest.selection() instanceof String options
             && !TopicSelection.parse(options).has(PROGRESS))) {
-      requireProgress(wanted::containsKey);
+      requireProgress(wanted.keySet());
     }
     boolean resumes =
         wanted.containsKey(CATALOG)
@@ -92,8 +91,8 @@ final class SqlTopics {
     }
   }
 
-  private static void requireProgress(Predicate<String> selected) {
-    if (selected.test(CATALOG) && !selected.test(PROGRESS)) {
+  private static void requireProgress(Set<String> selected) {
+    if (selected.contains(CATALOG) && !selected.contains(PROGRESS)) {
       throw new ToolFailure(
           "without %s, the queries in %s would repeat their results; select both or neither"
               .formatted(PROGRESS, CATALOG));

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
+import barnabas.client.FormerIds;
 import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;

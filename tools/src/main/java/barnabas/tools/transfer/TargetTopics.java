@@ -3,13 +3,13 @@ package barnabas.tools.transfer;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.client.ConfigAdmin;
+import barnabas.client.FormerIds;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
 import barnabas.tools.output.Counts;
 import barnabas.tools.output.ToolFailure;
-import barnabas.tools.queues.FormerIds;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.ErrorCode;

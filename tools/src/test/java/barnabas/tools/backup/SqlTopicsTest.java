@@ -5,9 +5,9 @@ import static barnabas.tools.CraftedLogs.inTransaction;
 import static barnabas.tools.CraftedLogs.marker;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.client.FormerIds;
 import barnabas.tools.CommandResult;
 import barnabas.tools.TwoClusters;
-import barnabas.tools.queues.FormerIds;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

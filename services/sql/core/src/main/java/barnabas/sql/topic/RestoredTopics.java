@@ -1,12 +1,12 @@
 package barnabas.sql.topic;
 
+import barnabas.client.FormerIds;
 import barnabas.client.TopicPartition;
 import barnabas.sql.type.SqlRefusal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a query's position in an earlier topic holds in a topic of the same name. A
@@ -32,17 +32,7 @@ public final class RestoredTopics {
     if (formerIds.isBlank()) {
       return false;
     }
-    OptionalLong end =
-        Pattern.compile(Pattern.quote(earlierId) + "(?:-stable)?:(\\d{1,18}(?:,\\d{1,18})*+)")
-            .matcher(formerIds)
-            .results()
-            .map(entry -> entry.group(1).split(",", -1))
-            .mapToLong(
-                ends ->
-                    partition.partition() < ends.length
-                        ? Long.parseLong(ends[partition.partition()])
-                        : 0)
-            .min();
+    OptionalLong end = FormerIds.parse(formerIds).stableEnd(earlierId, partition.partition());
     if (end.isEmpty()) {
       throw SqlRefusal.invalid(
           "The topic '%s' was restored from another topic than the query has read. %s"

@@ -1,10 +1,11 @@
-package barnabas.tools.queues;
+package barnabas.client;
 
 import static java.util.Objects.requireNonNull;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -77,8 +78,21 @@ public record FormerIds(Map<String, List<Long>> ends) {
   }
 
   /// Whether the record at an offset was copied from the topic with that id.
-  boolean includes(String id, int partition, long offset) {
+  public boolean includes(String id, int partition, long offset) {
+    return offset < endOf(id, partition);
+  }
+
+  /// Up to where a partition has the committed records of the topic with that id; empty if it is no
+  /// copy of that topic.
+  public OptionalLong stableEnd(String id, int partition) {
+    return Stream.of(id, id + STABLE)
+        .filter(ends::containsKey)
+        .mapToLong(each -> endOf(each, partition))
+        .min();
+  }
+
+  private long endOf(String id, int partition) {
     List<Long> offsets = ends.getOrDefault(id, List.of());
-    return partition < offsets.size() && offset < offsets.get(partition);
+    return partition < offsets.size() ? offsets.get(partition) : 0;
   }
 }
