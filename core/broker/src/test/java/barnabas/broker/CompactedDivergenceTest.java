@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import barnabas.metadata.command.ElectLeaders;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.replica.Partition;
 import barnabas.replica.model.Marker;
 import barnabas.sim.ports.SimMedium;
+import barnabas.wire.AlterPartitionReassignmentsRequest;
+import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignablePartition;
+import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignableTopic;
+import barnabas.wire.AlterPartitionReassignmentsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.Payload;
@@ -19,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +42,8 @@ final class CompactedDivergenceTest {
               "1",
               "log.cleanup.policy",
               "compact",
+              "replica.fetch.max.bytes",
+              "1000",
               "log.roll.ms",
               "1000",
               "log.cleaner.min.cleanable.ratio",
@@ -89,13 +97,85 @@ final class CompactedDivergenceTest {
     cluster.disk(5).flipBit(segment, 1_000, 0);
 
     nodes.start(5);
-    nodes.submit(new ElectLeaders(true, null));
-    nodes.start(4);
+    assertOffsetZeroReturnsAfterElection();
+  }
 
-    cluster.awaitInSync(TOPIC, 2);
+  @Test
+  void aFollowerThatHasCopiedOnlyACompactedPrefixGetsBackItsRecords() {
+    cluster.create(TOPIC, 3, 4, 5);
+    nodes.stop(4);
+    IntStream.rangeClosed(1, 20).forEach(this::write);
     nodes.stop(5);
     cluster.awaitInSync(TOPIC, 1);
+    List.of(1, 21).forEach(this::write);
+    cluster.world.runFor(100_000);
+    assertThat(recordsAtOffsetZero()).isZero();
+    throttleFollowers("*");
+    nodes.start(4);
+    cluster.world.runFor(10_000);
+    nodes.kill(3);
+    cluster.world.runFor(30_000);
+    assertThat(nodes.<Long>poll(4, TOPIC, 0, each -> each.log().endOffset())).isBetween(2L, 20L);
+    nodes.stop(4);
+    throttleFollowers("");
+
+    nodes.start(5);
+
+    assertOffsetZeroReturnsAfterElection();
+  }
+
+  @Test
+  void aFollowerStartsOverIfARepairPurgesATombstoneThatItHasYetToCopy() throws IOException {
+    cluster.create(TOPIC, 3, 5);
+    nodes.configure(ConfigResource.broker(5), "log.cleaner.min.compaction.lag.ms", "999999999");
+    nodes.configure(ConfigResource.topic(TOPIC), "delete.retention.ms", "1");
+    IntStream.rangeClosed(1, 20).forEach(this::write);
+    write(new BatchBuilder().append(nodes.machine(4).wallMs(), ByteBuffer.allocate(1), null));
+    write(21);
+    cluster.world.runFor(100_000);
+    write(22);
+    nodes.stop(3);
+    nodes.start(3);
+    cluster.awaitInSync(TOPIC, 2);
     assertThat(recordsAtOffsetZero()).isOne();
+    throttleFollowers("*");
+    var target = new ReassignablePartition(0, List.of(5, 3, 4), List.of());
+    leader()
+        .call(
+            AlterPartitionReassignmentsRequest.DEFAULT.withTopics(
+                List.of(new ReassignableTopic(TOPIC, List.of(target), List.of()))),
+            AlterPartitionReassignmentsResponse.class);
+    cluster.world.runFor(10_000);
+    assertThat(nodes.<Long>poll(4, TOPIC, 0, each -> each.log().endOffset())).isBetween(1L, 15L);
+
+    cluster
+        .disk(5)
+        .flipBit(nodes.image().topic(TOPIC).id() + ".0/00000000000000000018.log", 1_000, 0);
+    nodes.poll(
+        5,
+        TOPIC,
+        0,
+        each -> {
+          each.log().suspect(18);
+          return each;
+        });
+    cluster.world.runFor(5_000);
+    throttleFollowers("");
+    cluster.awaitInSync(TOPIC, 3);
+    assertThat(recordsAtOffsetZero()).isZero();
+    nodes.stop(5);
+    nodes.stop(3);
+
+    assertThat(recordsAtOffsetZero()).isZero();
+  }
+
+  private void throttleFollowers(String replicas) {
+    nodes.configure(ConfigResource.ALL_BROKERS, "leader.replication.throttled.rate", "2000");
+    nodes.configure(ConfigResource.topic(TOPIC), "leader.replication.throttled.replicas", replicas);
+  }
+
+  private Caller leader() {
+    return nodes.caller(nodes.state(TOPIC, 0).leader());
   }
 
   /// @param losesCheckpoint whether the former leader forgets its high watermark
@@ -110,6 +190,10 @@ final class CompactedDivergenceTest {
     }
     nodes.start(5);
     cluster.world.runFor(1_000);
+    assertOffsetZeroReturnsAfterElection();
+  }
+
+  private void assertOffsetZeroReturnsAfterElection() {
     nodes.submit(new ElectLeaders(true, null));
     nodes.start(4);
     cluster.awaitInSync(TOPIC, 2);
@@ -121,11 +205,13 @@ final class CompactedDivergenceTest {
 
   /// Each record begins a segment.
   private void write(int key) {
+    write(record(key));
+  }
+
+  private void write(BatchBuilder batch) {
 
     var response =
-        nodes
-            .caller(4)
-            .call(OneNode.produce(TOPIC, 0, record(key).build().bytes()), 9, ProduceResponse.class);
+        leader().call(OneNode.produce(TOPIC, 0, batch.build().bytes()), 9, ProduceResponse.class);
     assertThat(ErrorCode.firstIn(response)).isEqualTo(ErrorCode.NONE);
     cluster.world.runFor(2_000);
   }
@@ -148,8 +234,7 @@ final class CompactedDivergenceTest {
   }
 
   private int recordsAtOffsetZero() {
-    var fetched =
-        OneNode.only(nodes.caller(4).call(OneNode.fetch(TOPIC, 0, 0), 12, FetchResponse.class));
+    var fetched = OneNode.only(leader().call(OneNode.fetch(TOPIC, 0, 0), 12, FetchResponse.class));
     RecordBatch first =
         RecordBatches.in(((Payload.Memory) fetched.records()).bytes()).iterator().next();
     return first.baseOffset() == 0 ? first.recordCount() : 0;

@@ -10,8 +10,10 @@ import barnabas.broker.shard.Shard;
 import barnabas.link.Peer;
 import barnabas.log.cache.CacheSettings;
 import barnabas.log.journal.JournalSettings;
+import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.Command;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.PartitionState;
@@ -260,6 +262,12 @@ public final class Nodes {
     node(id).collectMetrics(MetricsQuery.FIRST, reported::add);
     await("a survey of node " + id, () -> !reported.isEmpty());
     return reported.getFirst();
+  }
+
+  void configure(ConfigResource resource, String key, String value) {
+    var set = new AlterConfigs.Operation(key, AlterConfigs.ChangeKind.SET, value);
+    submit(
+        new AlterConfigs(List.of(new AlterConfigs.Change(resource, List.of(set))), false, false));
   }
 
   public void await(String what, BooleanSupplier condition) {

@@ -4,7 +4,6 @@ import static barnabas.broker.ShareCaller.ACCEPT;
 import static barnabas.broker.ShareCaller.REJECT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.config.ConfigResource;
@@ -40,7 +39,7 @@ final class ShareDivergenceTest {
 
   ShareDivergenceTest() {
     cluster.create(TOPIC, 4, 5);
-    configure(ConfigResource.group("g"), "share.auto.offset.reset", "earliest");
+    nodes.configure(ConfigResource.group("g"), "share.auto.offset.reset", "earliest");
     nodes
         .caller(1)
         .call(
@@ -117,8 +116,8 @@ final class ShareDivergenceTest {
     move(TOPIC, 3);
     move(OFFSETS, 4, 5);
     cluster.create("dlq.g", 1);
-    configure(ConfigResource.topic("dlq.g"), "errors.deadletterqueue.group.enable", "true");
-    configure(ConfigResource.group("g"), "errors.deadletterqueue.topic.name", "dlq.g");
+    nodes.configure(ConfigResource.topic("dlq.g"), "errors.deadletterqueue.group.enable", "true");
+    nodes.configure(ConfigResource.group("g"), "errors.deadletterqueue.topic.name", "dlq.g");
     finish(REJECT, "0x1");
     nodes.stop(5);
     finish(REJECT, "1x1");
@@ -153,12 +152,6 @@ final class ShareDivergenceTest {
                 new AlterShareGroupOffsetsRequest("g", List.of(topic)),
                 AlterShareGroupOffsetsResponse.class);
     assertThat(ErrorCode.firstIn(response)).isEqualTo(ErrorCode.NONE);
-  }
-
-  private void configure(ConfigResource resource, String key, String value) {
-    var set = new AlterConfigs.Operation(key, AlterConfigs.ChangeKind.SET, value);
-    nodes.submit(
-        new AlterConfigs(List.of(new AlterConfigs.Change(resource, List.of(set))), false, false));
   }
 
   private void move(String topic, Integer... target) {

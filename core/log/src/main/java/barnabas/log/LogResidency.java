@@ -66,6 +66,7 @@ public final class LogResidency {
   private boolean folderBegun;
 
   private int usageCount;
+  private int prefixVersion;
 
   LogResidency(
       LogId id,
@@ -152,6 +153,15 @@ public final class LogResidency {
   /// The summary of a log whose files are not loaded.
   LogSummary summary() {
     return small != null ? small.summary() : requireNonNull(summary);
+  }
+
+  /// Changes before and after a repair replaces the log's prefix by another replica's.
+  public int prefixVersion() {
+    return prefixVersion;
+  }
+
+  public void prefixChanges() {
+    prefixVersion++;
   }
 
   public boolean hasFiles() {

@@ -246,10 +246,12 @@ public final class LogRepair {
     if (beginning != null) {
       log.notePurged(beginning.purgedOffset);
     }
+    notePrefixChange();
     site.swap(
         new RepairSwap(log.id(), needsRebuild()),
         Outcome.of(
             swapped -> {
+              notePrefixChange();
               if (swapped) {
                 environment.directory().repaired();
                 repaired("were repaired from " + helpers);
@@ -258,6 +260,12 @@ public final class LogRepair {
               }
             },
             this::failed));
+  }
+
+  private void notePrefixChange() {
+    if (beginning != null) {
+      log.residency().prefixChanges();
+    }
   }
 
   private void repaired(String how) {

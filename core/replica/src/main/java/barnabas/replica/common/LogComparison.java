@@ -82,7 +82,8 @@ public record LogComparison(
     return end == null ? new EpochHistory.EpochEnd(epoch, endOffset) : end;
   }
 
-  private Delivery.Correction restart() {
+  /// Makes a follower discard its log.
+  public Delivery.Correction restart() {
     return Delivery.Correction.DEFAULT.withRestartOffset(startOffset);
   }
 }

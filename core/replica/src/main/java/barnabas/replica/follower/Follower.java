@@ -58,6 +58,7 @@ public final class Follower {
   private @Nullable List<HeldPart> held;
 
   private long leaderEndOffset;
+  private int prefixVersion;
   private boolean served;
   private boolean damaged;
   private boolean loading;
@@ -253,7 +254,8 @@ public final class Follower {
       return;
     }
     Objects.requireNonNull(flowControl).arrived(part);
-    served = !isOvertakenByPurge(part.purgedOffset());
+    served = !isOvertakenByPurge(part);
+    prefixVersion = part.prefixVersion();
     awaitsRepeat &= part.records().size() == 0 && part.endOffset() > log.endOffset();
 
     leader = LeaderOffsets.of(part);
@@ -344,9 +346,11 @@ public final class Follower {
   }
 
   /// A repair of the leader's log can remove tombstones and markers that were yet to be copied.
-  private boolean isOvertakenByPurge(long purged) {
-    long known = Math.min(log.purgedOffset(), leader == null ? Long.MAX_VALUE : leader.purged());
-    return purged > Math.max(known, log.endOffset()) && log.startOffset() < log.endOffset();
+  private boolean isOvertakenByPurge(Delivery.Part part) {
+    boolean hasRisen =
+        part.purgedOffset() > log.purgedOffset() && log.startOffset() < log.endOffset();
+    return part.purgedOffset() > log.endOffset()
+        && (hasRisen || part.prefixVersion() != prefixVersion);
   }
 
   private void append(ByteBuffer batches, ReceiveMemory.Lease memory) {
@@ -431,19 +435,7 @@ public final class Follower {
         leadership.leaderId(),
         leadership.leaderEpoch());
     replica.counts().truncated(log.endOffset() - offset);
-    // After a crash, the hint may be behind the high watermark that compaction has used.
-    if ((offset < log.committedHint()
-            || (leadership.mayHaveLostRecordsOf(log.epochs().latest())
-                && !leadership.doubtful().contains(context.brokerId())))
-        && log.mayBeCompacted()
-        && !leadership.isComplete(context.brokerId())) {
-      LOG.warn(
-          "{}: copying the whole log again, since its compaction may rest on lost records",
-          log.name());
-      log.restartAt(0, afterTruncation(() -> {}));
-    } else {
-      log.truncate(offset, afterTruncation(() -> {}));
-    }
+    log.truncate(offset, afterTruncation(() -> {}));
   }
 
   /// Resumes the replica's role after a truncation. If the truncation fails, the log reports that

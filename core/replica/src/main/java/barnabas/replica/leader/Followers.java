@@ -166,7 +166,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
         && isOfRegisteredProcess(stream, follower)
         && follower.isNewest(stream.position().stream())
         && canCompare(stream)
-        && !awaitsVerification(stream.position());
+        && !(mustCopyAgain(follower, stream.position()) && awaitsVerification());
   }
 
   /// Offers the stream again after the repair or the load that the comparison needs.
@@ -194,15 +194,20 @@ public final class Followers implements FollowerView, StreamAcceptor {
                             < Math.min(each.toOffset(), commits.highWatermark()));
   }
 
-  /// A follower discards a compacted log that has lost records. That may be the only intact copy of
-  /// the earlier ones, so this log is verified and repaired first.
-  private boolean awaitsVerification(Poll.Open follower) {
-    if (!log.mayBeCompacted()
-        || !commits.leadership().mayHaveLostRecordsOf(follower.lastEpoch())
-        || follower.startOffset() == follower.endOffset()
-        || comparison().correction(follower, false) == null) {
-      return false;
-    }
+  /// Compaction of either log may rest on lost records. Leader epochs don't show that: a replica
+  /// can have copied a compacted prefix without the records that superseded the removed ones.
+  private boolean mustCopyAgain(FollowerState follower, Poll.Open position) {
+    return log.mayBeCompacted()
+        && commits.leadership().mayHaveLostRecordsOf(position.lastEpoch())
+        && position.startOffset() < position.endOffset()
+        && !position.resumes()
+        && !isComplete(follower)
+        && !isDoubtful(follower);
+  }
+
+  /// A log that a follower discards may be the only intact copy, so this log is verified and
+  /// repaired first.
+  private boolean awaitsVerification() {
     if (verification == null) {
       verification =
           new LogVerification(context.loop(), log, commits, () -> senders.offer(replica.id()));
@@ -244,6 +249,9 @@ public final class Followers implements FollowerView, StreamAcceptor {
         isComplete(follower)
             || (isDoubtful(follower) && position.endOffset() >= commits.highWatermark());
     Delivery.Correction correction = comparison().correction(position, electable);
+    if (correction == null && mustCopyAgain(follower, position)) {
+      correction = comparison().restart();
+    }
     if (correction != null) {
       stream.end(correction);
       return;
@@ -390,7 +398,8 @@ public final class Followers implements FollowerView, StreamAcceptor {
           purgedOffset(),
           batchEpoch,
           records,
-          !follower.isAwaited() && context.isBusy());
+          !follower.isAwaited() && context.isBusy(),
+          log.residency().prefixVersion());
     }
 
     @Override
