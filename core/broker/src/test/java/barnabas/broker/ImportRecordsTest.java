@@ -234,7 +234,7 @@ class ImportRecordsTest {
     nodes.createTopic("table", 1, "cleanup.policy", "compact", "segment.ms", "1");
     int leader = nodes.state("table", 0).leader();
     var caller = nodes.caller(leader);
-    caller.call(new PrepareBackupRequest(60_000), PrepareBackupResponse.class);
+    caller.call(PrepareBackupRequest.DEFAULT.withPauseMs(60_000), PrepareBackupResponse.class);
     for (int i = 0; i < 10; i++) {
       ByteBuffer key = UTF_8.encode("key");
       var batch =

@@ -79,9 +79,19 @@ public record CopyAdmin(Admin admin) {
   public void prepareBackup(int brokerId, int pauseMs, Reply<Long> outcome) {
     admin.<PrepareBackupResponse, PrepareBackupResponse>at(
         brokerId,
-        admin.call(new PrepareBackupRequest(pauseMs), PrepareBackupResponse.class),
+        admin.call(PrepareBackupRequest.DEFAULT.withPauseMs(pauseMs), PrepareBackupResponse.class),
         Admin.Part.whole(PrepareBackupResponse::errorMessage),
         outcome.after(response -> outcome.answered(response.timeMs())));
+  }
+
+  /// Stores a backup's random mark in the cluster's metadata.
+  ///
+  /// @param outcome gets whether the metadata still had the previous one
+  public void markBackup(Uuid mark, Uuid previous, Reply<Boolean> outcome) {
+    admin.<PrepareBackupResponse, PrepareBackupResponse>anywhere(
+        admin.call(new PrepareBackupRequest(0, mark, previous), PrepareBackupResponse.class),
+        Admin.Part.whole(PrepareBackupResponse::errorMessage),
+        outcome.after(response -> outcome.answered(response.hadPreviousMark())));
   }
 
   /// The limit of a response favours the first partitions, so their order rotates.

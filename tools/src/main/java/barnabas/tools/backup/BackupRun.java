@@ -45,6 +45,7 @@ final class BackupRun {
   private final Map<TopicPartition, Manifest.StoredPartition> stored = new ConcurrentHashMap<>();
 
   private long checkpointNanos = System.nanoTime();
+  private boolean hasLostMark;
 
   BackupRun(Endpoint cluster, Repository repository, Notes notes) {
     this.cluster = cluster;
@@ -62,7 +63,9 @@ final class BackupRun {
     try (var pause = new CompactionPause(cluster)) {
       BackupPoint point = BackupPoint.take(cluster, selection, pause, notes);
       Manifest empty = settings(point, selection);
-      var queue = new WorkQueue<>(plan(point, base));
+      var mark = new ClusterMark(cluster, base == null ? null : base.mark());
+      boolean lacksMark = mark.advanceFindsLoss();
+      var queue = new WorkQueue<>(plan(point, base, lacksMark));
       queue.run(
           () -> work(queue, point.topics(), empty.id()),
           () -> {
@@ -72,15 +75,22 @@ final class BackupRun {
             }
             if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
               checkpointNanos = System.nanoTime();
-              repository.putUnfinished(withRecords(empty, point));
+              repository.putUnfinished(withRecords(empty, point, mark));
             }
           });
       pause.end();
-      return complete(empty, point);
+      if (lacksMark && base != null) {
+        notes.add(
+            "all records were read again, since "
+                + (base.mark() == null
+                    ? "release 0.3 made or served the last backup"
+                    : "the cluster does not know the last backup, as after a rollback"));
+      }
+      return complete(empty, point, mark);
     }
   }
 
-  private Manifest complete(Manifest empty, BackupPoint point) {
+  private Manifest complete(Manifest empty, BackupPoint point, ClusterMark mark) {
     stored.forEach(
         (partition, records) -> {
           if (SqlTopics.hasCheckpoints(partition.topic())
@@ -89,7 +99,7 @@ final class BackupRun {
                 partition + ": a checkpoint was deleted before it was read; run the backup again");
           }
         });
-    Manifest manifest = withRecords(empty, point);
+    Manifest manifest = withRecords(empty, point, mark);
     Map<String, Long> sizes = repository.packs();
     if (manifest
         .pieces()
@@ -167,7 +177,8 @@ final class BackupRun {
   }
 
   /// Compacted topics come first, so that the pause of compaction is short.
-  private List<PartitionBackup> plan(BackupPoint point, @Nullable Manifest base) {
+  private List<PartitionBackup> plan(
+      BackupPoint point, @Nullable Manifest base, boolean lacksMark) {
     Map<String, List<Manifest.StoredPartition>> byTopicId = new HashMap<>();
     if (base != null) {
       base.topics().forEach(each -> byTopicId.put(each.definition().id(), each.partitions()));
@@ -180,8 +191,8 @@ final class BackupRun {
           throw PartitionBackup.lostRecords(new TopicPartition(topic.name(), index));
         }
       }
-      if (before.stream().anyMatch(Manifest.StoredPartition::isUnverified)) {
-        notes.add("all records are read again, since release 0.3 made the last backup");
+      if (lacksMark) {
+        before = before.stream().map(Manifest.StoredPartition::unverified).toList();
       }
       for (TopicPartition partition : topic.partitions()) {
         int index = partition.partition();
@@ -246,6 +257,7 @@ final class BackupRun {
         repository.nextId(point.timeMs()),
         point.clusterId(),
         point.timeMs(),
+        null,
         selection.text().isEmpty() ? null : selection.text(),
         !selection.has(TargetTopics.SCHEMAS),
         List.of(),
@@ -254,7 +266,7 @@ final class BackupRun {
         configs);
   }
 
-  private Manifest withRecords(Manifest empty, BackupPoint point) {
+  private Manifest withRecords(Manifest empty, BackupPoint point, ClusterMark mark) {
     List<Manifest.StoredTopic> topics =
         point.topics().all().stream()
             .map(
@@ -265,10 +277,12 @@ final class BackupRun {
                             .map(each -> requireNonNull(stored.get(each)))
                             .toList()))
             .toList();
+    hasLostMark |= mark.advanceFindsLoss();
     return new Manifest(
         empty.id(),
         empty.clusterId(),
         empty.timeMs(),
+        hasLostMark ? null : mark.text(),
         empty.selection(),
         empty.schemasUnselected(),
         topics,

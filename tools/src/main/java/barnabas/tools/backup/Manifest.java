@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// of these components (docs/format/backup.md).
 ///
 /// @param timeMs transactions that were decided later are restored as aborted
+/// @param mark a [ClusterMark] from after its records were read; null if it has none
 /// @param selection the options that selected its topics; null for all
 /// @param schemasUnselected whether `_schemas` is stored only for the schemas of the other topics
 /// @param clusterConfigs the dynamic configs of all brokers
@@ -30,6 +31,7 @@ record Manifest(
     String id,
     String clusterId,
     long timeMs,
+    @Nullable String mark,
     @Nullable String selection,
     boolean schemasUnselected,
     List<StoredTopic> topics,
@@ -48,8 +50,7 @@ record Manifest(
   /// @param fullBytes the size of the pieces when they were all read in one backup; 0 before
   /// @param lastCrc the checksum of the last batch
   /// @param purgedOffset the log's, when the first piece was read
-  /// @param epochStarts the first stored offset of each leader epoch; null in a backup of release
-  ///   0.3
+  /// @param epochStarts the first stored offset of each leader epoch; null if it [#isUnverified]
   record StoredPartition(
       long startOffset,
       long endOffset,
@@ -65,7 +66,21 @@ record Manifest(
     static final StoredPartition EMPTY =
         new StoredPartition(0, 0, -1, 0, 0, 0, 0, 0, Collections.emptyNavigableMap(), List.of());
 
-    /// Release 0.3 continued backups without comparing their records with the cluster's.
+    StoredPartition unverified() {
+      return new StoredPartition(
+          startOffset,
+          endOffset,
+          lastEpoch,
+          settledOffset,
+          copiedMs,
+          fullBytes,
+          lastCrc,
+          purgedOffset,
+          null,
+          pieces);
+    }
+
+    /// Whether the cluster may have other records at these offsets. Release 0.3 did not check that.
     boolean isUnverified() {
       return epochStarts == null;
     }

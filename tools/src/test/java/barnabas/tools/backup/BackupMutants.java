@@ -22,6 +22,7 @@ class BackupMutants {
     "backup.PartitionBackup, isOutdated, IncrementalBackupTest, recordsWhoseDeletionWasUndoneAreReadAgain,",
     "backup.PartitionBackup, hasPurgedUnread, IncrementalBackupTest, aKeyWhoseTombstoneWasPurgedStaysDeleted, compact",
     "backup.Manifest$StoredPartition, isUnverified, IncrementalBackupTest, theFirstBackupAfterOneOfRelease03ReadsAllRecordsAgain,",
+    "backup.ClusterMark, advanceFindsLoss, IncrementalBackupTest, aRollbackIsFoundIfTheLogEndsInTheSameBatch,",
     "transfer.BatchStream, sawGap, IncrementalBackupTest, anImportGoesOnAfterItsSourceWasCompactedForAWhile,",
     "transfer.PartitionComparison, noteUnmatched, IncrementalBackupTest, anImportThatHasMissedATombstoneStops, compact",
     "transfer.ImportRun, compareAgain, IncrementalBackupTest, aMissedTombstoneIsFoundFarFromTheEndOfTheCopy,",

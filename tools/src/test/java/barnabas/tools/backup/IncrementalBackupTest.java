@@ -1,8 +1,12 @@
 package barnabas.tools.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.client.ConfigAdmin;
+import barnabas.client.ProducerRecord;
 import barnabas.tools.CommandResult;
+import barnabas.wire.DescribeConfigsResponse;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -40,6 +44,34 @@ class IncrementalBackupTest extends BackupFixture {
 
     target.run("topics delete t").done();
     assertRestored("a:1", "b:2", "last:1");
+  }
+
+  @Test
+  void aRollbackIsFoundIfTheLogEndsInTheSameBatch() throws Exception {
+    source.produce("t", "a:1");
+    source.copyFolders();
+    source.produce("t", "undone:1");
+    produceIdenticalBatch();
+    backup("").done();
+    source.rollBack();
+    source.produce("t", "b:1");
+    produceIdenticalBatch();
+
+    assertRestored("a:1", "b:1", "same:1");
+  }
+
+  @Test
+  void aRestartLeavesBackupsIncrementalAndTheirMarksHidden() throws Exception {
+    source.produce("t", "a:1");
+    backup("").done();
+    source.restart(() -> {});
+
+    assertThat(backup("").done().getFirst()).contains("of which 0 B");
+    DescribeConfigsResponse.DescribeConfigsResult described =
+        source
+            .endpoint()
+            .ask((one, reply) -> one.configs().describe(ConfigAdmin.Resource.allBrokers(), reply));
+    assertThat(described.toString()).doesNotContain("backup.marks");
   }
 
   @Test
@@ -156,6 +188,7 @@ class IncrementalBackupTest extends BackupFixture {
         .forEach(
             partition ->
                 ((ObjectNode) partition).remove(List.of("lastCrc", "purgedOffset", "epochStarts")));
+    ((ObjectNode) manifest).remove("mark");
     json.writeValue(new GZIPOutputStream(Files.newOutputStream(file)), manifest);
 
     CommandResult next = backup("");
@@ -196,6 +229,15 @@ class IncrementalBackupTest extends BackupFixture {
   void aBrokerThatIsFencedMeanwhileIsNotAskedForItsTime() {
     try (var pause = new CompactionPause(source.endpoint())) {
       assertThat(pause.clocks(Set.of(1, 2))).hasSize(1);
+    }
+  }
+
+  private void produceIdenticalBatch() {
+    try (var client = source.client();
+        var producer = client.producer(Map.of("enable.idempotence", "false"))) {
+      producer
+          .send(new ProducerRecord("t", 0, 1, UTF_8.encode("same"), UTF_8.encode("1"), List.of()))
+          .join();
     }
   }
 

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// @param fixed this broker's static configuration, by key; keys that are not in the catalogue have
 ///   no effect
 public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, String> fixed) {
+  /// A key that backups set, and that is never shown.
+  public static final String BACKUP_MARKS = "backup.marks";
+
   /// The key that limits the replicas on one broker.
   public static final String REPLICA_LIMIT_KEY = "max.broker.partitions";
 
@@ -269,6 +272,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
               .toList();
       entries.add(entry(brokerKey(name), synonyms, false));
     }
+    entries.removeIf(each -> each.key().name().equals(BACKUP_MARKS));
     return entries;
   }
 

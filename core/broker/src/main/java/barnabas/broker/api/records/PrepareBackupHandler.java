@@ -2,24 +2,36 @@ package barnabas.broker.api.records;
 
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.ResultCollector;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.command.AlterConfigs;
+import barnabas.metadata.config.ConfigRange;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Features;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.PrepareBackupRequest;
 import barnabas.wire.PrepareBackupResponse;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import barnabas.wire.Uuid;
+import java.util.List;
 
 /// PrepareBackup, key 1705, version 0: pauses compaction, and tells the broker's time (not in
 /// Apache Kafka).
 ///
-/// Without the pause, a record that is newer than a backup could replace one that belongs in it.
-record PrepareBackupHandler(Shard shard) implements Handler {
+/// Without the pause, a record that is newer than a backup could replace one that belongs in it. A
+/// request with a mark stores that instead (docs/format/backup.md).
+record PrepareBackupHandler(Shard shard, ControllerClient controller) implements Handler {
   private static final int PAUSE_MS_MAX = 60_000;
+  private static final int TIMEOUT_MS = 15_000;
+
+  /// One for each destination of backups; the least recently used is dropped.
+  private static final int MARK_PAIRS_MAX = 64;
 
   @Override
   public void handle(RequestContext context) {
@@ -30,6 +42,10 @@ record PrepareBackupHandler(Shard shard) implements Handler {
     Verdict level = Features.check(shard.image(), Features.IMPORT_LEVEL, "A backup");
     if (level.refused()) {
       context.fail(level.code(), String.valueOf(level.message()));
+      return;
+    }
+    if (!request.nextMark().equals(Uuid.ZERO)) {
+      storeMark(context, request);
       return;
     }
     long pauseMs = Math.clamp(request.pauseMs(), 0, PAUSE_MS_MAX);
@@ -47,6 +63,38 @@ record PrepareBackupHandler(Shard shard) implements Handler {
                 () ->
                     context.answer(
                         PrepareBackupResponse.DEFAULT.withTimeMs(shard.loop().wallMs()))));
+  }
+
+  /// The previous mark stays beside the new one, since the backup may yet fail.
+  private void storeMark(RequestContext context, PrepareBackupRequest request) {
+    String previous = request.previousMark().toString();
+    List<String> pairs =
+        ConfigRange.elements(
+            shard
+                .image()
+                .configs(ConfigResource.ALL_BROKERS)
+                .getOrDefault(Configs.BACKUP_MARKS, ""));
+    boolean hadPrevious = pairs.removeIf(pair -> pair.contains(previous));
+    pairs.addFirst(request.nextMark() + (hadPrevious ? ":" + previous : ""));
+    String value = String.join(",", pairs.subList(0, Math.min(pairs.size(), MARK_PAIRS_MAX)));
+    var change =
+        new AlterConfigs.Change(
+            ConfigResource.ALL_BROKERS,
+            List.of(
+                new AlterConfigs.Operation(
+                    Configs.BACKUP_MARKS, AlterConfigs.ChangeKind.SET, value)));
+    controller.submit(
+        context,
+        new AlterConfigs(List.of(change), false, false),
+        TIMEOUT_MS,
+        answer -> {
+          Verdict stored = answer.resources().getFirst().refusal();
+          if (stored.refused()) {
+            context.fail(stored.code(), String.valueOf(stored.message()));
+          } else {
+            context.answer(PrepareBackupResponse.DEFAULT.withHadPreviousMark(hadPrevious));
+          }
+        });
   }
 
   @Override
