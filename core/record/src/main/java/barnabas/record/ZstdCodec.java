@@ -6,6 +6,7 @@ import com.github.luben.zstd.util.Native;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 
 /// Zstandard (RFC 8878). A separate class, so that the native library is loaded only when a batch
 /// needs it. With the testkit the application supplies the library, so only its API of 2021 is used
@@ -20,6 +21,7 @@ final class ZstdCodec {
   /// Loads the native library, if that was not done yet.
   static void load() {
     Native.load();
+    Bindings.link();
   }
 
   static InputStream decompressing(InputStream compressed) throws IOException {
@@ -28,5 +30,19 @@ final class ZstdCodec {
 
   static OutputStream compressing(OutputStream sink, int level) throws IOException {
     return new ZstdOutputStreamNoFinalizer(sink, level);
+  }
+
+  /// The library's first stream links its functions, which takes about 0.4 s of CPU time.
+  private static final class Bindings {
+    static {
+      try {
+        compressing(OutputStream.nullOutputStream(), 1).close();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    /// Initializes this class.
+    static void link() {}
   }
 }
