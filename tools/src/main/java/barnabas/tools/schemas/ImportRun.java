@@ -21,7 +21,7 @@ final class ImportRun {
   private static final String IMPORT = "IMPORT";
   private static final String READWRITE = "READWRITE";
   private static final String INTERRUPTED =
-      "schemas: the registry stays in mode IMPORT, in which clients can't register. The same"
+      "the registry stays in mode IMPORT, in which clients can't register. The same"
           + " command continues, and './barnabas schemas mode --set READWRITE' gives up";
 
   private final Registry registry;
@@ -39,13 +39,26 @@ final class ImportRun {
 
   /// Ends with the source's modes or, after a failure, with the earlier ones.
   void run(ImportPlan plan, RegistrySnapshot source) {
+    run(plan, source, false);
+  }
+
+  /// Stays in mode IMPORT after a failure that may leave new subjects without their settings. Only
+  /// that mode tells the next merge that the subjects are not the target's own.
+  void merge(ImportPlan plan, RegistrySnapshot source) {
+    run(plan, source, !plan.configs().isEmpty() || !source.modes().isEmpty());
+  }
+
+  private void run(ImportPlan plan, RegistrySnapshot source, boolean keepsImportMode) {
     SortedSet<String> scopes = scopesToOpen(plan);
-    try (var _ = new ShutdownHook(() -> terminal.message(INTERRUPTED))) {
+    try (var _ = new ShutdownHook(() -> terminal.message("schemas: " + INTERRUPTED))) {
       scopes.forEach(scope -> setMode(scope, IMPORT));
       write(plan);
       // A context comes after its subjects, since its mode may forbid their changes.
       source.scopes().reversed().forEach(scope -> setMode(scope, finalMode(scope, source)));
     } catch (ToolFailure failure) {
+      if (keepsImportMode && IMPORT.equals(modes.get(Setting.GLOBAL))) {
+        throw new ToolFailure(failure.getMessage() + "; " + INTERRUPTED);
+      }
       throw new ToolFailure(
           failure.getMessage() + restore(scopes) + "; the same command continues the import");
     }

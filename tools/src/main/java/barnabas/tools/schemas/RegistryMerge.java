@@ -63,7 +63,7 @@ public record RegistryMerge(
     RegistrySnapshot here = RegistrySnapshot.of(registry, wanted.scopes(), terminal);
     var plan = new ImportPlan(wanted, here);
     if (plan.conflicts().isEmpty()) {
-      new ImportRun(registry, here.modes(), terminal).run(plan, wanted);
+      new ImportRun(registry, here.modes(), terminal).merge(plan, wanted);
     }
     return plan.conflicts();
   }
@@ -123,14 +123,23 @@ public record RegistryMerge(
     return wanted;
   }
 
-  /// After an interruption, a new subject may have versions of the source.
+  /// After an interruption, a new subject may have versions and the config of the source.
   private static boolean isNew(Subject subject, RegistryState source, RegistryState target) {
-    return !target.configs().containsKey(subject)
+    return (!target.configs().containsKey(subject) || hasCopiedConfig(subject, source, target))
         && !target.modes().containsKey(subject)
         && target
             .versions()
             .of(subject)
             .allMatch(each -> wasInterrupted(target) && hasId(source, each.key(), each.id()));
+  }
+
+  private static boolean hasCopiedConfig(
+      Subject subject, RegistryState source, RegistryState target) {
+    return target.versions().of(subject).findAny().isPresent()
+        && new Settings(target)
+            .effectiveConfig(subject)
+            .properties()
+            .containsAll(new Settings(source).effectiveConfig(subject).properties());
   }
 
   /// Whether a registry has a version with this id.

@@ -3,12 +3,18 @@ package barnabas.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.tools.CommandResult;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The schema ids in restored and imported records.
 class SchemaRestoreTest extends BackupFixture {
@@ -61,6 +67,63 @@ class SchemaRestoreTest extends BackupFixture {
         .containsExactlyInAnyOrder("{\"id\":17}", "{\"celsius\":17}");
     assertThat(target.run("schemas compatibility payments-value").out()).contains("FULL");
     produce(target, "later", "later");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/config/payments-value", "/mode/payments-value"})
+  void aMergeThatFailedAtASettingIsCompletedByTheNextRun(String path) throws IOException {
+    produce(source, "payments", "id");
+    source.run("schemas compatibility payments-value --set FULL").done();
+    source.run("schemas mode payments-value --set READONLY").done();
+    HttpServer proxy = proxyThatRefusesPut(path);
+    try {
+      String url = "http://127.0.0.1:" + proxy.getAddress().getPort();
+      assertThat(importOnce(" --topics payments --schema-registry " + url).refused())
+          .contains("same command continues");
+    } finally {
+      proxy.stop(0);
+    }
+
+    importOnce(" --topics payments").done();
+
+    assertThat(target.run("schemas compatibility payments-value").out()).contains("FULL");
+    assertThat(target.run("schemas mode payments-value").out()).contains("READONLY");
+    assertThat(target.run("schemas mode").out()).contains("READWRITE");
+  }
+
+  private HttpServer proxyThatRefusesPut(String path) throws IOException {
+    URI registry = URI.create(target.schemaRegistryUrl());
+    HttpServer proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    proxy.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            String method = exchange.getRequestMethod();
+            byte[] body = exchange.getRequestBody().readAllBytes();
+            exchange.getResponseHeaders().add("Connection", "close");
+            if (method.equals("PUT") && exchange.getRequestURI().getPath().equals(path)) {
+              exchange.sendResponseHeaders(422, -1);
+              return;
+            }
+            var request =
+                (HttpURLConnection)
+                    registry.resolve(exchange.getRequestURI()).toURL().openConnection();
+            request.setRequestMethod(method);
+            request.setRequestProperty("Content-Type", "application/json");
+            if (body.length > 0) {
+              request.setDoOutput(true);
+              request.getOutputStream().write(body);
+            }
+            int status = request.getResponseCode();
+            exchange.sendResponseHeaders(status, 0);
+            try (var response =
+                status < 400 ? request.getInputStream() : request.getErrorStream()) {
+              response.transferTo(exchange.getResponseBody());
+            }
+          }
+        });
+    proxy.start();
+    return proxy;
   }
 
   @Test

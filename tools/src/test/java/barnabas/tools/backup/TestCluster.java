@@ -70,6 +70,10 @@ final class TestCluster implements AutoCloseable {
     return endpoint;
   }
 
+  String schemaRegistryUrl() {
+    return running.firstEntry().getValue().schemaRegistryUrl();
+  }
+
   Cluster client() {
     return Cluster.at(address);
   }
