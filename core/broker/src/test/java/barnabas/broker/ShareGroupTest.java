@@ -168,6 +168,26 @@ class ShareGroupTest extends ShareFixture {
   }
 
   @Test
+  void anAttemptThatIsAllowedAfterARestartWaitsForItsBackoff() {
+    configure("share.delivery.count.limit", "2");
+    configure("share.retry.backoff", "1s, 60s");
+    produce("a");
+    ShareCaller before = member();
+    before.fetch(1);
+    before.must(RELEASE, 0, 0);
+    assertThat(before.fetch(1, 5_000)).containsExactly("0x2");
+    restart();
+    assertThat(member().fetch(1, 2_000)).isEmpty();
+
+    configure("share.delivery.count.limit", "3");
+
+    node.world.runFor(40_000);
+    assertThat(member().fetch(1, 2_000)).isEmpty();
+    node.world.runFor(50_000);
+    assertThat(member().fetch(1, 2_000)).containsExactly("0x3");
+  }
+
+  @Test
   void theLastAttemptAfterATimeoutIsMadeAlone() {
     configure("share.delivery.count.limit", "2");
     produce("a", "b");

@@ -54,10 +54,9 @@ public record ShareSettings(
     return configs.groupNumber(image, groupId, "share.record.lock.duration.ms");
   }
 
-  /// The delay after this many failed deliveries.
+  /// The delay after this many failed deliveries. It does not depend on the limit of attempts,
+  /// which may be raised while a record waits.
   long backoffMs(int deliveries) {
-    return backoffMs.isEmpty() || deliveries >= deliveriesMax
-        ? 0
-        : backoffMs.get(Math.clamp(deliveries, 1, backoffMs.size()) - 1);
+    return backoffMs.isEmpty() ? 0 : backoffMs.get(Math.clamp(deliveries, 1, backoffMs.size()) - 1);
   }
 }

@@ -66,10 +66,9 @@ public record Queue(
     return lockMs * 1_000_000L;
   }
 
-  /// The delay after this many failed deliveries. The last attempt has none, even if the limit is
-  /// raised while a new leader waits for its lock.
+  /// The delay after this many failed deliveries.
   long backoffNanos(int deliveries) {
-    return backoffMs.isEmpty() || deliveries >= attempts
+    return backoffMs.isEmpty()
         ? 0
         : backoffMs.get(Math.min(deliveries, backoffMs.size()) - 1) * 1_000_000L;
   }
