@@ -46,7 +46,7 @@ public final class OrderPerProducer implements Checker {
               boolean ordered =
                   record.idempotent()
                       && !topics.mayBeTwice(record.session())
-                      && !topics.expires(record.session());
+                      && !topics.mayHaveExpired(record, name, offset);
               Long before = ordered ? last.put(record.session(), id) : null;
               if (before != null && before > id) {
                 throw new Violation(

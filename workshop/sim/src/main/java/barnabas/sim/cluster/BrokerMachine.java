@@ -339,6 +339,11 @@ public final class BrokerMachine {
                 }));
   }
 
+  /// Whether its process was asked to stop and has not exited yet.
+  public boolean isStopping() {
+    return stopping && node != null;
+  }
+
   /// The process exits by itself, as it does after a fatal failure.
   private void failed(int processRun, String reason) {
     chronicle.log(() -> machine.name() + " exits: " + reason);

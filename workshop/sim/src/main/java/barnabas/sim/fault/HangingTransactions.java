@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Aborts the transactions that hang because their marker or their coordinator's state was lost, as
-/// `transactions abort` does. It has no mutable state.
+/// `transactions abort` does. It sees only leaders. It has no mutable state.
 record HangingTransactions(
     SimWorld world, EventLog chronicle, ClusterObserver insight, Losses losses) {
   /// Longer than the timeout of any transaction.
@@ -39,16 +39,7 @@ record HangingTransactions(
   private void inspect(TopicPartition name, PartitionState state) {
     boolean lost = !losses.of(name).isEmpty() || !losses.ofTopic(Losses.TRANSACTIONS).isEmpty();
     if (lost && !state.leaderless()) {
-      // A leader that was filled after a deletion may not know a transaction that its successor
-      // would.
-      for (int replica : state.isr()) {
-        at(
-            replica,
-            name,
-            partition ->
-                hanging(partition)
-                    .forEach(open -> at(state.leader(), name, leader -> abort(leader, open))));
-      }
+      at(state.leader(), name, leader -> hanging(leader).forEach(open -> abort(leader, open)));
     }
   }
 
@@ -70,10 +61,11 @@ record HangingTransactions(
 
   private List<ProducerSummary> hanging(Partition partition) {
     List<ProducerSummary> found = new ArrayList<>();
-    if (partition.log() instanceof PartitionLog log && log.residency().hasFiles()) {
+    if (partition.isLeading()
+        && partition.log() instanceof PartitionLog log
+        && log.residency().hasFiles()) {
       for (var open : log.producers().open()) {
-        if (world.nanos() - open.openedNanos() >= HANGING_MS * 1_000_000
-            && (partition.isLeading() || open.transactionOffset() < log.startOffset())) {
+        if (world.nanos() - open.openedNanos() >= HANGING_MS * 1_000_000) {
           log.producers().summaries().stream()
               .filter(each -> each.producerId() == open.producerId)
               .forEach(found::add);

@@ -97,7 +97,7 @@ public final class Outages {
         convergence.await(
             PROMISE,
             () -> {
-              write(probe, restartMsMax(node), "during the restart of " + node.machine().name());
+              writeDuringRestart(probe, node);
               return convergence.lag();
             });
         stage.world().count(CoveragePoint.ROLLED.description());
@@ -107,9 +107,15 @@ public final class Outages {
   }
 
   /// Without a controlled shutdown, the fail-over begins only when the process has stopped.
-  private static long restartMsMax(BrokerMachine node) {
-    return RESTART_MS_MAX
-        + (node.shape().keys().containsKey("controlled.shutdown.enable") ? DEAD_MS_MAX : 0);
+  private void writeDuringRestart(ProbeClient probe, BrokerMachine node) {
+    String when = "during the restart of " + node.machine().name();
+    if (node.shape().keys().containsKey("controlled.shutdown.enable")) {
+      probe.write(topic, partitions().size());
+      stage.world().runUntil(() -> probe.waiting().isEmpty() || !node.isStopping(), RESTART_MS_MAX);
+      awaitWrites(probe, DEAD_MS_MAX, when);
+    } else {
+      write(probe, RESTART_MS_MAX, when);
+    }
   }
 
   private boolean canSpare(int nodeId) {
@@ -140,6 +146,10 @@ public final class Outages {
   /// Requires that each partition takes a record within that time.
   void write(ProbeClient probe, long ms, String when) {
     probe.write(topic, partitions().size());
+    awaitWrites(probe, ms, when);
+  }
+
+  private void awaitWrites(ProbeClient probe, long ms, String when) {
     if (!stage.world().runUntil(probe.waiting()::isEmpty, ms)) {
       int index = probe.waiting().first();
       throw new Violation(

@@ -31,6 +31,11 @@ final class MemberClient extends Client implements ConsumerListener {
   private final long handoverMs;
   private final SortedSet<TopicPartition> assigned = new TreeSet<>();
 
+  /// When its consumer started, and when that consumer got its first assignment.
+  private long joiningNanos;
+
+  private long joinedNanos;
+
   /// The partitions that it must revoke and has not released yet.
   private SortedSet<TopicPartition> inHand = Collections.emptySortedSet();
 
@@ -52,6 +57,8 @@ final class MemberClient extends Client implements ConsumerListener {
         () -> {
           Consumer made = new Consumer(loop(), network(), node.randomness(), all, this);
           consumer = made;
+          joiningNanos = stage.world().nanos();
+          joinedNanos = Long.MAX_VALUE;
           if (byExpression) {
             made.subscribeMatching(String.join("|", shape.topics()));
           } else {
@@ -132,6 +139,7 @@ final class MemberClient extends Client implements ConsumerListener {
   @Override
   public void assigned(SortedSet<TopicPartition> partitions) {
     stage.chronicle().log(() -> node.name() + " is assigned " + partitions);
+    joinedNanos = Math.min(joinedNanos, stage.world().nanos());
     assigned.addAll(partitions);
     partitions.forEach(p -> stage.history().began(node.name(), p));
     stage.history().took(node.name(), group, partitions, stage.world().nanos());
@@ -171,6 +179,12 @@ final class MemberClient extends Client implements ConsumerListener {
     letGo(partitions);
   }
 
+  private boolean isJoinLost() {
+    long toNanos = Math.min(joinedNanos, stage.world().nanos());
+    return stage.history().losses().ofGroup(group).stream()
+        .anyMatch(loss -> loss.overlaps(joiningNanos, toNanos));
+  }
+
   private void letGo(SortedSet<TopicPartition> partitions) {
     assigned.removeAll(partitions);
     stage.history().letGo(node.name(), group, partitions);
@@ -182,9 +196,7 @@ final class MemberClient extends Client implements ConsumerListener {
     stage.chronicle().log(() -> node.name() + " gets " + code + " " + message);
     if (consumer != null) {
       skipDamage(consumer, assigned);
-      if (code == ErrorCode.FENCED_INSTANCE_ID
-          && !closed
-          && !stage.history().losses().ofGroup(group).isEmpty()) {
+      if (code == ErrorCode.FENCED_INSTANCE_ID && !closed && isJoinLost()) {
         // The coordinator has lost that this member replaced another. The application restarts.
         consumer.abandon();
         lost(assigned());

@@ -39,6 +39,11 @@ final class TransactorClient extends Client {
   private long count;
   private long beganNanos;
 
+  /// When the InitProducerId that fenced the last zombie was first sent, and when it succeeded.
+  private long fencingNanos;
+
+  private long fencedNanos;
+
   TransactorClient(WorkloadContext stage, int number, Scenario.Transactor shape) {
     super(stage, "x" + number, shape.broker());
     this.shape = shape;
@@ -234,7 +239,8 @@ final class TransactorClient extends Client {
   /// A producer that has kept to the protocol may be fenced or expired, and nothing else
   /// (KAFKA-20785).
   private void requireOutcome(RawProducer.Answer answer) {
-    if (answer.error() == ErrorCode.INVALID_TXN_STATE && isLostByCoordinator()) {
+    if (answer.error() == ErrorCode.INVALID_TXN_STATE
+        && isLostByCoordinator(beganNanos, loop().nanos())) {
       return;
     }
     switch (answer.error()) {
@@ -243,10 +249,9 @@ final class TransactorClient extends Client {
     }
   }
 
-  /// Such a transaction gets no marker, so its partitions do not learn that it is fenced.
-  private boolean isLostByCoordinator() {
+  private boolean isLostByCoordinator(long fromNanos, long toNanos) {
     return stage.history().losses().ofTransactionalId(transaction.transactionalId()).stream()
-        .anyMatch(loss -> loss.overlaps(beganNanos, loop().nanos()));
+        .anyMatch(loss -> loss.overlaps(fromNanos, toNanos));
   }
 
   private void abort(Runnable then) {
@@ -301,14 +306,28 @@ final class TransactorClient extends Client {
             zombie.commitOffset(shape.partitions().getFirst(), count),
             zombie.end(true));
     calls.forEach(call -> steps.add(() -> sendFenced(call)));
-    fence(this::next);
+    fencingNanos = loop().nanos();
+    fence(
+        () -> {
+          fencedNanos = loop().nanos();
+          next();
+        });
+  }
+
+  /// A coordinator accepts a fenced producer only if it has lost the InitProducerId. A partition
+  /// also does if the transaction was lost, because it then gets no marker.
+  private boolean mayBeUnfenced(Call call) {
+    return switch (call.request().apiKey()) {
+      case ADD_PARTITIONS_TO_TXN, END_TXN -> isLostByCoordinator(fencingNanos, fencedNanos);
+      default -> isLostByCoordinator(beganNanos, loop().nanos());
+    };
   }
 
   private void sendFenced(Call call) {
     producer.sendAside(
         call,
         error -> {
-          if (error == ErrorCode.NONE && !isLostByCoordinator()) {
+          if (error == ErrorCode.NONE && !mayBeUnfenced(call)) {
             throw new Violation(
                 FENCED, "%s of %s succeeds".formatted(call.request().apiKey(), call.sender()));
           }
