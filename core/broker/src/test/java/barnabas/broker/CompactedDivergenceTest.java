@@ -10,6 +10,7 @@ import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.replica.Partition;
 import barnabas.replica.model.Marker;
+import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimMedium;
 import barnabas.wire.AlterPartitionReassignmentsRequest;
 import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignablePartition;
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A compacted partition, with the replicas 4 and 5, loses records in an unclean election.
@@ -167,6 +169,17 @@ final class CompactedDivergenceTest {
     nodes.stop(3);
 
     assertThat(recordsAtOffsetZero()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "leader.Followers, mustCopyAgain, aFollowerThatHasCopiedOnlyACompactedPrefixGetsBackItsRecords",
+    "follower.Follower, isOvertakenByPurge, aFollowerStartsOverIfARepairPurgesATombstoneThatItHasYetToCopy"
+  })
+  void aTestRevealsAMissingSafeguard(String type, String method, String test) throws Exception {
+    Object mutant = new Mutant("replica." + type, method, "replica", "coordinator", "broker").create(getClass());
+
+    assertThat(Mutant.fails(mutant, test)).isTrue();
   }
 
   private void throttleFollowers(String replicas) {

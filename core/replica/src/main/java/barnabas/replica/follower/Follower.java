@@ -97,8 +97,7 @@ public final class Follower {
     return Math.max(0, leaderEndOffset - log.endOffset());
   }
 
-  /// Whether the log was loaded for records that the leader has yet to send again. If it were
-  /// unloaded meanwhile, those would be dropped too.
+  /// Whether the log must stay loaded, for records that the leader has yet to send again.
   public boolean awaitsRepeat() {
     return awaitsRepeat;
   }
@@ -257,8 +256,7 @@ public final class Follower {
     served = !isOvertakenByPurge(part);
     prefixVersion = part.prefixVersion();
     awaitsRepeat &= part.records().size() == 0 && part.endOffset() > log.endOffset();
-
-    leader = LeaderOffsets.of(part);
+ leader = LeaderOffsets.of(part);
     leaderEndOffset = part.endOffset();
     log.notePurged(part.purgedOffset());
     if (!served) {
@@ -435,7 +433,17 @@ public final class Follower {
         leadership.leaderId(),
         leadership.leaderEpoch());
     replica.counts().truncated(log.endOffset() - offset);
-    log.truncate(offset, afterTruncation(() -> {}));
+    // The leader orders this too, but not for a last known eligible replica, nor in release 0.3.
+    if (offset < log.committedHint()
+        && log.mayBeCompacted()
+        && !leadership.isComplete(context.brokerId())) {
+      LOG.warn(
+          "{}: copying the whole log again, since its compaction may rest on lost records",
+          log.name());
+      log.restartAt(0, afterTruncation(() -> {}));
+    } else {
+      log.truncate(offset, afterTruncation(() -> {}));
+    }
   }
 
   /// Resumes the replica's role after a truncation. If the truncation fails, the log reports that

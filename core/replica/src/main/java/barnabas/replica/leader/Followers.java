@@ -166,7 +166,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
         && isOfRegisteredProcess(stream, follower)
         && follower.isNewest(stream.position().stream())
         && canCompare(stream)
-        && !(mustCopyAgain(follower, stream.position()) && awaitsVerification());
+        && !awaitsVerification(follower, stream.position());
   }
 
   /// Offers the stream again after the repair or the load that the comparison needs.
@@ -196,10 +196,14 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   /// Compaction of either log may rest on lost records. Leader epochs don't show that: a replica
   /// can have copied a compacted prefix without the records that superseded the removed ones.
-  private boolean mustCopyAgain(FollowerState follower, Poll.Open position) {
+  private boolean mayDifferByCompaction(Poll.Open position) {
     return log.mayBeCompacted()
         && commits.leadership().mayHaveLostRecordsOf(position.lastEpoch())
-        && position.startOffset() < position.endOffset()
+        && position.startOffset() < position.endOffset();
+  }
+
+  private boolean mustCopyAgain(FollowerState follower, Poll.Open position) {
+    return mayDifferByCompaction(position)
         && !position.resumes()
         && !isComplete(follower)
         && !isDoubtful(follower);
@@ -207,7 +211,12 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   /// A log that a follower discards may be the only intact copy, so this log is verified and
   /// repaired first.
-  private boolean awaitsVerification() {
+  private boolean awaitsVerification(FollowerState follower, Poll.Open position) {
+    if (!mayDifferByCompaction(position)
+        || (!mustCopyAgain(follower, position)
+            && comparison().correction(position, false) == null)) {
+      return false;
+    }
     if (verification == null) {
       verification =
           new LogVerification(context.loop(), log, commits, () -> senders.offer(replica.id()));

@@ -24,6 +24,7 @@ final class MixedSafeguards {
                 gives("metadata.image.LastKnownElr", "hasAllReports", 1)),
             late(
                 "copy a compacted log again after a loss",
+                leavesOut("replica.follower.Follower", "truncate", "mayBeCompacted", 0),
                 gives("replica.leader.Followers", "mustCopyAgain", 0)),
             late(
                 "copy a log again after a repair has purged it",
