@@ -4,12 +4,14 @@ import static barnabas.broker.ShareCaller.ACCEPT;
 import static barnabas.broker.ShareCaller.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.sim.ports.Mutant;
 import barnabas.wire.DeleteRecordsRequest;
 import barnabas.wire.DeleteRecordsResponse;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Records wait in a queue while they are deleted, or while the clock is set back.
@@ -76,6 +78,15 @@ final class ShareWaitingRecordsTest extends ShareFixture {
     assertThat(member().fetch(1)).isEmpty();
     node.world.runFor(33_000);
     assertThat(member().fetch(1)).containsExactly("0x2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"limited, true", "unchanged, false"})
+  void aTestRevealsAnUnlimitedDelay(String method, boolean fails) throws Exception {
+    Object test = new Mutant("broker.share.Locks", method, "broker").create(getClass());
+
+    assertThat(Mutant.fails(test, "aRetryDoesNotWaitForTheTimeOfAWrongClock", false))
+        .isEqualTo(fails);
   }
 
   private void deleteBefore(long offset) {

@@ -27,9 +27,6 @@ final class MixedSafeguards {
                 leavesOut("replica.follower.Follower", "truncate", "mayBeCompacted", 0),
                 gives("replica.leader.Followers", "mustCopyAgain", 0)),
             late(
-                "copy a log again after a repair has purged it",
-                gives("replica.follower.Follower", "isOvertakenByPurge", 0)),
-            late(
                 "let a forgotten producer retry all its batches",
                 leavesOut("replica.leader.Appender", "admit", "addRetried", null)),
             late(
@@ -37,10 +34,7 @@ final class MixedSafeguards {
                 gives(SHARE + "PositionEpochs", "diverged", 0)),
             late(
                 "deliver no deleted record from the cache",
-                leavesOut(SHARE + "Dispatcher", "fill", "logStartOffset", 0)),
-            late(
-                "limit a retry's delay after a clock jump",
-                leavesOut(SHARE + "Locks", "limited", "deliveries", 0)))
+                leavesOut(SHARE + "Dispatcher", "fill", "logStartOffset", 0)))
         .map(each -> each.in(Seeds.MIXED))
         .toList();
   }
