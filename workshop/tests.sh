@@ -5,6 +5,8 @@ modules=($(sed -n 's|.*<module>\(.*\)</module>.*|\1|p' pom.xml))
 spotless=com.diffplug.spotless:spotless-maven-plugin
 logs=$PWD/target/check
 few_seeds=10
+# Any other build of the product deletes this file.
+built_all=tools/target/dist/.built-with-tests
 # With these options, the compile phases only tell Maven where the modules' classes are.
 compiled=(-Dmaven.main.skip -Dmaven.resources.skip -Dexec.skip)
 
@@ -12,8 +14,13 @@ compiled=(-Dmaven.main.skip -Dmaven.resources.skip -Dexec.skip)
 needs_build='^workshop/(compat|chaos)$'
 # These modules' tests only compute, like the simulator's: a slow machine cannot make them fail.
 computes_only='^(core/.*|workshop/(generator|prelink|lint|sim/ports|rules|fuzz))$'
+# The tests that only `./barnabas test --all` runs, and the exceptions among them.
+slow_tests='^barnabas/(compat|chaos|lint|sim/mutant)/|^barnabas/sim/(Sim|[A-Za-z]*Scene)Test'
+slow_tests+='|/(DamagedNode|[A-Za-z]*Safeguards|Differential|BackupModel|IncrementalBackup)Test'
+client_tests='^barnabas/compat/StockClientsTest'
+first_seeds='barnabas/sim/SimTest.java#clustersWithMixedFeaturesKeepEveryPromise'
 # The tests of `broker` that exercise `replica`.
-replication_tests='/(Replica[A-Za-z]*|Isr|LeaderEpoch|CutOffLeader|PlannedLeaderChange|Repair|Throttles|NearReads|Reassignment|Idempotence)Test'
+replication_tests='/(Replica[A-Za-z]*|Isr|LeaderEpoch|CutOffLeader|PlannedLeaderChange|Repair|Throttles|NearReads|Reassignment|Idempotence|CompactedDivergence)Test'
 
 maven() { mvn -B -ntp -T2 "$@"; }
 
@@ -39,9 +46,40 @@ tests_of() {
 
 # Like tests_of, with the tests in other modules that a change of these must pass.
 tests_for() {
-  tests_of "$@"
-  if [[ " $* " = *' core/replica '* ]]; then tests_of core/broker | grep -E "$replication_tests"; fi
+  local module
+  for module; do
+    tests_of "$module"
+    tests_named_after "$module"
+    case $module in
+      core/replica) tests_of core/broker | grep -E "$replication_tests" ;;
+      services/schemas/registry) tests_of "$(folder_of testkit-schemas)" ;;
+      services/admin) tests_of tools console ;;
+    esac
+  done | sort -u
 }
+
+# Prints each test XTest, of any module, that imports a class X of this module.
+tests_named_after() {
+  local file class
+  { git grep --untracked -E '^import barnabas\.' -- '*Test.java' || true; } |
+    sed -nE 's|^.*/src/test/java/(.*/([A-Za-z]+)Test\.java):import (.*\.\2);|\1 \3|p' | while read -r file class; do
+    [ ! -e "$1/src/main/java/${class//.//}.java" ] || echo "$file"
+  done
+}
+
+# Prints the modules of the tests that standard input lists.
+modules_of_tests() {
+  local file module
+  while read -r file; do
+    for module in "${modules[@]}"; do
+      [ ! -e "$module/src/test/java/${file%%#*}" ] || echo "$module"
+    done
+  done | sort -u
+}
+
+# Print the tests of modules that `./barnabas test` runs, and the others.
+first_tests_of() { tests_of "$@" | awk -v slow="$slow_tests" -v clients="$client_tests" '$0 !~ slow || $0 ~ clients'; }
+other_tests_of() { tests_of "$@" | grep -vxFf <(first_tests_of "$@"); }
 
 # Forgets the reports of earlier runs, and prints the time report when the script ends.
 begin() {
@@ -75,10 +113,26 @@ front_end() {
   npm --prefix console run --silent "$1"
 }
 
-check_format() { step format nice mvn -B -ntp -q "$spotless:check" && step front-end front_end check; }
+check_format() {
+  step format nice mvn -B -ntp -q "$spotless:check" && step front-end front_end check && step scripts lint_scripts
+}
+
+lint_scripts() {
+  if [ ! -e target/script-tools ] && ! command -v micromamba >/dev/null; then
+    skip 'the checks of scripts: they need micromamba'
+  else
+    workshop/needs scripts && workshop/lint-scripts
+  fi
+}
+
 browser_tests() { step browser front_end test; }
 compile_all() { step compile maven -q process-test-classes; }
-build_all() { step build ./barnabas build -DskipTests verify; }
+build_all() { step build ./barnabas build -DskipTests verify && touch "$built_all"; }
+
+is_all_built() {
+  [ -e "$built_all" ] && [ -z "$(find . \( -name target -o -name node_modules -o -name .git \) -prune -o \
+    -newer "$built_all" \( -path '*/src/*' -o -name pom.xml \) -print -quit)" ]
+}
 
 # Runs Error Prone and NullAway on compiled modules.
 #   lint NICENESS MODULE...
@@ -126,14 +180,16 @@ without_progress() {
 # Compiles modules and their dependencies, and runs the tests that standard input lists.
 #   test_modules MODULES [MAVEN OPTION...]
 test_modules() {
-  local projects=${1/core\/replica/core/replica core/broker} phase=test
+  local projects phase=test tests
+  tests=$(cat)
+  projects=$({ echo "$1"; modules_of_tests <<<"$tests"; } | paste -sd ' ')
   if tr ' ' '\n' <<<"$projects" | grep -qE "$needs_build"; then
-    step build ./barnabas build -DskipTests "${@:2}" verify </dev/null && run_tests tests 0
+    step build ./barnabas build -DskipTests "${@:2}" verify </dev/null && run_tests tests 0 <<<"$tests"
     return
   fi
   # The launcher compiles against jars. Maven would recompile everything if the class path changed to folders.
   if ! tr ' ' '\n' <<<"$projects" | grep -qv '^core/'; then phase=package; fi
-  cat >"$logs/tests.tests"
+  echo "$tests" >"$logs/tests.tests"
   step tests maven -pl "${projects// /,}" -am -Dsurefire.includesFile="$logs/tests.tests" \
     ${SEEDS:+-Dbarnabas.seeds="$SEEDS"} "${@:2}" "$phase" </dev/null | without_progress
 }
@@ -163,7 +219,7 @@ changed_modules() {
     case $file in
       pom.xml | .mvn/*) modules_like -v "$needs_build" ;;
       barnabas | packaging/* | Dockerfile) echo workshop/compat ;;
-      *.md | *.java) echo workshop/rules ;;
+      *.md | *.java | *.sh | *.py) echo workshop/rules ;;
     esac
     while [[ $file = */* ]]; do
       file=${file%/*}
@@ -194,50 +250,76 @@ check_lint() {
 }
 
 check_browser() {
-  workshop/needs tests
+  workshop/needs tests browser
   begin
   step build ./barnabas build
   CONSOLE_SCREENSHOTS=${1:+$(mkdir -p "$1" && cd "$1" && pwd)} browser_tests
 }
 
 check_quick() {
-  longer_checks="other projects' clients, the browser, the examples and the chaos tests; ./barnabas test runs them"
+  longer_checks="other projects' clients, the browser, the examples and the chaos tests; ./barnabas test --all runs them"
   check_lint
   # shellcheck disable=SC2046
   tests_of $(modules_like -v "$needs_build") | run_tests tests 0 -DexcludedGroups=simulator
 }
 
-# The tests that only compute run at a low priority, on the CPU time that the others leave while they wait.
-check_full() {
-  longer_checks='the long suites of ./check clients, and the other longer checks of ./check --help'
+check_test() {
+  case $1 in
+    '') check_first ;;
+    --rest) check_rest ;;
+    --all) ./check test && exec ./check test --rest ;;
+    -h | --help) usage | grep 'check test' ;;
+    *) echo "test has the options --all and --rest, not '$1'" >&2 && exit 2 ;;
+  esac
+}
+
+check_first() {
+  longer_checks='lint and the slow tests, which ./barnabas test --rest runs'
+  selected=first_tests_of
   workshop/needs tests
   begin
-  both check_format build_all
+  build_all
   both background_tests waiting_tests
 }
 
-# The simulator has the lowest priority, so it ends last. It uses all cores, which leaves none idle.
-background_tests() { both simulator_tests computing_checks; }
+check_rest() {
+  longer_checks='the long suites of ./check clients, and the other longer checks of ./check --help'
+  selected=other_tests_of
+  workshop/needs tests browser
+  begin
+  is_all_built || build_all
+  both background_checks waiting_checks
+}
 
-computing_checks() { both computing_tests lint_all; }
+# The tests that only compute run at a low priority, on the CPU time that the others leave while they wait. The
+# simulator has the lowest, so it ends last. It uses all cores, which leaves none idle.
+background_tests() { both simulator_tests computing_tests; }
+
+background_checks() { both background_tests lint_all; }
 
 lint_all() { step lint lint 8 "${modules[@]}"; }
 
-simulator_tests() { tests_of workshop/sim | run_tests simulator 19 -pl workshop/sim -am; }
+simulator_tests() {
+  { "$selected" workshop/sim; [ "$selected" != first_tests_of ] || echo "$first_seeds"; } |
+    run_tests simulator 19 -pl workshop/sim -am
+}
 
 # shellcheck disable=SC2046
-computing_tests() { tests_of $(modules_like "$computes_only") | run_tests computing 8 -DforkCount=1; }
+computing_tests() { "$selected" $(modules_like "$computes_only") | run_tests computing 8 -DforkCount=1; }
 
-waiting_tests() {
+# shellcheck disable=SC2046
+waiting_tests() { "$selected" $(modules_like -v "$computes_only|^workshop/sim$") | run_tests waiting 0 -DforkCount=1; }
+
+waiting_checks() {
   local example status=0
+  check_format || status=1
   # The examples are separate projects, which find the client and the testkit in the local Maven repository.
   step install install_artifacts || return
   for example in examples/*/; do
     step "$(basename "$example")" maven -f "$example" verify | without_progress || status=1
   done
   browser_tests || status=1
-  # shellcheck disable=SC2046
-  tests_of $(modules_like -v "$computes_only|^workshop/sim$") | run_tests waiting 0 -DforkCount=1 && return "$status"
+  waiting_tests && return "$status"
 }
 
 # Prints the seconds per step, per module and for the slowest test classes, then what was skipped, and the verdict.
