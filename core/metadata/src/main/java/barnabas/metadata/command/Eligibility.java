@@ -161,7 +161,7 @@ final class Eligibility {
 
   /// A replica is degraded. A leader stays unless another can take over without a loss.
   void resign(int replica, Comparator<Integer> preference) {
-    Integer successor = leader == replica ? complete(preference) : null;
+    Integer successor = leader == replica ? complete(orderOfSuccessors(preference)) : null;
     if (successor != null) {
       lead(successor);
     }
@@ -322,6 +322,16 @@ final class Eligibility {
 
   private boolean isUnfilled(int replica) {
     return lost.contains(replica) || adding.contains(replica);
+  }
+
+  /// With more than three replicas, two that are cut off could pass the leadership back and forth,
+  /// while the others could take writes. So the replicas lead in turn.
+  private Comparator<Integer> orderOfSuccessors(Comparator<Integer> preference) {
+    return replicas.size() <= 3
+        ? preference
+        : Comparator.comparingInt(
+            each ->
+                Math.floorMod(replicas.indexOf(each) - replicas.indexOf(leader), replicas.size()));
   }
 
   /// An active replica other than the leader that has every committed record, or null.

@@ -32,6 +32,22 @@ class EligibilityTest {
   private static final int STEPS = 1_000;
 
   @Test
+  void twoOfFourReplicasCannotKeepTheLeadershipByResigning() {
+    PartitionState state = Eligibility.fresh(List.of(1, 2, 3, 4), _ -> true, 4);
+    List<Integer> leaders = new ArrayList<>();
+
+    for (int i = 0; i < 3; i++) {
+      var replicas = new Eligibility(state, _ -> true, _ -> 4);
+      replicas.alterIsr(List.of(state.leader()));
+      replicas.resign(state.leader(), Integer::compare);
+      state = replicas.result();
+      leaders.add(state.leader());
+    }
+
+    assertThat(leaders).containsExactly(2, 3, 4);
+  }
+
+  @Test
   void whoeverMayLeadWithoutAWarningHasEveryCommittedRecord() {
     int committed = 0;
     int fromElr = 0;
