@@ -121,10 +121,12 @@ final class DataLossInjector {
     }
   }
 
-  /// As after a recovery. A copy of that time would elect itself without asking the others.
+  /// As after a recovery. A copy of that time elects itself, and then stops
+  /// (`FormerOnlyVoterTest`). A leader may not have synced the addition of a second voter yet.
   private static boolean isOnlyVoter(BrokerMachine node) {
-    return Objects.requireNonNull(node.node()).quorumStatus().voters().stream()
-        .allMatch(each -> each.nodeId() == node.id());
+    var quorum = Objects.requireNonNull(node.node()).quorumStatus();
+    return quorum.voters().stream().allMatch(each -> each.nodeId() == node.id())
+        || (quorum.voters().size() == 2 && quorum.leaderId() == node.id());
   }
 
   private void damageJournals(Event.DamageJournal fault, BrokerMachine node) {
