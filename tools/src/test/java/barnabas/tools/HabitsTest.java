@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.client.ClientSettings;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.MissingTopics;
 import barnabas.tools.connection.ToolLoop;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -108,7 +107,7 @@ class HabitsTest {
       connecting.properties.put("max.poll.records", "5");
 
       try (ToolLoop loop = connecting.loop()) {
-        assertThat(MissingTopics.candidates(loop, connecting)).isEmpty();
+        assertThat(connecting.topicsToSuggest(loop)).isEmpty();
       }
     }
   }

@@ -1,10 +1,8 @@
 package barnabas.console.api;
 
 import barnabas.client.Admin;
-import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.console.api.OffsetChange.OffsetMove;
 import barnabas.console.api.OffsetChange.OffsetPreview;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Confirmation;
@@ -13,6 +11,8 @@ import barnabas.console.user.ApiError;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.tools.admin.GroupDescription;
+import barnabas.tools.admin.OffsetPlan;
+import barnabas.tools.admin.OffsetPlan.OffsetMove;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.facts.Activity;
@@ -158,19 +158,17 @@ final class GroupRoutes {
       throw ApiError.invalid("Give at least one topic.");
     }
     SortedMap<TopicPartition, Long> before = Lookups.committedOffsets(admin, group);
-    List<OffsetMove> moves =
-        reset.topics.stream().flatMap(change -> change.resolve(call, before).stream()).toList();
+    OffsetPlan plan =
+        OffsetPlan.concat(reset.topics.stream().map(change -> change.planReset(call, before)));
     if (reset.previewed != null) {
-      moves = OffsetChange.withPreview(moves, reset.previewed, (previewed, _) -> previewed);
+      plan = plan.withPreview(reset.previewed, (previewed, _) -> previewed);
     }
     if (reset.confirm != null) {
       call.confirmed("group", reset.confirm);
       GroupDescription.of(admin, group).requireNoMembers();
-      Map<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
-      moves.forEach(move -> offsets.put(move.name(), CommittedOffset.of(move.after())));
-      admin.<String>change((one, reply) -> one.groups().commit(group, offsets, reply));
+      plan.commit(admin, group);
     }
-    return new OffsetPreview(moves);
+    return new OffsetPreview(plan.moves());
   }
 
   private static void delete(Call call, Confirmation confirmation) {

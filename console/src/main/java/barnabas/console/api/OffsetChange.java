@@ -1,19 +1,13 @@
 package barnabas.console.api;
 
-import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
-import barnabas.client.Topology;
 import barnabas.console.http.Call;
 import barnabas.console.user.ApiError;
+import barnabas.tools.admin.OffsetPlan;
+import barnabas.tools.admin.OffsetPlan.OffsetMove;
 import barnabas.tools.admin.OffsetTarget;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.Lookups;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.function.LongBinaryOperator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A new offset for the partitions of a topic: the start of a trim, or the reset of a group.
@@ -34,63 +28,35 @@ record OffsetChange(
   /// The effect on each partition.
   record OffsetPreview(List<OffsetMove> moves) {}
 
-  /// @param before null if there is no offset yet
-  record OffsetMove(String topic, int partition, @Nullable Long before, long after, long end) {
-    TopicPartition name() {
-      return new TopicPartition(topic, partition);
-    }
+  OffsetPlan planReset(Call call, Map<TopicPartition, Long> committed) {
+    return nonEmpty(
+        OffsetPlan.of(call.admin(), call.user().topic(topic), this::has, target(call), committed));
   }
 
-  List<OffsetMove> resolve(Call call, SortedMap<TopicPartition, Long> before) {
-    BlockingAdmin admin = call.admin();
-    Topology.Topic known = call.user().topic(topic);
-    String time = to == Target.TIME ? text() : null;
-    OffsetTarget target =
-        OffsetTarget.of(
-            to == Target.LATEST,
-            to == Target.OFFSET ? number() : null,
-            time,
-            to == Target.SHIFT ? number() : null);
-    long timeMs = time == null ? 0 : call.timeMs("value", time);
-    SortedMap<TopicPartition, Long> after = target.resolve(admin, known, timeMs, before);
-    SortedMap<TopicPartition, Long> ends = Lookups.offsets(admin, known, Admin.LATEST);
-    after.keySet().removeIf(each -> partitions != null && !partitions.contains(each.partition()));
-    if (after.isEmpty()) {
+  OffsetPlan planTrim(Call call) {
+    return nonEmpty(
+        OffsetPlan.ofTrim(call.admin(), call.user().topic(topic), this::has, target(call)));
+  }
+
+  private OffsetPlan nonEmpty(OffsetPlan plan) {
+    if (plan.moves().isEmpty()) {
       throw ApiError.invalid(topic + " has no such partition, or no offset to shift.");
     }
-    return after.entrySet().stream()
-        .map(
-            each ->
-                new OffsetMove(
-                    topic,
-                    each.getKey().partition(),
-                    before.get(each.getKey()),
-                    each.getValue(),
-                    ends.getOrDefault(each.getKey(), each.getValue())))
-        .toList();
+    return plan;
   }
 
-  /// The moves of the previewed partitions. A relative time and the log's end advance between a
-  /// preview and its confirmation.
-  ///
-  /// @param choice gets the previewed offset and the present one
-  static List<OffsetMove> withPreview(
-      List<OffsetMove> moves, List<OffsetMove> previewed, LongBinaryOperator choice) {
-    Map<TopicPartition, Long> shown =
-        previewed.stream()
-            .collect(Collectors.toMap(OffsetMove::name, OffsetMove::after, Math::min));
-    List<OffsetMove> chosen = new ArrayList<>();
-    for (OffsetMove move : moves) {
-      if (shown.get(move.name()) instanceof Long offset) {
-        // DeleteRecords reads -1 as the log's end.
-        long after = Math.max(0, choice.applyAsLong(offset, move.after));
-        chosen.add(new OffsetMove(move.topic, move.partition, move.before, after, move.end));
-      }
-    }
-    if (chosen.isEmpty()) {
-      throw ApiError.invalid("'previewed' has none of these partitions.");
-    }
-    return chosen;
+  private boolean has(int partition) {
+    return partitions == null || partitions.contains(partition);
+  }
+
+  private OffsetTarget target(Call call) {
+    return switch (to) {
+      case EARLIEST -> OffsetTarget.EARLIEST;
+      case LATEST -> OffsetTarget.LATEST;
+      case OFFSET -> new OffsetTarget.Offset(number());
+      case TIME -> new OffsetTarget.Time(call.timeMs("value", text()));
+      case SHIFT -> new OffsetTarget.Shift(number());
+    };
   }
 
   private String text() {
@@ -100,7 +66,7 @@ record OffsetChange(
     return value.strip();
   }
 
-  private Long number() {
+  private long number() {
     if (!text().matches("[-+]?\\d{1,18}")) {
       throw ApiError.invalid("'value' must be a whole number for " + to + ".");
     }

@@ -6,7 +6,6 @@ import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.console.api.OffsetChange.OffsetMove;
 import barnabas.console.api.OffsetChange.OffsetPreview;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Confirmation;
@@ -19,8 +18,9 @@ import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
-import barnabas.tools.admin.ConfigsCommand;
-import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.admin.OffsetPlan;
+import barnabas.tools.admin.OffsetPlan.OffsetMove;
+import barnabas.tools.connection.Configs;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.facts.Activity;
 import barnabas.wire.CreatePartitionsResponse;
@@ -32,9 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The routes for topics and their settings.
@@ -237,8 +235,7 @@ final class TopicRoutes {
   private static Settings settings(Call call) {
     ConfigCatalogue catalogue = call.user().clients().configs().catalogue();
     return new Settings(
-        ConfigsCommand.configs(call.admin(), ConfigAdmin.Resource.topic(call.path("topic")))
-            .stream()
+        Configs.describe(call.admin(), ConfigAdmin.Resource.topic(call.path("topic"))).stream()
             .map(
                 one ->
                     setting(
@@ -256,7 +253,7 @@ final class TopicRoutes {
         one.value(),
         changed,
         changed ? fallback(one, key) : one.value(),
-        ConfigsCommand.source(one.configSource()),
+        Configs.source(one.configSource()),
         key.type().name().toLowerCase(Locale.ROOT),
         valid.startsWith("{")
             ? List.of(valid.substring(1, valid.length() - 1).split(",", -1))
@@ -279,22 +276,15 @@ final class TopicRoutes {
 
   private static OffsetPreview trim(Call call, Trim trim) {
     String name = call.path("topic");
-    BlockingAdmin admin = call.admin();
-    SortedMap<TopicPartition, Long> starts =
-        Lookups.offsets(admin, call.user().topic(name), Admin.EARLIEST);
-    List<OffsetMove> moves =
-        new OffsetChange(name, trim.partitions, trim.to, trim.value).resolve(call, starts);
+    OffsetPlan plan = new OffsetChange(name, trim.partitions, trim.to, trim.value).planTrim(call);
     if (trim.previewed != null) {
-      moves = OffsetChange.withPreview(moves, trim.previewed, Math::min);
+      plan = plan.withPreview(trim.previewed, Math::min);
     }
     if (trim.confirm != null) {
       call.confirmed("topic", trim.confirm);
-      Map<TopicPartition, Long> before =
-          moves.stream().collect(Collectors.toMap(OffsetMove::name, OffsetMove::after));
-      admin.<SortedMap<TopicPartition, Long>>change(
-          (one, reply) -> one.deleteRecords(before, reply));
+      plan.deleteRecords(call.admin());
     }
-    return new OffsetPreview(moves);
+    return new OffsetPreview(plan.moves());
   }
 
   private static int positiveOrDefault(String field, @Nullable Integer count) {

@@ -8,6 +8,7 @@ import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigReview;
 import barnabas.metadata.config.NameSuggestion;
 import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.Configs;
 import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -80,7 +81,7 @@ record ConfigWarnings(ConfigCatalogue catalogue, Map<String, String> configs) {
     var described = new ArrayList<ConfigWarnings>();
     for (ConfigAdmin.Resource broker : brokers) {
       var configs = new HashMap<String, String>();
-      ConfigsCommand.configs(admin, broker)
+      Configs.describe(admin, broker)
           .forEach(one -> configs.put(one.name(), Objects.requireNonNullElse(one.value(), "")));
       configs.putAll(stored);
       described.add(new ConfigWarnings(catalogue, configs));

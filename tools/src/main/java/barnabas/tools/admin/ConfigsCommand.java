@@ -4,17 +4,13 @@ import barnabas.client.ConfigAdmin;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
 import barnabas.tools.connection.BlockingAdmin;
+import barnabas.tools.connection.Configs;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.MissingTopics;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
-import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
-import barnabas.wire.ErrorCode;
-import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,14 +35,6 @@ import picocli.CommandLine.Parameters;
       "  ./barnabas configs delete --all-brokers log.retention.ms"
     })
 public record ConfigsCommand(Terminal terminal) {
-
-  /// Higher source codes are static configuration and defaults.
-  private static final byte LAST_DYNAMIC = 3;
-
-  private static final byte LOGGER = 6;
-  private static final byte SUBSCRIPTION = 7;
-  private static final byte GROUP_CONFIG = 8;
-  private static final ErrorCode ABSENT = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 
   /// The options that select the resource; exactly one is given.
   static final class ResourceChoice {
@@ -110,13 +98,13 @@ public record ConfigsCommand(Terminal terminal) {
               description = "Include each key's documentation and fallback values.")
           boolean doc,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       Table table = new Table("CONFIG", "VALUE", "SOURCE", "OTHERWISE", "READ ONLY", "MEANING");
       Table brief = new Table("CONFIG", "VALUE", "SOURCE");
-      for (DescribeConfigsResourceResult one : configs(admin, whose.resource())) {
-        boolean wanted = keys == null ? all || changed(one) : keys.contains(one.name());
+      for (DescribeConfigsResourceResult one : Configs.describe(admin, whose.resource())) {
+        boolean wanted = keys == null ? all || Configs.changed(one) : keys.contains(one.name());
         if (wanted) {
-          String source = source(one.configSource());
+          String source = Configs.source(one.configSource());
           Object otherwise = otherwise(one, json);
           table.add(one.name(), shown(one), source, otherwise, one.readOnly(), one.documentation());
           brief.add(one.name(), shown(one), source);
@@ -142,7 +130,7 @@ public record ConfigsCommand(Terminal terminal) {
       @ArgGroup(exclusive = true, multiplicity = "1") ResourceChoice whose,
       @Parameters(paramLabel = "KEY=VALUE", arity = "1..*", description = "The values to set.")
           Map<String, String> values) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       alter(terminal, admin, whose.resource(), changes(values, null));
     }
   }
@@ -158,7 +146,7 @@ public record ConfigsCommand(Terminal terminal) {
       @ArgGroup(exclusive = true, multiplicity = "1") ResourceChoice whose,
       @Parameters(paramLabel = "KEY", arity = "1..*", description = "The keys to reset.")
           List<String> keys) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       alter(terminal, admin, whose.resource(), changes(null, keys));
     }
   }
@@ -182,13 +170,7 @@ public record ConfigsCommand(Terminal terminal) {
       BlockingAdmin admin,
       ConfigAdmin.Resource resource,
       SortedMap<String, @Nullable String> changes) {
-    AlterConfigsResourceResponse altered =
-        admin.change(
-            BlockingAdmin.unless(
-                absence(resource),
-                AlterConfigsResourceResponse.DEFAULT.withErrorCode(ABSENT.code()),
-                (one, reply) -> one.configs().alter(resource, changes, reply)));
-    requirePresent(admin, resource, altered.errorCode());
+    Configs.alter(admin, resource, changes);
     ConfigCatalogue catalogue = ConfigCatalogue.load();
     var ofBrokers = new TreeMap<String, String>();
     changes.forEach(
@@ -205,49 +187,17 @@ public record ConfigsCommand(Terminal terminal) {
         .forEach(line -> terminal.message("configs: " + line));
   }
 
-  private static List<ErrorCode> absence(ConfigAdmin.Resource resource) {
-    return resource.kind() == ConfigAdmin.Kind.TOPIC ? List.of(ABSENT) : List.of();
-  }
-
-  private static void requirePresent(
-      BlockingAdmin admin, ConfigAdmin.Resource resource, short error) {
-    if (error == ABSENT.code()) {
-      throw MissingTopics.missing(admin.topicsToSuggest(), resource.name());
-    }
-  }
-
   /// A resource's overridden configs, or all of them.
   ///
   /// @param source the config source that counts as an override
   static Table table(BlockingAdmin admin, ConfigAdmin.Resource resource, boolean all, byte source) {
     var table = new Table("CONFIG", "VALUE", "SOURCE");
-    for (DescribeConfigsResourceResult one : configs(admin, resource)) {
+    for (DescribeConfigsResourceResult one : Configs.describe(admin, resource)) {
       if (all || one.configSource() == source) {
-        table.add(one.name(), shown(one), source(one.configSource()));
+        table.add(one.name(), shown(one), Configs.source(one.configSource()));
       }
     }
     return table;
-  }
-
-  public static List<DescribeConfigsResourceResult> configs(
-      BlockingAdmin admin, ConfigAdmin.Resource resource) {
-    DescribeConfigsResult described =
-        admin.askUnless(
-            absence(resource),
-            DescribeConfigsResult.DEFAULT.withErrorCode(ABSENT.code()),
-            (one, reply) -> one.configs().describe(resource, reply));
-    requirePresent(admin, resource, described.errorCode());
-    return described.configs().stream()
-        .sorted(Comparator.comparing(DescribeConfigsResourceResult::name))
-        .toList();
-  }
-
-  private static boolean changed(DescribeConfigsResourceResult one) {
-    byte source = one.configSource();
-    return source >= 1 && source <= LAST_DYNAMIC
-        || source == GROUP_CONFIG
-        || source == LOGGER
-        || source == SUBSCRIPTION;
   }
 
   /// The fallback values in order of precedence: Kafka's synonyms.
@@ -258,7 +208,7 @@ public record ConfigsCommand(Terminal terminal) {
         .skip(1) // the value itself
         .forEach(
             each -> {
-              String source = source(each.source());
+              String source = Configs.source(each.source());
               table.add(each.name(), each.value(), source);
               message.add("%s=%s (%s)".formatted(each.name(), each.value(), source));
             });
@@ -270,19 +220,5 @@ public record ConfigsCommand(Terminal terminal) {
 
   private static @Nullable String shown(DescribeConfigsResourceResult one) {
     return one.isSensitive() ? "(hidden)" : one.value();
-  }
-
-  public static String source(byte code) {
-    return switch (code) {
-      case 1 -> "this topic";
-      case 2 -> "this broker, changed";
-      case 3 -> "all brokers, changed";
-      case 4 -> "this broker's settings";
-      case 5 -> "default";
-      case LOGGER -> "this process";
-      case SUBSCRIPTION -> "this subscription";
-      case GROUP_CONFIG -> "this group";
-      default -> "source " + code;
-    };
   }
 }

@@ -56,7 +56,7 @@ public record GroupsCommand(Terminal terminal) {
     if (state != null) {
       GroupStates.check(state);
     }
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       List<ListGroupsResponse.ListedGroup> groups =
           admin.ask((one, reply) -> one.groups().list(reply));
       var table = new Table("GROUP", "STATE", "PROTOCOL", "TYPE");
@@ -71,7 +71,7 @@ public record GroupsCommand(Terminal terminal) {
                       Table.orNull(group.protocolType()),
                       Table.orNull(group.groupType())));
       table.print(terminal.out(), json);
-      Lookups.warnIfOffline(admin, OpenTransactions.OFFSETS_TOPIC, terminal);
+      Lookups.warnIfOffline(admin, OpenTransactions.OFFSETS_TOPIC, terminal::message);
     }
   }
 
@@ -99,7 +99,7 @@ public record GroupsCommand(Terminal terminal) {
     if (trendSeconds != null && (trendSeconds < 1 || trendSeconds > TREND_SECONDS_MAX)) {
       throw ToolFailure.usage("--trend: give 1 to " + TREND_SECONDS_MAX + " seconds");
     }
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var report = new GroupReport(admin, GroupDescription.existing(admin, group));
       if (trendSeconds != null) {
         describeTrend(admin, report, group, trendSeconds, json);
@@ -160,7 +160,7 @@ public record GroupsCommand(Terminal terminal) {
   void delete(
       @Mixin ConnectionOptions here,
       @Parameters(paramLabel = "GROUP", arity = "1..*") List<String> groups) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var absent = new ArrayList<String>();
       for (String group : new LinkedHashSet<>(groups)) {
         String gone =
@@ -200,7 +200,7 @@ public record GroupsCommand(Terminal terminal) {
               description = "The offsets of this topic. May be repeated.")
           List<String> topics,
       @Mixin PartitionChoice partitions) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       GroupDescription.existing(admin, group);
       SortedMap<TopicPartition, Long> gone = Lookups.committedOffsets(admin, group);
       gone.keySet()
@@ -243,7 +243,7 @@ public record GroupsCommand(Terminal terminal) {
       @Mixin ConnectionOptions here,
       @Parameters(paramLabel = "GROUP") String group,
       @ArgGroup(exclusive = true, multiplicity = "1") MemberChoice whom) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       List<GroupAdmin.Leaver> leavers = leavers(GroupDescription.existing(admin, group), whom);
       if (leavers.isEmpty()) {
         throw new ToolFailure(

@@ -2,7 +2,6 @@ package barnabas.tools.admin;
 
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
@@ -47,7 +46,7 @@ public final class ProducersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       var asked = new TreeSet<TopicPartition>();
       for (Topology.Partition one : Lookups.existingTopic(admin, topic).partitions()) {
         if (partitions.has(one.index())) {

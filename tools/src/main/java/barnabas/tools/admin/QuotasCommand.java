@@ -1,7 +1,6 @@
 package barnabas.tools.admin;
 
 import barnabas.client.QuotaAdmin;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -101,7 +100,7 @@ public record QuotasCommand(Terminal terminal) {
       @Mixin EntityChoice whose,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     SortedMap<String, @Nullable String> like = whose.parts();
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       List<QuotaAdmin.Quotas> found = admin.ask((one, reply) -> one.quotas().describe(like, reply));
       var table = new Table("CLIENT", "USER", "IP", "QUOTA", "VALUE");
       for (QuotaAdmin.Quotas quotas : found) {
@@ -156,7 +155,7 @@ public record QuotasCommand(Terminal terminal) {
       ConnectionOptions here,
       SortedMap<String, @Nullable String> entity,
       SortedMap<String, @Nullable Double> changes) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       admin.<AlterClientQuotasResponse.EntryData>change(
           (one, reply) -> one.quotas().alter(entity, changes, reply));
       changes.forEach(

@@ -1,8 +1,6 @@
 package barnabas.tools.admin;
 
-import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
@@ -12,7 +10,6 @@ import barnabas.tools.output.ToolFailure;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +47,7 @@ public final class ResetCommand implements Callable<Integer> {
   @Mixin PartitionChoice partitions = new PartitionChoice();
 
   @ArgGroup(exclusive = true, multiplicity = "1")
-  OffsetTarget target = new OffsetTarget();
+  OffsetOptions offsets = new OffsetOptions();
 
   @Option(names = "--execute", description = "Apply the change.")
   boolean execute;
@@ -76,27 +73,28 @@ public final class ResetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    long timeMs = target.timeMs();
-    try (var admin = new BlockingAdmin(connecting)) {
+    OffsetTarget target = offsets.target();
+    try (var admin = connecting.admin()) {
       GroupDescription.of(admin, group).requireNoMembers();
       SortedMap<TopicPartition, Long> before = Lookups.committedOffsets(admin, group);
-      var after = new TreeMap<TopicPartition, Long>();
-      for (String name : topics(before)) {
-        after.putAll(target.resolve(admin, Lookups.existingTopic(admin, name), timeMs, before));
-      }
-      after.keySet().removeIf(one -> !partitions.has(one.partition()));
+      OffsetPlan plan =
+          OffsetPlan.concat(
+              topics(before).stream()
+                  .map(name -> Lookups.existingTopic(admin, name))
+                  .map(topic -> OffsetPlan.of(admin, topic, partitions::has, target, before)));
       if (before.isEmpty() && scope.topics == null) {
         throw new ToolFailure(group + " has no offsets to reset; name its topics with --topic");
       }
-      if (after.isEmpty()) {
+      if (plan.moves().isEmpty()) {
         throw new ToolFailure("cannot reset " + group + ": no such partition or committed offset");
       }
       if (execute) {
-        var offsets = new TreeMap<TopicPartition, CommittedOffset>();
-        after.forEach((partition, offset) -> offsets.put(partition, CommittedOffset.of(offset)));
-        admin.<String>change((one, reply) -> one.groups().commit(group, offsets, reply));
+        plan.commit(admin, group);
       }
-      moves(before, after).print(terminal.out(), json);
+      var table = new Table("TOPIC", "PARTITION", "OFFSET", "NEW OFFSET");
+      plan.moves()
+          .forEach(one -> table.add(one.topic(), one.partition(), one.before(), one.after()));
+      table.print(terminal.out(), json);
       if (!json) {
         terminal.println(execute ? "done" : "nothing was changed; add --execute to do it");
       }
@@ -112,14 +110,5 @@ public final class ResetCommand implements Callable<Integer> {
       before.keySet().forEach(one -> topics.add(one.topic()));
     }
     return topics;
-  }
-
-  private static Table moves(
-      SortedMap<TopicPartition, Long> before, SortedMap<TopicPartition, Long> after) {
-    var table = new Table("TOPIC", "PARTITION", "OFFSET", "NEW OFFSET");
-    after.forEach(
-        (partition, offset) ->
-            table.add(partition.topic(), partition.partition(), before.get(partition), offset));
-    return table;
   }
 }

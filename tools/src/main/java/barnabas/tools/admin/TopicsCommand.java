@@ -51,7 +51,7 @@ public record TopicsCommand(Terminal terminal) {
       @Mixin ConnectionOptions here,
       @Option(names = "--internal", description = "Include internal topics.") boolean internal,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       Topology all = admin.ask((one, reply) -> one.describe(null, reply));
       var table = new Table("TOPIC", "PARTITIONS", "REPLICAS", "ID");
       for (Topology.Topic topic : all.topics().values()) {
@@ -97,7 +97,7 @@ public record TopicsCommand(Terminal terminal) {
     if (topics.stream().skip(1).anyMatch(name -> name.contains("="))) {
       throw ToolFailure.usage("each KEY=VALUE needs a --config of its own");
     }
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       List<String> refusals = new ArrayList<>();
       for (String topic : new LinkedHashSet<>(topics)) {
         try {
@@ -139,7 +139,7 @@ public record TopicsCommand(Terminal terminal) {
       @Parameters(paramLabel = "TOPIC") String name,
       @Option(names = "--all-configs", description = "Include default values.") boolean all,
       @Option(names = "--json", description = "As a JSON object.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       Topology.Topic topic = Lookups.existingTopic(admin, name);
       Table partitions = partitions(admin, topic);
       Table configs =
@@ -216,7 +216,7 @@ public record TopicsCommand(Terminal terminal) {
     if (partitions != null) {
       atLeast("--partitions", partitions, 1);
     }
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       if (partitions != null) {
         admin.<CreatePartitionsResponse.CreatePartitionsTopicResult>change(
             (one, reply) -> one.createPartitions(topic, partitions, reply));
@@ -234,7 +234,7 @@ public record TopicsCommand(Terminal terminal) {
   void delete(
       @Mixin ConnectionOptions here,
       @Parameters(paramLabel = "TOPIC", arity = "1..*") List<String> topics) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       Topology known = admin.ask((one, reply) -> one.describe(topics, reply));
       List<String> absent =
           topics.stream().filter(name -> MissingTopics.isAbsent(known, name)).distinct().toList();

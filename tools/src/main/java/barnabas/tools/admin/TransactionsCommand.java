@@ -61,7 +61,7 @@ public record TransactionsCommand(Terminal terminal) {
           @Nullable String state,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     List<String> states = state == null ? List.of() : List.of(TransactionStates.named(state));
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var all = new OpenTransactions(admin);
       var table =
           new Table(
@@ -76,7 +76,7 @@ public record TransactionsCommand(Terminal terminal) {
           .sorted(Comparator.comparing(ListTransactionsResponse.TransactionState::transactionalId))
           .forEach(one -> addRow(table, all, one, json));
       table.print(terminal.out(), json);
-      Lookups.warnIfOffline(admin, OpenTransactions.STATE_TOPIC, terminal);
+      Lookups.warnIfOffline(admin, OpenTransactions.STATE_TOPIC, terminal::message);
     }
   }
 
@@ -111,7 +111,7 @@ public record TransactionsCommand(Terminal terminal) {
       @Mixin ConnectionOptions here,
       @Parameters(paramLabel = ID) String id,
       @Option(names = "--json", description = "As a JSON object.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var all = new OpenTransactions(admin);
       TransactionState one = existing(all, id);
       Table partitions = partitions(all, one, json);
@@ -140,7 +140,7 @@ public record TransactionsCommand(Terminal terminal) {
           @Nullable String topic,
       @Mixin PartitionChoice choice,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var all = new OpenTransactions(admin);
       List<OpenTransaction> hanging = all.hanging(all.in(chosen(all, topic, choice)));
       if (hanging.isEmpty() && !json) {
@@ -188,7 +188,7 @@ public record TransactionsCommand(Terminal terminal) {
       throw ToolFailure.usage(
           "a transactional id is aborted in all its partitions: leave out --partition and --start-offset");
     }
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var all = new OpenTransactions(admin);
       if (id != null) {
         Table held = partitions(all, ongoing(all, id), json);

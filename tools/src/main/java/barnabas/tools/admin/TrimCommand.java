@@ -1,17 +1,14 @@
 package barnabas.tools.admin;
 
-import barnabas.client.Admin;
-import barnabas.client.TopicPartition;
+import static java.util.Objects.requireNonNullElse;
+
 import barnabas.client.Topology;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -44,7 +41,7 @@ public final class TrimCommand implements Callable<Integer> {
   @Mixin PartitionChoice partitions = new PartitionChoice();
 
   @ArgGroup(exclusive = true, multiplicity = "1")
-  OffsetTarget target = new OffsetTarget();
+  OffsetOptions offsets = new OffsetOptions();
 
   @Option(names = "--execute", description = "Delete the records. This cannot be undone.")
   boolean execute;
@@ -58,23 +55,17 @@ public final class TrimCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    long timeMs = target.timeMs();
-    try (var admin = new BlockingAdmin(connecting)) {
+    OffsetTarget target = offsets.target();
+    try (var admin = connecting.admin()) {
       Topology.Topic known = Lookups.existingTopic(admin, topic);
-      SortedMap<TopicPartition, Long> starts = Lookups.offsets(admin, known, Admin.EARLIEST);
-      SortedMap<TopicPartition, Long> moved = target.resolve(admin, known, timeMs, starts);
-      moved.keySet().removeIf(one -> !partitions.has(one.partition()));
-      if (moved.isEmpty()) {
+      OffsetPlan plan = OffsetPlan.ofTrim(admin, known, partitions::has, target);
+      if (plan.moves().isEmpty()) {
         throw new ToolFailure(topic + " has no such partition");
       }
-      Table table = table(starts, moved);
       if (execute) {
-        SortedMap<TopicPartition, Long> changed = new TreeMap<>(moved);
-        changed.entrySet().removeIf(one -> one.getValue().equals(starts.get(one.getKey())));
-        admin.<SortedMap<TopicPartition, Long>>change(
-            (one, reply) -> one.deleteRecords(changed, reply));
+        plan.changes().deleteRecords(admin);
       }
-      table.print(terminal.out(), json);
+      table(plan).print(terminal.out(), json);
       if (!json) {
         terminal.println(execute ? "done" : "nothing was changed; add --execute to do it");
       }
@@ -82,15 +73,12 @@ public final class TrimCommand implements Callable<Integer> {
     }
   }
 
-  private static Table table(
-      SortedMap<TopicPartition, Long> starts, SortedMap<TopicPartition, Long> moved) {
+  private static Table table(OffsetPlan plan) {
     var table = new Table("TOPIC", "PARTITION", "FIRST OFFSET", "NEW FIRST OFFSET", "DELETED");
-    moved.forEach(
-        (partition, to) -> {
-          long from = starts.getOrDefault(partition, 0L);
-          long gone = Math.max(0, to - from);
-          table.add(partition.topic(), partition.partition(), from, from + gone, gone);
-        });
+    for (OffsetPlan.OffsetMove move : plan.moves()) {
+      long from = requireNonNullElse(move.before(), 0L);
+      table.add(move.topic(), move.partition(), from, move.after(), move.after() - from);
+    }
     return table;
   }
 }

@@ -92,7 +92,7 @@ public final class BackupCommand implements Callable<Integer> {
               Table.time(manifest.timeMs(), json),
               manifest.clusterId(),
               manifest.ordinaryTopics().size(),
-              Sizes.cell(manifest.bytes(), json));
+              Table.size(manifest.bytes(), json));
         } catch (ToolFailure damaged) {
           terminal.message("backup: " + damaged.getMessage());
           exitCode = ToolFailure.REFUSED;

@@ -49,7 +49,7 @@ public record ClusterCommand(Terminal terminal) {
   void describe(
       @Mixin ConnectionOptions here,
       @Option(names = "--json", description = "As a JSON object.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       Topology cluster = admin.ask((one, reply) -> one.brokers().list(reply));
       var table = new Table("BROKER", "HOST", "PORT", "RACK", "CONTROLLER");
       for (Topology.Broker broker : cluster.brokers().values()) {
@@ -93,7 +93,7 @@ public record ClusterCommand(Terminal terminal) {
               description = "Only this one. May be repeated.")
           @Nullable List<String> topics,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       Topology cluster = admin.ask((one, reply) -> one.brokers().list(reply));
       Collection<Integer> asked = brokers == null ? cluster.brokers().keySet() : brokers;
       var disks = new Table("BROKER", "DIRECTORY", "STATE", "USABLE", "TOTAL");
@@ -146,7 +146,7 @@ public record ClusterCommand(Terminal terminal) {
               description = "The broker to query (default: any).")
           @Nullable Integer broker,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var table = new Table("API", "KEY", "LOWEST", "HIGHEST");
       served(admin, broker).apiKeys().stream()
           .sorted(Comparator.comparingInt(ApiVersionsResponse.ApiVersion::apiKey))
@@ -164,7 +164,7 @@ public record ClusterCommand(Terminal terminal) {
   void features(
       @Mixin ConnectionOptions here,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       ApiVersionsResponse served = served(admin, null);
       var levels = new TreeMap<String, Integer>();
       served
@@ -187,7 +187,7 @@ public record ClusterCommand(Terminal terminal) {
   void quorum(
       @Mixin ConnectionOptions here,
       @Option(names = "--json", description = "As a JSON object.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       QuorumSnapshot facts = QuorumSnapshot.withLeader(admin);
       DescribeQuorumResponse.PartitionData quorum = facts.log();
       var table = new Table("NODE", "ROLE", "END OFFSET", "BEHIND", "CAUGHT UP AT");
@@ -229,7 +229,7 @@ public record ClusterCommand(Terminal terminal) {
       description = "Adds a running controller to the quorum's voters.",
       footer = "  ./barnabas cluster add-voter 4")
   void addVoter(@Mixin ConnectionOptions here, @Parameters(paramLabel = "NODE") int nodeId) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       terminal.println(new NodeChanges(admin).addVoter(nodeId));
     }
   }
@@ -239,7 +239,7 @@ public record ClusterCommand(Terminal terminal) {
       description = "Removes a node from the quorum's voters.",
       footer = "  ./barnabas cluster remove-voter 4")
   void removeVoter(@Mixin ConnectionOptions here, @Parameters(paramLabel = "NODE") int nodeId) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       terminal.println(new NodeChanges(admin).removeVoter(nodeId));
     }
   }
@@ -249,7 +249,7 @@ public record ClusterCommand(Terminal terminal) {
       description = "Unregisters a broker that is permanently gone.",
       footer = "  ./barnabas cluster unregister 4")
   void unregister(@Mixin ConnectionOptions here, @Parameters(paramLabel = "NODE") int nodeId) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       terminal.println(new NodeChanges(admin).unregister(nodeId));
     }
   }

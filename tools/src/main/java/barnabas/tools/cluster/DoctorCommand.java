@@ -58,7 +58,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       ClusterSnapshot cluster = ClusterSnapshot.of(admin, QuorumSnapshot.of(admin));
       ClusterHealth health =
           StatusCommand.health(admin, cluster, DiskSnapshot.remeasured(admin, cluster));

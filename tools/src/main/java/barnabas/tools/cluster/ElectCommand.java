@@ -69,7 +69,7 @@ public final class ElectCommand implements Runnable {
     if (topic == null && choice.partitions != null) {
       throw ToolFailure.usage("--partition needs --topic");
     }
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       ClusterSnapshot cluster = ClusterSnapshot.of(admin, QuorumSnapshot.withLeader(admin));
       if (topic != null && cluster.partitions(this::isChosen).isEmpty()) {
         Lookups.existingTopic(admin, topic);

@@ -19,12 +19,12 @@ final class NodeAccess implements AutoCloseable {
   private final @Nullable BlockingAdmin forControllers;
 
   NodeAccess(Options options) {
-    admin = new BlockingAdmin(options.connecting);
+    admin = options.connecting.admin();
     try {
       forControllers =
           options.config == null
               ? null
-              : BlockingAdmin.forSingleNodes(options.connecting.withOnly(options.config));
+              : options.connecting.withOnly(options.config).adminForSingleNodes();
     } catch (ToolFailure wrong) {
       admin.close();
       throw wrong;

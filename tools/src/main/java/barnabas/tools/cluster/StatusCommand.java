@@ -54,7 +54,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       ClusterSnapshot cluster = ClusterSnapshot.of(admin, QuorumSnapshot.of(admin));
       if (cluster.quorum().hasLeader() && HiddenTopics.arePossible(admin)) {
         terminal.message("cluster: " + HiddenTopics.MESSAGE);

@@ -42,7 +42,7 @@ public final class WaitCommand implements Runnable {
   @Override
   public void run() {
     long holdMs = Times.spanMs("--hold: ", hold);
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       terminal.println(new HealthWait(admin, terminal, holdMs).until(0, () -> verdict(admin)));
     }
   }

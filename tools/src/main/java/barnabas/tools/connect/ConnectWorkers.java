@@ -42,7 +42,7 @@ final class ConnectWorkers implements AutoCloseable {
   ConnectWorkers(ConnectionOptions connecting, Terminal terminal) {
     this.connecting = connecting;
     this.terminal = terminal;
-    this.admin = new BlockingAdmin(connecting);
+    this.admin = connecting.admin();
   }
 
   BlockingAdmin admin() {

@@ -17,63 +17,33 @@ import barnabas.wire.ErrorCode;
 import barnabas.world.Disconnect;
 import barnabas.world.Network;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Blocking wrapper around the admin client, for a command's main thread.
+/// Blocking wrapper around the admin client. Its methods may be called by several threads.
 public final class BlockingAdmin implements AutoCloseable {
 
   private static final long POLL_MS = 100;
   private static final long UNREACHABLE_NANOS = 1_000_000_000L;
-  private static final Map<String, String> LONG_TIMEOUT =
-      Map.of("default.api.timeout.ms", "120000");
 
   private final ToolLoop loop;
   private final Admin admin;
   private final boolean patient;
 
-  /// Connects to a broker, or fails quickly.
-  public BlockingAdmin(ConnectionOptions connecting) {
-    this(connecting, false, connecting::reach);
+  /// Fails quickly while a broker is unreachable.
+  public BlockingAdmin(ToolLoop loop, ClientSettings settings) {
+    this(loop, settings, false);
   }
 
-  /// On a loop that other clients share. Its methods may be called by several threads.
-  public BlockingAdmin(ToolLoop loop, ClientSettings settings) {
-    this.patient = false;
+  /// @param patient whether it keeps retrying when nodes fail
+  public BlockingAdmin(ToolLoop loop, ClientSettings settings, boolean patient) {
+    this.patient = patient;
     this.loop = loop;
     this.admin =
         loop.await(promise -> promise.complete(new Admin(loop.loop(), loop.connector(), settings)));
-  }
-
-  /// For long operations: once connected, it keeps retrying when nodes fail.
-  public static BlockingAdmin patient(ConnectionOptions connecting) {
-    return new BlockingAdmin(connecting, true, connecting::reach);
-  }
-
-  /// Only for calling [#probe] on nodes by address: it does not contact a bootstrap server.
-  public static BlockingAdmin forSingleNodes(ConnectionOptions connecting) {
-    return new BlockingAdmin(connecting, false, _ -> {});
-  }
-
-  private BlockingAdmin(ConnectionOptions connecting, boolean patient, Consumer<ToolLoop> reach) {
-    this.patient = patient;
-    ClientSettings settings =
-        connecting.settings(
-            patient ? LONG_TIMEOUT : Map.of(), ClientSettings::of, ClientSettings::unknownKeys);
-    loop = connecting.loop();
-    try {
-      reach.accept(loop);
-      admin =
-          loop.await(
-              promise -> promise.complete(new Admin(loop.loop(), loop.connector(), settings)));
-    } catch (ToolFailure unreachable) {
-      loop.close();
-      throw unreachable;
-    }
   }
 
   public boolean isPatient() {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -106,6 +107,39 @@ public final class ConnectionOptions {
     other.bootstrap = servers();
     other.config = path;
     return other;
+  }
+
+  /// Connects to a broker, or fails quickly.
+  public BlockingAdmin admin() {
+    return connect(false, loop -> reach(loop, List.of()));
+  }
+
+  /// For long operations: once connected, it keeps retrying when nodes fail.
+  public BlockingAdmin patientAdmin() {
+    return connect(true, loop -> reach(loop, List.of()));
+  }
+
+  /// Only for probing nodes by address: it does not contact a bootstrap server.
+  public BlockingAdmin adminForSingleNodes() {
+    return connect(false, _ -> {});
+  }
+
+  private BlockingAdmin connect(boolean patient, Consumer<ToolLoop> reach) {
+    Map<String, String> timeout = patient ? Map.of("default.api.timeout.ms", "120000") : Map.of();
+    ClientSettings settings = settings(timeout, ClientSettings::of, ClientSettings::unknownKeys);
+    ToolLoop loop = loop();
+    try {
+      reach.accept(loop);
+      return new BlockingAdmin(loop, settings, patient);
+    } catch (ToolFailure unreachable) {
+      loop.close();
+      throw unreachable;
+    }
+  }
+
+  /// For a mistyped name in a command with a producer or consumer, whose keys `-X` may have.
+  public List<String> topicsToSuggest(ToolLoop loop) {
+    return MissingTopics.candidates(loop, settings(Map.of(), ClientSettings::of, _ -> List.of()));
   }
 
   /// A loop for clients that connect as the settings say.
@@ -245,11 +279,8 @@ public final class ConnectionOptions {
 
   /// Checks that a broker answers, so that commands fail early and with a clear message. All
   /// addresses are tried at once, since a dead host would use up the timeout.
-  void reach(ToolLoop loop) {
-    reach(loop, List.of());
-  }
-
-  /// The same, and returns the first metadata response for these topics. Creates no topic.
+  ///
+  /// @return the first metadata response for these topics, which are not created
   public Topology reach(ToolLoop loop, List<String> topics) {
     Map<String, String> hurried =
         Map.of("default.api.timeout.ms", TRY_AGAIN_MS, "request.timeout.ms", reachMs());

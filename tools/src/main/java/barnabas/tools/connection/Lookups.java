@@ -3,7 +3,6 @@ package barnabas.tools.connection;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Topic and offset lookups that several commands share.
@@ -42,10 +42,10 @@ public final class Lookups {
 
   /// Warns that a list is incomplete if its internal topic has offline partitions, which no broker
   /// answers for.
-  public static void warnIfOffline(BlockingAdmin admin, String name, Terminal terminal) {
+  public static void warnIfOffline(BlockingAdmin admin, String name, Consumer<String> warn) {
     Topology.Topic topic = topic(admin, name);
     if (topic != null && !online(topic).equals(topic)) {
-      terminal.message("the list may be incomplete: " + name + " has offline partitions");
+      warn.accept("the list may be incomplete: " + name + " has offline partitions");
     }
   }
 

@@ -9,7 +9,6 @@ import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 
 /// Messages about a topic that does not exist, with the name that the user may have meant.
 public final class MissingTopics {
@@ -50,9 +49,8 @@ public final class MissingTopics {
         });
   }
 
-  /// The same for a command with a producer or consumer, whose keys `-X` may have.
-  public static List<String> candidates(ToolLoop loop, ConnectionOptions connecting) {
-    ClientSettings settings = connecting.settings(Map.of(), ClientSettings::of, _ -> List.of());
+  /// The same with a client of its own.
+  public static List<String> candidates(ToolLoop loop, ClientSettings settings) {
     Admin admin =
         loop.await(promise -> promise.complete(new Admin(loop.loop(), loop.connector(), settings)));
     List<String> names = candidates(loop, admin);

@@ -20,11 +20,6 @@ public final class Sizes {
         Locale.ROOT, "%.1f %ciB", bytes / Math.pow(1024, power), PREFIXES.charAt(power - 1));
   }
 
-  /// A [Table] cell: formatted, or the plain number for JSON.
-  public static Object cell(long bytes, boolean json) {
-    return json ? (Object) bytes : format(bytes);
-  }
-
   /// The bytes per second that `--throttle` names, such as `50M` or `1.5GiB/s`; K is 1024.
   public static long rate(String text) {
     Matcher parts = RATE.matcher(text.toUpperCase(Locale.ROOT));

@@ -36,6 +36,11 @@ public final class Table {
     return timeMs < 0 ? null : json ? (Object) timeMs : Instant.ofEpochMilli(timeMs);
   }
 
+  /// The cell for a size: formatted, or the plain number for JSON.
+  public static Object size(long bytes, boolean json) {
+    return json ? (Object) bytes : Sizes.format(bytes);
+  }
+
   /// The cell for a rate, rounded to a tenth, which is the precision of its measurement.
   public static double rate(double perSecond) {
     return Math.round(perSecond * 10) / 10.0;

@@ -1,6 +1,5 @@
 package barnabas.tools.queues;
 
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -52,7 +51,7 @@ public final class DeadCommand implements Runnable {
     }
     DeadLetterFilter filter = selection.filter();
     List<DeadLetter> letters = new ArrayList<>();
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       new DeadLetters(admin, group)
           .list(filter, () -> true, letter -> letters.add(letter) && letters.size() <= count);
     }

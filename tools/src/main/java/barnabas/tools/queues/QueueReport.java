@@ -5,7 +5,6 @@ import barnabas.host.config.LauncherName;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.output.Counts;
-import barnabas.tools.output.Table;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeQueueResponse;
 import barnabas.wire.DescribeQueueResponse.QueuePartition;
@@ -253,7 +252,7 @@ public record QueueReport(
                     each.offset(),
                     each.state(),
                     each.deliveryCount(),
-                    Table.orNull(each.lastFailure()),
+                    each.lastFailure().isEmpty() ? null : each.lastFailure(),
                     each.dueMs() < 0 ? null : each.dueMs()));
   }
 

@@ -6,7 +6,6 @@ import barnabas.client.ConfigAdmin;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.output.Counts;
 import barnabas.tools.output.Durations;
-import barnabas.tools.output.Table;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import java.util.HashMap;
@@ -33,12 +32,13 @@ public record QueueSettings(
     admin
         .configs(ConfigAdmin.Resource.group(group))
         .forEach(each -> values.put(each.name(), requireNonNullElse(each.value(), "")));
+    String deadLetters = values.getOrDefault(DEAD_LETTERS, "");
     return new QueueSettings(
         Integer.parseInt(values.getOrDefault(ATTEMPTS, "0")),
         values.getOrDefault(BACKOFF, ""),
         Long.parseLong(values.getOrDefault(LOCK, "0")),
         Boolean.parseBoolean(values.get(ORDERED)),
-        Table.orNull(values.getOrDefault(DEAD_LETTERS, "")));
+        deadLetters.isEmpty() ? null : deadLetters);
   }
 
   /// Null without DESCRIBE_CONFIGS on the group.

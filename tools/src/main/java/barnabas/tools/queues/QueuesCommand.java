@@ -1,9 +1,9 @@
 package barnabas.tools.queues;
 
-import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.tools.admin.OffsetOptions;
+import barnabas.tools.admin.OffsetPlan;
 import barnabas.tools.admin.OffsetTarget;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
@@ -12,7 +12,6 @@ import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import barnabas.tools.queues.QueueReport.QueueCounts;
-import barnabas.wire.AlterShareGroupOffsetsResponse;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -44,7 +43,7 @@ public record QueuesCommand(Terminal terminal) {
   void list(
       @Mixin ConnectionOptions here,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var table =
           new Table(
               "QUEUE",
@@ -95,7 +94,7 @@ public record QueuesCommand(Terminal terminal) {
     if (records < 0 || records > RECORDS_MAX) {
       throw ToolFailure.usage("--records: give 0 to " + RECORDS_MAX);
     }
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       QueueReport queue = QueueReport.of(admin, group, records);
       if (json) {
         terminal.println(Json.of(object(queue)));
@@ -132,30 +131,28 @@ public record QueuesCommand(Terminal terminal) {
       @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "The topic.")
           String topic,
       @Mixin PartitionChoice partitions,
-      @ArgGroup(exclusive = true, multiplicity = "1") OffsetTarget target,
+      @ArgGroup(exclusive = true, multiplicity = "1") OffsetOptions offsets,
       @Option(names = "--execute", description = "Apply the change.") boolean execute) {
-    long timeMs = target.timeMs();
-    try (var admin = new BlockingAdmin(here)) {
+    OffsetTarget target = offsets.target();
+    try (var admin = here.admin()) {
       SortedMap<TopicPartition, Long> before = new TreeMap<>();
       QueueReport.partitionsOf(admin, group)
           .forEach(
               each ->
                   before.put(
                       new TopicPartition(each.topic(), each.partition()), each.startOffset()));
-      SortedMap<TopicPartition, Long> after =
-          target.resolve(admin, Lookups.existingTopic(admin, topic), timeMs, before);
-      after.keySet().removeIf(one -> !partitions.has(one.partition()));
-      if (after.isEmpty()) {
+      var plan =
+          OffsetPlan.of(
+              admin, Lookups.existingTopic(admin, topic), partitions::has, target, before);
+      if (plan.moves().isEmpty()) {
         throw new ToolFailure("cannot reset " + group + ": no such partition or start offset");
       }
       if (execute) {
-        admin.<AlterShareGroupOffsetsResponse>change(
-            (one, reply) -> new ShareAdmin(one).reset(group, after, reply));
+        plan.resetQueue(admin, group);
       }
       var table = new Table("TOPIC", "PARTITION", "START OFFSET", "NEW START OFFSET");
-      after.forEach(
-          (partition, offset) ->
-              table.add(partition.topic(), partition.partition(), before.get(partition), offset));
+      plan.moves()
+          .forEach(one -> table.add(one.topic(), one.partition(), one.before(), one.after()));
       table.print(terminal.out());
       terminal.println(execute ? "done" : "nothing was changed; add --execute to do it");
     }

@@ -1,7 +1,6 @@
 package barnabas.tools.queues;
 
 import barnabas.client.ProducerSettings;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.RecordSender;
 import barnabas.tools.connection.ToolLoop;
@@ -52,7 +51,7 @@ public final class ResendCommand implements Runnable {
       throw ToolFailure.usage("give either --all, or a filter such as --key or --since");
     }
     DeadLetterFilter filter = selection.filter();
-    try (var admin = new BlockingAdmin(connecting);
+    try (var admin = connecting.admin();
         ToolLoop loop = connecting.loop()) {
       var letters = new DeadLetters(admin, group);
       if (!execute) {

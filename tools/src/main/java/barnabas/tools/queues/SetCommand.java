@@ -112,7 +112,7 @@ public final class SetCommand implements Runnable {
     if (changes.isEmpty()) {
       throw ToolFailure.usage("give what to set, such as --backoff 1s,10s,5m or --dead-letters");
     }
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       boolean exists = Lookups.queueExists(admin, group);
       if (topic != null && !topic.isEmpty()) {
         prepare(admin, topic);

@@ -83,7 +83,7 @@ public final class BalanceCommand implements Runnable {
       throw new ToolFailure("--seconds must be from 1 to " + SECONDS_MAX);
     }
     Long rate = throttle == null ? null : Sizes.rate(throttle);
-    try (var admin = execute ? BlockingAdmin.patient(connecting) : new BlockingAdmin(connecting)) {
+    try (var admin = execute ? connecting.patientAdmin() : connecting.admin()) {
       ClusterSnapshot cluster = ClusterSnapshot.current(admin);
       HiddenTopics.requireNone(admin);
       Set<Integer> brokerIds = cluster.brokers().keySet();

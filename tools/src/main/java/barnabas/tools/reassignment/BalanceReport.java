@@ -97,7 +97,7 @@ record BalanceReport(BalancePlan plan) {
   private Table moves(int shown, boolean json) {
     var table = new Table("TOPIC", "PARTITION", "FROM", "TO", "BYTES", "REASON");
     for (Decision one : plan.decisions().subList(0, shown)) {
-      Object bytes = Sizes.cell(move(one).bytes(), json);
+      Object bytes = Table.size(move(one).bytes(), json);
       table.add(one.topic(), one.index(), one.from(), one.to(), bytes, one.reason());
     }
     return table;

@@ -1,7 +1,6 @@
 package barnabas.tools.reassignment;
 
 import barnabas.client.TopicPartition;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Table;
@@ -79,7 +78,7 @@ public final class MoveDirCommand implements Runnable {
     checkUsage();
     Long rate = throttle == null ? null : Sizes.rate(throttle);
     boolean plans = !cancel && (from != null || to != null);
-    try (var admin = execute ? BlockingAdmin.patient(connecting) : new BlockingAdmin(connecting)) {
+    try (var admin = execute ? connecting.patientAdmin() : connecting.admin()) {
       var mover = new DirectoryMover(admin, terminal, brokerId);
       BrokerDirectories directories = mover.describe();
       List<Stored> chosen = chosen(directories);
@@ -143,8 +142,8 @@ public final class MoveDirCommand implements Runnable {
           replica.partition().partition(),
           replica.path(),
           one.to(),
-          Sizes.cell(replica.bytes(), json),
-          Sizes.cell(one.leftBytes(), json));
+          Table.size(replica.bytes(), json),
+          Table.size(one.leftBytes(), json));
     }
     table.print(terminal.out(), json);
     terminal.out().flush();

@@ -1,12 +1,10 @@
 package barnabas.tools.reassignment;
 
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.facts.ClusterSnapshot;
 import barnabas.tools.facts.ClusterSnapshot.State;
 import barnabas.tools.facts.DiskSnapshot;
 import barnabas.tools.facts.Move;
-import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
@@ -45,7 +43,7 @@ public final class MovesCommand implements Runnable {
     if (execute && !cancel) {
       throw ToolFailure.usage("--execute needs --cancel");
     }
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       ClusterSnapshot cluster = ClusterSnapshot.current(admin);
       DiskSnapshot disks = DiskSnapshot.of(admin, cluster);
       List<Move> moves = Move.underWay(cluster, disks);
@@ -71,8 +69,8 @@ public final class MovesCommand implements Runnable {
           one.partition().partition(),
           one.from(),
           one.to(),
-          Sizes.cell(one.bytes(), json),
-          Sizes.cell(disks.remainingBytes(one), json),
+          Table.size(one.bytes(), json),
+          Table.size(disks.remainingBytes(one), json),
           Stream.concat(one.from().stream(), one.adding().stream())
               .filter(id -> cluster.state(id) == State.DOWN)
               .toList());

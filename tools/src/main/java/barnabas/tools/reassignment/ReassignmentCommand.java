@@ -70,7 +70,7 @@ abstract sealed class ReassignmentCommand implements Runnable
   @Override
   public final void run() {
     Long rate = throttle == null ? null : Sizes.rate(throttle);
-    try (var admin = execute ? BlockingAdmin.patient(connecting) : new BlockingAdmin(connecting)) {
+    try (var admin = execute ? connecting.patientAdmin() : connecting.admin()) {
       ClusterSnapshot cluster = ClusterSnapshot.current(admin);
       HiddenTopics.requireNone(admin);
       check(cluster);

@@ -104,7 +104,7 @@ record ReassignmentSteps(List<Step> before, Plan plan, List<Step> after) {
                     one.partition().partition(),
                     one.from(),
                     one.to(),
-                    Sizes.cell(one.bytes(), json)));
+                    Table.size(one.bytes(), json)));
     return table;
   }
 
@@ -115,7 +115,7 @@ record ReassignmentSteps(List<Step> before, Plan plan, List<Step> after) {
           one.brokerId(),
           cell(one, Share::replicas, json),
           cell(one, Share::leaders, json),
-          cell(one, share -> Sizes.cell(share.bytes(), json), json));
+          cell(one, share -> Table.size(share.bytes(), json), json));
     }
     return table;
   }

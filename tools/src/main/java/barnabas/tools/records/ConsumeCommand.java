@@ -5,7 +5,6 @@ import barnabas.client.Admin;
 import barnabas.client.ConsumerSettings;
 import barnabas.client.ShareConsumerSettings;
 import barnabas.client.Topology;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.MissingTopics;
@@ -198,7 +197,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         release
             ? AcknowledgeType.RELEASE
             : reject ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT;
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       if (!Lookups.queueExists(admin, name)) {
         terminal.message(
             "consume: %s is a new queue; it skips existing records, unless './barnabas queues set %s --from earliest' came first"
@@ -232,7 +231,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     Topology known = connecting.reach(loop, names);
     List<String> absent =
         names.stream().filter(name -> MissingTopics.isAbsent(known, name)).toList();
-    List<String> others = absent.isEmpty() ? List.of() : MissingTopics.candidates(loop, connecting);
+    List<String> others = absent.isEmpty() ? List.of() : connecting.topicsToSuggest(loop);
     for (String name : absent) {
       if (!follow) {
         throw MissingTopics.missing(others, name);

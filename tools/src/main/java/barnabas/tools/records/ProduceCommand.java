@@ -189,7 +189,7 @@ public final class ProduceCommand implements Callable<Integer> {
         ToolLoop loop = connecting.loop()) {
       boolean isNew = MissingTopics.isAbsent(connecting.reach(loop, List.of(topic)), topic);
       String suggestion =
-          isNew ? MissingTopics.suggestion(MissingTopics.candidates(loop, connecting), topic) : "";
+          isNew ? MissingTopics.suggestion(connecting.topicsToSuggest(loop), topic) : "";
       LineReader reader = schemas.areGiven() ? encoding(format) : format;
       if (file == null && terminal.screens().in()) {
         terminal.message("produce: each line is a record; Ctrl-D ends");

@@ -2,7 +2,6 @@ package barnabas.tools.schemas;
 
 import barnabas.client.ConfigAdmin.Resource;
 import barnabas.client.Topology;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.Lookups;
 import barnabas.tools.output.Terminal;
@@ -41,7 +40,7 @@ public final class AdoptCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       Topology.Topic topic = Lookups.topic(admin, TOPIC);
       if (topic == null) {
         throw new ToolFailure(

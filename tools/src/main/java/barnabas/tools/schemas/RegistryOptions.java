@@ -75,7 +75,7 @@ public final class RegistryOptions {
       Map<String, String> settings, ConnectionOptions connecting) {
     String userInfo = settings.get(USER_INFO);
     if (userInfo == null) {
-      try (var admin = BlockingAdmin.forSingleNodes(connecting)) {
+      try (var admin = connecting.adminForSingleNodes()) {
         return admin.passwordLogin();
       }
     }
@@ -89,7 +89,7 @@ public final class RegistryOptions {
 
   /// Asks the brokers that the user named first, since those are known to be reachable.
   private static RestEndpoint reported(ConnectionOptions connecting) {
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       Topology cluster = admin.ask((one, reply) -> one.describe(List.of(), reply));
       var reasons = new ArrayList<String>();
       for (Topology.Broker broker : connecting.namedFirst(cluster)) {

@@ -1,10 +1,10 @@
 package barnabas.tools.schemas;
 
-import static barnabas.tools.schemas.SchemaText.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.schemas.Schemas;
 import barnabas.schemas.format.InvalidSchemaException;
+import barnabas.schemas.format.JsonText;
 import barnabas.schemas.format.SchemaReference;
 import barnabas.schemas.format.SchemaSource;
 import barnabas.schemas.format.SchemaType;
@@ -238,5 +238,14 @@ final class SchemaFiles {
 
   private static Path absolute(Path file) {
     return file.toAbsolutePath().normalize();
+  }
+
+  /// Parses a file's text by the registry's rules for the JSON of a schema.
+  static JsonValue json(Path file, String text) {
+    try {
+      return new JsonValue(SchemaText.JSON.convertValue(JsonText.readSchema(text), Object.class));
+    } catch (InvalidSchemaException e) {
+      throw new ToolFailure(file + ": " + e.getMessage());
+    }
   }
 }

@@ -63,7 +63,7 @@ final class SchemaFolders {
     try (Stream<Path> files = Files.walk(folder.resolve("."), depth)) {
       for (Path file : files.filter(SchemaFolders::isJson).map(Path::normalize).sorted().toList()) {
         try {
-          documents.add(new Document(file, SchemaText.json(file, SchemaText.read(file))));
+          documents.add(new Document(file, SchemaFiles.json(file, SchemaText.read(file))));
         } catch (ToolFailure | UncheckedIOException e) {
           unreadable.add(String.valueOf(e.getMessage()));
         }

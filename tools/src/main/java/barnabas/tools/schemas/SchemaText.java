@@ -1,10 +1,7 @@
 package barnabas.tools.schemas;
 
 import barnabas.process.text.Utf8Input;
-import barnabas.schemas.format.InvalidSchemaException;
-import barnabas.schemas.format.JsonText;
 import barnabas.schemas.format.SchemaType;
-import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.ToolFailure;
 import barnabas.tools.output.Utf8;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -64,15 +61,6 @@ public final class SchemaText {
     } catch (FileSystemException e) {
       throw new UncheckedIOException(e);
     } catch (IOException | ToolFailure e) {
-      throw new ToolFailure(file + ": " + e.getMessage());
-    }
-  }
-
-  /// Parses a file's text by the registry's rules for the JSON of a schema.
-  static JsonValue json(Path file, String text) {
-    try {
-      return new JsonValue(JSON.convertValue(JsonText.readSchema(text), Object.class));
-    } catch (InvalidSchemaException e) {
       throw new ToolFailure(file + ": " + e.getMessage());
     }
   }

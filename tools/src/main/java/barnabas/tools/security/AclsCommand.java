@@ -9,7 +9,6 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.Subjects;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Counts;
 import barnabas.tools.output.Table;
@@ -54,7 +53,7 @@ public record AclsCommand(Terminal terminal) {
       @Mixin ResourceOptions resources,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     Set<ResourcePattern> patterns = resources.patterns();
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       SortedSet<Acl> acls = new ClusterAcls(admin).all();
       if (user != null) {
         List<String> principals = List.of(OperationOptions.principal(user), Acl.EVERYONE);
@@ -82,7 +81,7 @@ public record AclsCommand(Terminal terminal) {
         .map(Subjects::misspelling)
         .filter(Objects::nonNull)
         .forEach(warning -> terminal.message("warning: " + warning));
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var cluster = new ClusterAcls(admin);
       SortedSet<Acl> before = cluster.all();
       if (!change.dryRun) {
@@ -103,7 +102,7 @@ public record AclsCommand(Terminal terminal) {
       })
   void remove(@Mixin ConnectionOptions here, @Mixin AclChange change) {
     Predicate<Acl> selection = change.selection();
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var cluster = new ClusterAcls(admin);
       List<Acl> acls = cluster.all().stream().filter(selection).toList();
       if (!change.dryRun) {
@@ -190,7 +189,7 @@ public record AclsCommand(Terminal terminal) {
   }
 
   private AccessReview review(ConnectionOptions here) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var cluster = new ClusterAcls(admin);
       Acls acls = Acls.of(cluster.all());
       AccessPolicy policy = cluster.policy();

@@ -4,6 +4,7 @@ import barnabas.auth.Scram;
 import barnabas.auth.Secret;
 import barnabas.client.UserAdmin;
 import barnabas.client.UserAdmin.Credential;
+import barnabas.metadata.acl.Subjects;
 import barnabas.sockets.HostRandomness;
 import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.output.ToolFailure;
@@ -14,7 +15,7 @@ public final class ClusterUsers {
   private ClusterUsers() {}
 
   public static void requireValidName(String user) {
-    if (user.isBlank() || user.equals("*") || user.startsWith(OperationOptions.USER)) {
+    if (user.isBlank() || user.equals("*") || user.startsWith(Subjects.USER)) {
       throw ToolFailure.usage("'" + user + "' is not a valid user name; give one such as alice");
     }
   }

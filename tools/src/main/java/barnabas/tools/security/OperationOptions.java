@@ -1,5 +1,7 @@
 package barnabas.tools.security;
 
+import static barnabas.metadata.acl.Subjects.USER;
+
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.ResourceType;
 import barnabas.tools.output.ToolFailure;
@@ -12,9 +14,6 @@ import picocli.CommandLine.Option;
 
 /// Options that select ACL operations, individually or by role.
 final class OperationOptions {
-
-  /// The type of all principals.
-  static final String USER = "User:";
 
   @Option(
       names = "--role",

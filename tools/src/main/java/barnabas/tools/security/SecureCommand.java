@@ -2,6 +2,7 @@ package barnabas.tools.security;
 
 import barnabas.host.config.LauncherName;
 import barnabas.metadata.acl.IpAddress;
+import barnabas.metadata.acl.Subjects;
 import barnabas.security.pki.AuthorityFolder;
 import barnabas.security.pki.CertificateRequest;
 import barnabas.security.pki.Identity;
@@ -203,7 +204,7 @@ public final class SecureCommand implements Callable<Integer> {
     var table = new Table("FILE", "PRINCIPAL", "HOSTS", "EXPIRES");
     for (Path file : files) {
       Identity one = Identity.read(file);
-      table.add(file, OperationOptions.USER + one.subject(), one.hosts(), one.expires());
+      table.add(file, Subjects.USER + one.subject(), one.hosts(), one.expires());
     }
     table.print(terminal.out(), json, "no certificates in " + folder);
   }

@@ -40,7 +40,7 @@ public record UsersCommand(Terminal terminal) {
   void list(
       @Mixin ConnectionOptions here,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       var table = new Table("USER", "MECHANISM", "ITERATIONS");
       ClusterUsers.credentials(admin)
           .forEach(one -> table.add(one.user(), one.scram().mechanism(), one.iterations()));
@@ -61,7 +61,7 @@ public record UsersCommand(Terminal terminal) {
       throws IOException {
     ClusterUsers.requireValidName(user);
     password.check(here, user);
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       if (ClusterUsers.credentials(admin).stream().anyMatch(one -> one.user().equals(user))) {
         throw new ToolFailure(
             user + " already exists; './barnabas users password' changes a password");
@@ -80,7 +80,7 @@ public record UsersCommand(Terminal terminal) {
       @Parameters(paramLabel = "NAME", description = "The user.") String user)
       throws IOException {
     password.check(here, user);
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       ClusterUsers.existing(admin, user);
       assignPassword(admin, here.given(), user, password);
       printOutcome(password, "changed the password of " + user);
@@ -96,7 +96,7 @@ public record UsersCommand(Terminal terminal) {
       @Parameters(paramLabel = "NAME", description = "The user.") String user,
       @Option(names = "--force", description = "Also if this command authenticates as that user.")
           boolean force) {
-    try (var admin = new BlockingAdmin(here)) {
+    try (var admin = here.admin()) {
       if (admin.authenticatesAs(user) && !force) {
         throw new ToolFailure(
             "you are " + user + ", and would lock yourself out; --force removes the user anyway");

@@ -69,11 +69,11 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
   /// @param url the server's address, if the user gave one
   static SqlRest find(ConnectionOptions connecting, Terminal terminal, @Nullable String url) {
     if (url != null) {
-      try (var admin = BlockingAdmin.forSingleNodes(connecting)) {
+      try (var admin = connecting.adminForSingleNodes()) {
         return new SqlRest(url, "", admin.passwordLogin(), connecting.given());
       }
     }
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       SqlServer server = new SqlServers(admin, connecting, terminal).running();
       return new SqlRest(
           server.url(), server.postgres(), admin.passwordLogin(), connecting.given());
@@ -93,7 +93,7 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
       runs = problem.isEmpty();
       table.add(null, runs ? "running" : "failed", rest.url(), null, null, Table.orNull(problem));
     } else {
-      try (var admin = new BlockingAdmin(connecting)) {
+      try (var admin = connecting.admin()) {
         runs = new SqlServers(admin, connecting, terminal).describe(table);
       }
     }

@@ -73,7 +73,7 @@ public final class Endpoint implements AutoCloseable {
   /// @param label begins its error messages
   public static Endpoint of(ConnectionOptions options, String label, Consumer<String> warnings) {
     try {
-      return new Endpoint(options, label, new BlockingAdmin(options), warnings);
+      return new Endpoint(options, label, options.admin(), warnings);
     } catch (ToolFailure unreachable) {
       throw unreachable.exitCode() == ToolFailure.USAGE
           ? unreachable
@@ -85,7 +85,7 @@ public final class Endpoint implements AutoCloseable {
   ///
   /// @param warnings gets a line when a call is slow
   public static Endpoint patient(ConnectionOptions options, Consumer<String> warnings) {
-    return new Endpoint(options, "", BlockingAdmin.patient(options), warnings);
+    return new Endpoint(options, "", options.patientAdmin(), warnings);
   }
 
   /// Whether waiting may help.
@@ -95,8 +95,7 @@ public final class Endpoint implements AutoCloseable {
 
   /// The same cluster with further connections, since those of one client serve requests in order.
   public Endpoint another() {
-    BlockingAdmin own =
-        admin.isPatient() ? BlockingAdmin.patient(options) : BlockingAdmin.forSingleNodes(options);
+    BlockingAdmin own = admin.isPatient() ? options.patientAdmin() : options.adminForSingleNodes();
     // Otherwise each further topic would request the metadata of all earlier ones.
     own.<Boolean>probe(
         (one, reply) -> {

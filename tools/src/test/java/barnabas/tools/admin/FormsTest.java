@@ -85,10 +85,10 @@ class FormsTest {
   @ParameterizedTest
   @ValueSource(strings = {"1969-12-31T23:59:59.999Z", "1970-01-01T00:00+01:00", "99999d"})
   void aSearchFromBefore1970BeginsAt1970(String text) {
-    var target = new OffsetTarget();
+    var target = new OffsetOptions();
     target.time = text;
 
-    assertThat(target.timeMs()).isZero();
+    assertThat(((OffsetTarget.Time) target.target()).timeMs()).isZero();
     assertThat(StartingPoint.of(text, NOW_MS)).isEqualTo(new StartingPoint.Since(0));
   }
 

@@ -10,7 +10,6 @@ import barnabas.client.TopicPartition;
 import barnabas.record.Record;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.ToolLoop;
 import barnabas.tools.output.ToolFailure;
@@ -99,7 +98,7 @@ public class GroupsCommandTest {
   private static void commit(String group, int partition, long offset) {
     var connecting = new ConnectionOptions();
     connecting.bootstrap = broker.address;
-    try (var admin = new BlockingAdmin(connecting)) {
+    try (var admin = connecting.admin()) {
       var offsets = Map.of(new TopicPartition("t", partition), CommittedOffset.of(offset));
       admin.<String>ask((one, reply) -> one.groups().commit(group, offsets, reply));
     }
@@ -134,6 +133,8 @@ public class GroupsCommandTest {
     assertThat(reset("moved", "--to-latest").done()).anyMatch(line -> line.matches("t +0 +2 +4"));
     assertThat(reset("moved", "--shift-by", "-1").done())
         .anyMatch(line -> line.matches("t +0 +2 +1"));
+    assertThat(reset("moved", "--shift-by=" + Long.MAX_VALUE).done())
+        .anyMatch(line -> line.matches("t +0 +2 +4"));
     assertThat(reset("moved", "--shift-by=1").done()).anyMatch(line -> line.matches("t +0 +2 +3"));
     assertThat(broker.run("groups", "reset", "unmoved", "--topic", "t", "--shift-by=1").refused())
         .as("what has no offset is not moved by one")

@@ -7,7 +7,6 @@ import barnabas.client.TopicPartition;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
 import barnabas.tools.TwoClusters;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +21,7 @@ class ImportSourcesTest extends TwoClusters {
   void anOffsetBeyondTheEndIsLoweredWithANoteAndIsNoDifference() {
     produce("orders", "a:1\nb:2\n");
     var offsets = Map.of(new TopicPartition("orders", 0), CommittedOffset.of(9000));
-    try (var admin = new BlockingAdmin(ConnectionOptions.ofSource(source.address, null))) {
+    try (var admin = ConnectionOptions.ofSource(source.address, null).admin()) {
       admin.<String>change((one, reply) -> one.groups().commit("readers", offsets, reply));
     }
 
