@@ -42,6 +42,7 @@
     <module>services/schemas/core</module>
     <module>services/schemas/registry</module>
     <module>services/schemas/data</module>
+    <module>services/admin</module>
     <module>services/connect/shared</module>
     <module>services/connect/installer</module>
     <module>services/connect/worker</module>
@@ -139,6 +140,7 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>sql-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>

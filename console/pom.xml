@@ -24,10 +24,13 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>admin</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-registry</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
+    <!-- Tests check that the commands read what the console exports. -->
+    <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <!-- Bundles src/main/web without Node.js: esbuild and the libraries come from Maven Central. package.json has the

@@ -1,11 +1,11 @@
 package barnabas.tools;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.connect.PrintableText;
 import barnabas.host.Release;
 import barnabas.metadata.config.NameSuggestion;
 import barnabas.tools.output.MessageStreams;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -1,10 +1,10 @@
 package barnabas.tools;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.application.Admin;
 import barnabas.application.Admin.GroupFacts;
 import barnabas.application.Cluster;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.schemas.RegistryOptions;
 import barnabas.wire.ListTransactionsResponse.TransactionState;
 import java.util.Collection;

@@ -3,9 +3,9 @@ package barnabas.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.admin.connection.ToolLoop;
 import barnabas.client.ClientSettings;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.ToolLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,11 +1,11 @@
 package barnabas.tools;
 
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Delivery;
 import barnabas.client.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
-import barnabas.tools.connection.ToolLoop;
-import barnabas.tools.output.ToolFailure;
 import java.nio.ByteBuffer;
 import java.util.Map;
 

@@ -1,5 +1,12 @@
 package barnabas.console.api;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.facts.Activity;
+import barnabas.admin.offsets.GroupDescription;
+import barnabas.admin.offsets.OffsetPlan;
+import barnabas.admin.offsets.OffsetPlan.OffsetMove;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
@@ -10,13 +17,6 @@ import barnabas.console.http.Routes;
 import barnabas.console.user.ApiError;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
-import barnabas.tools.admin.GroupDescription;
-import barnabas.tools.admin.OffsetPlan;
-import barnabas.tools.admin.OffsetPlan.OffsetMove;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.Lookups;
-import barnabas.tools.facts.Activity;
-import barnabas.tools.output.ToolFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package barnabas.console.api;
 
+import barnabas.admin.offsets.OffsetPlan;
+import barnabas.admin.offsets.OffsetPlan.OffsetMove;
+import barnabas.admin.offsets.OffsetTarget;
 import barnabas.client.TopicPartition;
 import barnabas.console.http.Call;
 import barnabas.console.user.ApiError;
-import barnabas.tools.admin.OffsetPlan;
-import barnabas.tools.admin.OffsetPlan.OffsetMove;
-import barnabas.tools.admin.OffsetTarget;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,15 +1,15 @@
 package barnabas.console.api;
 
+import barnabas.admin.connection.RecordSender;
+import barnabas.admin.queues.DeadLetter;
+import barnabas.admin.queues.DeadLetterFilter;
+import barnabas.admin.queues.DeadLetters;
+import barnabas.admin.queues.QueueReport;
 import barnabas.console.http.Call;
 import barnabas.console.http.Permit;
 import barnabas.console.http.Routes;
 import barnabas.console.records.RecordMemory;
 import barnabas.console.user.ApiError;
-import barnabas.tools.connection.RecordSender;
-import barnabas.tools.queues.DeadLetter;
-import barnabas.tools.queues.DeadLetterFilter;
-import barnabas.tools.queues.DeadLetters;
-import barnabas.tools.queues.QueueReport;
 import barnabas.world.HeapBudget;
 import barnabas.world.HeapBudget.Share;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package barnabas.console.api;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.admin.connection.RecordSender;
 import barnabas.client.ProducerRecord;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Download;
@@ -22,7 +23,6 @@ import barnabas.record.BatchBuilder;
 import barnabas.record.Header;
 import barnabas.schemas.format.WireFormat;
 import barnabas.schemas.rest.RestHandler;
-import barnabas.tools.connection.RecordSender;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

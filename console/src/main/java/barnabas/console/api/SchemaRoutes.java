@@ -2,12 +2,12 @@ package barnabas.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.admin.text.SchemaText;
 import barnabas.console.http.Binding;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Confirmation;
 import barnabas.console.http.Routes;
 import barnabas.schemas.rest.RestHandler;
-import barnabas.tools.schemas.SchemaText;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.difflib.DiffUtils;

@@ -2,6 +2,9 @@ package barnabas.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.admin.security.AccessReview;
+import barnabas.admin.security.ClusterAcls;
+import barnabas.admin.security.ClusterUsers;
 import barnabas.auth.Principal;
 import barnabas.auth.Scram;
 import barnabas.auth.Secret;
@@ -22,9 +25,6 @@ import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
-import barnabas.tools.security.AccessReview;
-import barnabas.tools.security.ClusterAcls;
-import barnabas.tools.security.ClusterUsers;
 import barnabas.wire.AlterClientQuotasResponse;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,11 @@ package barnabas.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.admin.connection.Configs;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.facts.Activity;
+import barnabas.admin.offsets.OffsetPlan;
+import barnabas.admin.offsets.OffsetPlan.OffsetMove;
 import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
@@ -18,11 +23,6 @@ import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
-import barnabas.tools.admin.OffsetPlan;
-import barnabas.tools.admin.OffsetPlan.OffsetMove;
-import barnabas.tools.connection.Configs;
-import barnabas.tools.connection.Lookups;
-import barnabas.tools.facts.Activity;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.DeleteTopicsResponse;

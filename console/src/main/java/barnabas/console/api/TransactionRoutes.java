@@ -1,13 +1,13 @@
 package barnabas.console.api;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.offsets.OpenTransactions;
+import barnabas.admin.offsets.TransactionStates;
+import barnabas.admin.text.ToolFailure;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Confirmation;
 import barnabas.console.http.Routes;
 import barnabas.console.user.ApiError;
-import barnabas.tools.admin.OpenTransactions;
-import barnabas.tools.admin.TransactionStates;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeTransactionsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListTransactionsResponse;

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.application.Cluster;
 import barnabas.host.Server;
-import barnabas.host.config.LauncherName;
 import barnabas.host.config.LocalNodes;
 import barnabas.host.config.StartRefused;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
+import barnabas.process.text.LauncherName;
 import barnabas.world.LogLevels;
 import java.io.IOException;
 import java.net.URI;

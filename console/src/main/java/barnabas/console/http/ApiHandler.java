@@ -1,12 +1,12 @@
 package barnabas.console.http;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.console.user.ApiError;
 import barnabas.console.user.Clients;
 import barnabas.console.user.Logins;
 import barnabas.console.user.User;
 import barnabas.schemas.rest.RestHandler;
 import barnabas.schemas.store.RegistryRefusal;
-import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayInputStream;

@@ -3,10 +3,10 @@ package barnabas.console.http;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.Times;
 import barnabas.console.user.ApiError;
 import barnabas.console.user.User;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.output.Times;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.Map;

@@ -3,6 +3,7 @@ package barnabas.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.admin.text.Utf8;
 import barnabas.auth.Bytes;
 import barnabas.console.records.Data.Encoding;
 import barnabas.console.records.TopicRecord.RecordHeader;
@@ -20,7 +21,6 @@ import barnabas.schemas.format.WireFormat;
 import barnabas.schemas.rest.Caller;
 import barnabas.schemas.rest.RestHandler;
 import barnabas.schemas.store.RegistryRefusal;
-import barnabas.tools.output.Utf8;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

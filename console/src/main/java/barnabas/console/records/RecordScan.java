@@ -2,6 +2,8 @@ package barnabas.console.records;
 
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.BatchReader;
 import barnabas.client.TopicPartition;
@@ -9,8 +11,6 @@ import barnabas.client.Topology;
 import barnabas.console.http.Call;
 import barnabas.console.user.ApiError;
 import barnabas.console.user.User;
-import barnabas.tools.connection.Lookups;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;

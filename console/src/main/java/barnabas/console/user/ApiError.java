@@ -1,7 +1,7 @@
 package barnabas.console.user;
 
-import barnabas.host.config.LauncherName;
-import barnabas.tools.output.ToolFailure;
+import barnabas.admin.text.ToolFailure;
+import barnabas.process.text.LauncherName;
 import barnabas.wire.ErrorCode;
 
 /// Ends a request with an HTTP status and a message for the user.

@@ -2,6 +2,10 @@ package barnabas.console.user;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.RecordSender;
+import barnabas.admin.connection.RecordSender.Sent;
+import barnabas.admin.connection.ToolLoop;
 import barnabas.application.ClientThread;
 import barnabas.auth.Principal;
 import barnabas.broker.Impersonation;
@@ -15,10 +19,6 @@ import barnabas.client.ProducerSettings;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.schemas.rest.Caller;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.RecordSender;
-import barnabas.tools.connection.RecordSender.Sent;
-import barnabas.tools.connection.ToolLoop;
 import barnabas.world.Outcome;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;

@@ -1,5 +1,10 @@
 package barnabas.console.user;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.connection.MissingTopics;
+import barnabas.admin.connection.RecordSender;
+import barnabas.admin.facts.Activity;
 import barnabas.broker.HttpAccess;
 import barnabas.client.ProducerRecord;
 import barnabas.client.Topology;
@@ -8,11 +13,6 @@ import barnabas.metadata.acl.Resource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
 import barnabas.schemas.rest.Caller;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.Lookups;
-import barnabas.tools.connection.MissingTopics;
-import barnabas.tools.connection.RecordSender;
-import barnabas.tools.facts.Activity;
 import java.util.List;
 import java.util.stream.Stream;
 

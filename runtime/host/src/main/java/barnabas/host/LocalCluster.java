@@ -1,12 +1,12 @@
 package barnabas.host;
 
 import barnabas.host.config.GivenSettings;
-import barnabas.host.config.LauncherName;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.disk.DirectoryLock;
 import barnabas.host.os.ProcessAge;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.process.text.LauncherName;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

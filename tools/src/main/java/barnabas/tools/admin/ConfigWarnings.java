@@ -2,14 +2,14 @@ package barnabas.tools.admin;
 
 import static barnabas.metadata.config.ConfigCatalogue.LISTENER_PREFIX;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Configs;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.Topology;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigReview;
 import barnabas.metadata.config.NameSuggestion;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.Configs;
-import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,14 +1,14 @@
 package barnabas.tools.admin;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Configs;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.Configs;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,13 @@
 package barnabas.tools.admin;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.offsets.GroupDescription;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Durations;
 import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.Lookups;
-import barnabas.tools.output.Counts;
-import barnabas.tools.output.Durations;
 import barnabas.tools.output.Table;
 import barnabas.wire.GroupRebalances;
 import java.util.ArrayList;

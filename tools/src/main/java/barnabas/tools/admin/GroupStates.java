@@ -1,6 +1,6 @@
 package barnabas.tools.admin;
 
-import barnabas.tools.output.ToolFailure;
+import barnabas.admin.text.ToolFailure;
 import java.util.Iterator;
 import java.util.List;
 

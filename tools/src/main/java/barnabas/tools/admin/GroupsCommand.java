@@ -1,15 +1,17 @@
 package barnabas.tools.admin;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.offsets.GroupDescription;
+import barnabas.admin.offsets.OpenTransactions;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.GroupAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
 import java.util.ArrayList;

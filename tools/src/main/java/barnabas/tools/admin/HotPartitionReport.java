@@ -1,12 +1,12 @@
 package barnabas.tools.admin;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.Activity;
+import barnabas.admin.facts.Activity.HeavyKey;
+import barnabas.admin.facts.Activity.HeavyProducer;
+import barnabas.admin.facts.Activity.Skew;
 import barnabas.client.Topology;
-import barnabas.host.config.LauncherName;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.facts.Activity;
-import barnabas.tools.facts.Activity.HeavyKey;
-import barnabas.tools.facts.Activity.HeavyProducer;
-import barnabas.tools.facts.Activity.Skew;
+import barnabas.process.text.LauncherName;
 import barnabas.tools.output.Table;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;

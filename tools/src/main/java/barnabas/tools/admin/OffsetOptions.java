@@ -1,6 +1,7 @@
 package barnabas.tools.admin;
 
-import barnabas.tools.output.Times;
+import barnabas.admin.offsets.OffsetTarget;
+import barnabas.admin.text.Times;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -1,13 +1,13 @@
 package barnabas.tools.admin;
 
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeProducersResponse;
 import java.util.List;
 import java.util.SortedMap;

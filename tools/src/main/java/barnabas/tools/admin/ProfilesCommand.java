@@ -1,5 +1,6 @@
 package barnabas.tools.admin;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ClientSettings;
 import barnabas.security.pki.KeyFiles;
 import barnabas.tools.connection.ConnectionOptions;
@@ -7,7 +8,6 @@ import barnabas.tools.connection.Profiles;
 import barnabas.tools.connection.PropertiesFile;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

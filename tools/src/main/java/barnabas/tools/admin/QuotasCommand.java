@@ -1,10 +1,10 @@
 package barnabas.tools.admin;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.QuotaAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.AlterClientQuotasResponse;
 import java.math.BigDecimal;
 import java.util.List;

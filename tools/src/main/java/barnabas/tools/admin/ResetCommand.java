@@ -1,12 +1,15 @@
 package barnabas.tools.admin;
 
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.offsets.GroupDescription;
+import barnabas.admin.offsets.OffsetPlan;
+import barnabas.admin.offsets.OffsetTarget;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -1,18 +1,20 @@
 package barnabas.tools.admin;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.connection.MissingTopics;
+import barnabas.admin.offsets.OpenTransactions;
+import barnabas.admin.offsets.OpenTransactions.OpenTransaction;
+import barnabas.admin.offsets.TransactionStates;
+import barnabas.admin.text.Durations;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.client.Transactions;
-import barnabas.tools.admin.OpenTransactions.OpenTransaction;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.Lookups;
-import barnabas.tools.connection.MissingTopics;
 import barnabas.tools.connection.PartitionChoice;
-import barnabas.tools.output.Durations;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeTransactionsResponse.TransactionState;
 import barnabas.wire.ListTransactionsResponse;
 import java.util.Comparator;

@@ -2,13 +2,15 @@ package barnabas.tools.admin;
 
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.offsets.OffsetPlan;
+import barnabas.admin.offsets.OffsetTarget;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;

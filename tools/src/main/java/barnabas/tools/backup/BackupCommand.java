@@ -1,13 +1,13 @@
 package barnabas.tools.backup;
 
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Sizes;
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Progress;
-import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicSelection;

@@ -2,10 +2,10 @@ package barnabas.tools.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.metadata.config.InternalTopic;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.SchemaCopy;

@@ -1,11 +1,11 @@
 package barnabas.tools.backup;
 
+import barnabas.admin.text.Durations;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.Reply;
 import barnabas.client.Topology;
-import barnabas.tools.output.Durations;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.wire.ErrorCode;
 import java.util.Collections;

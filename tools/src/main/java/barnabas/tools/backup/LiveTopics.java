@@ -1,8 +1,8 @@
 package barnabas.tools.backup;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.ErrorCode;

@@ -1,12 +1,12 @@
 package barnabas.tools.backup;
 
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Sizes;
+import barnabas.admin.text.ToolFailure;
 import barnabas.record.ImportedBatches;
 import barnabas.record.MalformedBatchException;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Progress;
-import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.WorkQueue;
 import java.util.HashSet;
 import java.util.List;

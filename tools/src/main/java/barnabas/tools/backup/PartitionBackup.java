@@ -2,13 +2,13 @@ package barnabas.tools.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.record.ImportedBatches;
 import barnabas.record.MalformedBatchException;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.TopicDefinition;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package barnabas.tools.backup;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Secret;
-import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationFeature;

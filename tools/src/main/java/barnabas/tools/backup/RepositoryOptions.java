@@ -1,8 +1,8 @@
 package barnabas.tools.backup;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Secret;
 import barnabas.tools.connection.Passwords;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

@@ -1,16 +1,16 @@
 package barnabas.tools.backup;
 
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.schemas.store.RegistryState;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.schemas.RegistryMerge;
 import barnabas.tools.schemas.RegistryOptions;
 import barnabas.tools.transfer.Endpoint;

@@ -2,13 +2,13 @@ package barnabas.tools.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.client.UserAdmin;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.tools.output.Progress;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.ClusterSettings;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.KeptGroups;

@@ -2,9 +2,9 @@ package barnabas.tools.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.Features;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.GroupOffsets;
 import barnabas.tools.transfer.Notes;

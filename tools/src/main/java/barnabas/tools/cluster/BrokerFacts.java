@@ -1,11 +1,11 @@
 package barnabas.tools.cluster;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.ClusterSnapshot;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.NodeAdmin;
 import barnabas.process.text.SecretKeys;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.NodeSnapshot;
+import barnabas.tools.connection.NodeSnapshot;
 import barnabas.tools.output.Table;
 import barnabas.wire.DescribeLogDirsResponse.DescribeLogDirsResult;
 import barnabas.wire.DescribeNodeResponse;

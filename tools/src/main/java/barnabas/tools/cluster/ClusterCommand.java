@@ -1,10 +1,10 @@
 package barnabas.tools.cluster;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.QuorumSnapshot;
 import barnabas.client.Topology;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.facts.NodeChanges;
-import barnabas.tools.facts.QuorumSnapshot;
+import barnabas.tools.connection.NodeChanges;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;

@@ -1,7 +1,7 @@
 package barnabas.tools.cluster;
 
-import barnabas.tools.output.Durations;
-import barnabas.tools.output.Sizes;
+import barnabas.admin.text.Durations;
+import barnabas.admin.text.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;

@@ -1,15 +1,16 @@
 package barnabas.tools.cluster;
 
+import barnabas.admin.cluster.ClusterHealth;
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.ClusterSnapshot;
+import barnabas.admin.facts.DiskSnapshot;
+import barnabas.admin.facts.QuorumSnapshot;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.DiskSnapshot;
-import barnabas.tools.facts.QuorumSnapshot;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicDefinition;

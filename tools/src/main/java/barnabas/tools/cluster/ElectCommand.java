@@ -1,19 +1,19 @@
 package barnabas.tools.cluster;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.facts.ClusterSnapshot;
+import barnabas.admin.facts.ClusterSnapshot.Partition;
+import barnabas.admin.facts.ClusterSnapshot.State;
+import barnabas.admin.facts.QuorumSnapshot;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ClusterAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.ClusterSnapshot.Partition;
-import barnabas.tools.facts.ClusterSnapshot.State;
-import barnabas.tools.facts.QuorumSnapshot;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ElectLeadersResponse;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package barnabas.tools.cluster;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.Features;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

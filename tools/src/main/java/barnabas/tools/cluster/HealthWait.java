@@ -1,9 +1,9 @@
 package barnabas.tools.cluster;
 
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.output.Durations;
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.Durations;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.function.Supplier;
 
 /// Polls until a health check passes, and prints why it is waiting. Owned by one command.

@@ -1,10 +1,10 @@
 package barnabas.tools.cluster;
 
-import barnabas.tools.connection.BlockingAdmin;
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.ClusterSnapshot;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.NodeSnapshot;
-import barnabas.tools.output.ToolFailure;
+import barnabas.tools.connection.NodeSnapshot;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,12 +1,12 @@
 package barnabas.tools.cluster;
 
-import barnabas.host.config.LauncherName;
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.ClusterSnapshot;
+import barnabas.admin.facts.QuorumSnapshot;
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.Features;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.NodeSnapshot;
-import barnabas.tools.facts.QuorumSnapshot;
-import barnabas.tools.output.ToolFailure;
+import barnabas.process.text.LauncherName;
+import barnabas.tools.connection.NodeSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package barnabas.tools.cluster;
 
-import barnabas.tools.facts.NodeSnapshot;
+import barnabas.admin.text.ToolFailure;
+import barnabas.tools.connection.NodeSnapshot;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

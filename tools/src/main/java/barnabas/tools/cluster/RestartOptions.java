@@ -1,6 +1,6 @@
 package barnabas.tools.cluster;
 
-import barnabas.tools.output.Times;
+import barnabas.admin.text.Times;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package barnabas.tools.cluster;
 
+import barnabas.admin.facts.ClusterSnapshot;
+import barnabas.admin.facts.ClusterSnapshot.Partition;
+import barnabas.admin.facts.ClusterSnapshot.State;
+import barnabas.admin.facts.QuorumSnapshot;
 import barnabas.client.TopicPartition;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.ClusterSnapshot.Partition;
-import barnabas.tools.facts.ClusterSnapshot.State;
-import barnabas.tools.facts.QuorumSnapshot;
 import barnabas.wire.DescribeQuorumResponse.ReplicaState;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package barnabas.tools.cluster;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.NodeAdmin;
 import barnabas.host.Release;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.facts.NodeSnapshot;
-import barnabas.tools.output.ToolFailure;
+import barnabas.tools.connection.NodeSnapshot;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.RestartNodeResponse;
 import java.io.IOException;

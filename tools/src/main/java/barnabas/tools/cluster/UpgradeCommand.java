@@ -1,8 +1,8 @@
 package barnabas.tools.cluster;
 
-import barnabas.tools.connection.BlockingAdmin;
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.UpdateFeaturesResponse;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,13 +1,13 @@
 package barnabas.tools.cluster;
 
-import barnabas.tools.connection.BlockingAdmin;
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.ClusterSnapshot;
+import barnabas.admin.facts.HiddenTopics;
+import barnabas.admin.facts.QuorumSnapshot;
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.HiddenTopics;
-import barnabas.tools.facts.QuorumSnapshot;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

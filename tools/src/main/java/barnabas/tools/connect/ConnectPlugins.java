@@ -1,12 +1,12 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin.Resource;
 import barnabas.connect.Coordinates;
 import barnabas.connect.Plugin;
 import barnabas.process.ServiceState;
 import barnabas.tools.connect.ConnectWorkers.Worker;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeNodeResponse.ConnectPlugin;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.List;

@@ -1,5 +1,6 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.connect.Coordinates;
 import barnabas.connect.Plugin;
 import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
@@ -8,7 +9,6 @@ import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeNodeResponse.ConnectPlugin;
 import java.util.List;
 import java.util.Map;

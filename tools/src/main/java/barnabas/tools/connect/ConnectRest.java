@@ -2,11 +2,11 @@ package barnabas.tools.connect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import barnabas.tools.connection.BlockingAdmin;
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.RestEndpoint;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonValue;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;

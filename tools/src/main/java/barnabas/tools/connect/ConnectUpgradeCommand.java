@@ -1,10 +1,10 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.connect.Plugin;
 import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

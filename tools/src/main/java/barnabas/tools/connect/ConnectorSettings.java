@@ -1,12 +1,12 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.process.text.PropertiesText;
 import barnabas.process.text.SecretKeys;
 import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
 import barnabas.tools.output.JsonText;
 import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connect.ConnectorStatus.Part;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package barnabas.tools.connect;
 
-import barnabas.tools.connection.BlockingAdmin;
+import barnabas.admin.connection.BlockingAdmin;
 import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
 import barnabas.wire.ErrorCode;
 import java.util.List;

@@ -1,6 +1,6 @@
 package barnabas.tools.connect;
 
-import barnabas.tools.output.ToolFailure;
+import barnabas.admin.text.ToolFailure;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.connect.Coordinates;
 import barnabas.connect.Plugin;
-import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,11 +1,14 @@
 package barnabas.tools.connection;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.MissingTopics;
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
 import barnabas.client.Denial;
 import barnabas.client.Reply;
 import barnabas.client.Topology;
-import barnabas.tools.output.ToolFailure;
 import barnabas.world.Disconnect;
 import barnabas.world.InvalidSetting;
 import barnabas.world.Network;

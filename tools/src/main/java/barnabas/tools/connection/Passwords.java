@@ -2,11 +2,11 @@ package barnabas.tools.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Secret;
 import barnabas.process.text.SecretKeys;
 import barnabas.process.text.Utf8Input;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package barnabas.tools.connection;
 
-import barnabas.tools.output.ToolFailure;
+import barnabas.admin.text.ToolFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

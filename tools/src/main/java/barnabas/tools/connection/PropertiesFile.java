@@ -1,8 +1,8 @@
 package barnabas.tools.connection;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.config.NameSuggestion;
 import barnabas.process.text.PropertiesText;
-import barnabas.tools.output.ToolFailure;
 import barnabas.world.InvalidSetting;
 import java.io.IOException;
 import java.nio.file.Path;

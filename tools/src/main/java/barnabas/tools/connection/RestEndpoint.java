@@ -2,10 +2,10 @@ package barnabas.tools.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.auth.PlainClient;
 import barnabas.security.ClientSecurity;
 import barnabas.security.tls.TlsContext;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;

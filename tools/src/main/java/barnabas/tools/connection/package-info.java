@@ -1,4 +1,4 @@
-/// Connection options and the admin client that commands share.
+/// The connection options that commands share, and queries of single nodes.
 ///
 /// Start with [ConnectionOptions].
 @org.jspecify.annotations.NullMarked

@@ -1,5 +1,6 @@
 package barnabas.tools.output;
 
+import barnabas.admin.text.ToolFailure;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParseException;

@@ -1,6 +1,6 @@
 package barnabas.tools.output;
 
-import barnabas.host.config.LauncherName;
+import barnabas.process.text.LauncherName;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;

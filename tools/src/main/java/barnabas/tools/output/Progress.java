@@ -1,5 +1,6 @@
 package barnabas.tools.output;
 
+import barnabas.admin.text.Durations;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.function.LongSupplier;

@@ -1,5 +1,6 @@
 package barnabas.tools.output;
 
+import barnabas.admin.text.Sizes;
 import barnabas.connect.PrintableText;
 import java.io.PrintStream;
 import java.time.Instant;

@@ -1,5 +1,4 @@
-/// Console output for all commands: tables, JSON, progress, and the failure that becomes an exit
-/// code.
+/// Console output for all commands: tables, JSON and progress.
 ///
 /// Start with [Terminal].
 @org.jspecify.annotations.NullMarked

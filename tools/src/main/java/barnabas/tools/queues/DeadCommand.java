@@ -1,9 +1,12 @@
 package barnabas.tools.queues;
 
+import barnabas.admin.queues.DeadLetter;
+import barnabas.admin.queues.DeadLetterFilter;
+import barnabas.admin.queues.DeadLetters;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

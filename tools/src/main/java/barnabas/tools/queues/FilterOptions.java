@@ -1,6 +1,7 @@
 package barnabas.tools.queues;
 
-import barnabas.tools.output.Times;
+import barnabas.admin.queues.DeadLetterFilter;
+import barnabas.admin.text.Times;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

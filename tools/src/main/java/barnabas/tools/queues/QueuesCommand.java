@@ -1,17 +1,18 @@
 package barnabas.tools.queues;
 
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.offsets.OffsetPlan;
+import barnabas.admin.offsets.OffsetTarget;
+import barnabas.admin.queues.QueueReport;
+import barnabas.admin.queues.QueueReport.QueueCounts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.tools.admin.OffsetOptions;
-import barnabas.tools.admin.OffsetPlan;
-import barnabas.tools.admin.OffsetTarget;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.Lookups;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.queues.QueueReport.QueueCounts;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;

@@ -1,12 +1,14 @@
 package barnabas.tools.queues;
 
+import barnabas.admin.connection.RecordSender;
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.queues.DeadLetterFilter;
+import barnabas.admin.queues.DeadLetters;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ProducerSettings;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.RecordSender;
-import barnabas.tools.connection.ToolLoop;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

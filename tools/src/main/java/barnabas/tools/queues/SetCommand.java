@@ -1,13 +1,14 @@
 package barnabas.tools.queues;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.queues.QueueSettings;
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.record.DeadLetterHeaders;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.Lookups;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse;
 import java.time.Duration;

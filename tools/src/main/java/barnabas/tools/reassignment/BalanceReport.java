@@ -1,14 +1,14 @@
 package barnabas.tools.reassignment;
 
+import barnabas.admin.facts.Move;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Sizes;
 import barnabas.broker.balance.BalancePlan;
 import barnabas.broker.balance.BalancePlan.Decision;
 import barnabas.broker.balance.BalancePlan.Forecast;
 import barnabas.broker.balance.Measure;
 import barnabas.client.TopicPartition;
-import barnabas.tools.facts.Move;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Json;
-import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Table;
 import java.io.PrintStream;
 import java.util.ArrayList;

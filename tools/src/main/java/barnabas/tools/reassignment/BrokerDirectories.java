@@ -1,8 +1,8 @@
 package barnabas.tools.reassignment;
 
+import barnabas.admin.text.Sizes;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
-import barnabas.tools.output.Sizes;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeLogDirsResponse.DescribeLogDirsResult;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;

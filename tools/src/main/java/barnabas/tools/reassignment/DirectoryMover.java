@@ -1,11 +1,11 @@
 package barnabas.tools.reassignment;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ClusterAdmin;
 import barnabas.client.ConfigAdmin.Resource;
 import barnabas.client.TopicPartition;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;

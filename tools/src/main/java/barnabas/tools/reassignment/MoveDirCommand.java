@@ -1,11 +1,11 @@
 package barnabas.tools.reassignment;
 
+import barnabas.admin.text.Sizes;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.reassignment.BrokerDirectories.Stored;
 import barnabas.tools.reassignment.BrokerDirectories.Transfer;
 import java.io.PrintStream;

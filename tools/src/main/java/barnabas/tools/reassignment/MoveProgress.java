@@ -1,9 +1,9 @@
 package barnabas.tools.reassignment;
 
-import barnabas.tools.output.Counts;
-import barnabas.tools.output.Durations;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Durations;
+import barnabas.admin.text.Sizes;
 import barnabas.tools.output.Progress;
-import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Terminal;
 import java.util.ArrayDeque;
 import java.util.Collection;

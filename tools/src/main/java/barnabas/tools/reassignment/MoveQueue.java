@@ -1,7 +1,7 @@
 package barnabas.tools.reassignment;
 
+import barnabas.admin.facts.Move;
 import barnabas.client.TopicPartition;
-import barnabas.tools.facts.Move;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

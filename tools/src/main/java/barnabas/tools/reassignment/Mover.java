@@ -1,16 +1,17 @@
 package barnabas.tools.reassignment;
 
+import barnabas.admin.cluster.MoveThrottle;
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.DiskSnapshot;
+import barnabas.admin.facts.Move;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ReassignmentAdmin;
 import barnabas.client.ReassignmentAdmin.Assignments;
 import barnabas.client.ReassignmentAdmin.Refusal;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.facts.DiskSnapshot;
-import barnabas.tools.facts.Move;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Backoff;
 import java.util.ArrayList;

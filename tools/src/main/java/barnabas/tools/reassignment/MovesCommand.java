@@ -1,13 +1,14 @@
 package barnabas.tools.reassignment;
 
+import barnabas.admin.cluster.MoveThrottle;
+import barnabas.admin.facts.ClusterSnapshot;
+import barnabas.admin.facts.ClusterSnapshot.State;
+import barnabas.admin.facts.DiskSnapshot;
+import barnabas.admin.facts.Move;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.ClusterSnapshot.State;
-import barnabas.tools.facts.DiskSnapshot;
-import barnabas.tools.facts.Move;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,15 +1,16 @@
 package barnabas.tools.reassignment;
 
-import barnabas.tools.connection.BlockingAdmin;
+import barnabas.admin.cluster.MoveThrottle;
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.ClusterSnapshot;
+import barnabas.admin.facts.ClusterSnapshot.State;
+import barnabas.admin.facts.DiskSnapshot;
+import barnabas.admin.facts.HiddenTopics;
+import barnabas.admin.facts.Move;
+import barnabas.admin.text.Sizes;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.ClusterSnapshot.State;
-import barnabas.tools.facts.DiskSnapshot;
-import barnabas.tools.facts.HiddenTopics;
-import barnabas.tools.facts.Move;
-import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.PrintStream;
 import java.util.Collection;
 import java.util.stream.Collectors;

@@ -1,12 +1,12 @@
 package barnabas.tools.reassignment;
 
-import barnabas.tools.facts.Move;
-import barnabas.tools.output.Counts;
+import barnabas.admin.facts.Move;
+import barnabas.admin.placement.Plan;
+import barnabas.admin.placement.Plan.Share;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Sizes;
 import barnabas.tools.output.Json;
-import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Table;
-import barnabas.tools.placement.Plan;
-import barnabas.tools.placement.Plan.Share;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;

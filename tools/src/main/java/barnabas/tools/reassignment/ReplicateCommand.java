@@ -1,13 +1,13 @@
 package barnabas.tools.reassignment;
 
-import barnabas.tools.connection.MissingTopics;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.DiskSnapshot;
+import barnabas.admin.connection.MissingTopics;
+import barnabas.admin.facts.ClusterSnapshot;
+import barnabas.admin.facts.DiskSnapshot;
+import barnabas.admin.placement.Layout;
+import barnabas.admin.placement.Plan;
+import barnabas.admin.placement.Planner;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.placement.Layout;
-import barnabas.tools.placement.Plan;
-import barnabas.tools.placement.Planner;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;

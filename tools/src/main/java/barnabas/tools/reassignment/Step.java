@@ -1,13 +1,13 @@
 package barnabas.tools.reassignment;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.ClusterSnapshot;
+import barnabas.admin.facts.ClusterSnapshot.State;
+import barnabas.admin.facts.DiskSnapshot;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin.Resource;
 import barnabas.metadata.image.Cordons;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.facts.ClusterSnapshot;
-import barnabas.tools.facts.ClusterSnapshot.State;
-import barnabas.tools.facts.DiskSnapshot;
-import barnabas.tools.facts.NodeChanges;
-import barnabas.tools.output.ToolFailure;
+import barnabas.tools.connection.NodeChanges;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,5 +1,8 @@
 package barnabas.tools.records;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.ToolFailure;
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.application.Refused;
@@ -7,14 +10,11 @@ import barnabas.client.ClientSettings;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.client.TopicPartition;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.ToolLoop;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.DeleteTopicsResponse;
 import java.nio.ByteBuffer;

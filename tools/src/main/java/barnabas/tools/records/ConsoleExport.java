@@ -2,9 +2,9 @@ package barnabas.tools.records;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ProducerRecord;
 import barnabas.tools.output.JsonValue;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.schemas.EncodingOptions;
 import java.util.ArrayList;
 import java.util.Comparator;

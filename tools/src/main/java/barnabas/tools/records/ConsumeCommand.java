@@ -1,18 +1,18 @@
 package barnabas.tools.records;
 
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.connection.MissingTopics;
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.AcquiredRecord.AcknowledgeType;
 import barnabas.client.Admin;
 import barnabas.client.ConsumerSettings;
 import barnabas.client.ShareConsumerSettings;
 import barnabas.client.Topology;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.Lookups;
-import barnabas.tools.connection.MissingTopics;
-import barnabas.tools.connection.ToolLoop;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.schemas.RecordDecoder;
 import barnabas.tools.schemas.RegistryOptions;
 import java.util.ArrayList;

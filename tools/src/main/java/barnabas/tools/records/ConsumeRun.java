@@ -1,5 +1,10 @@
 package barnabas.tools.records;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.MissingTopics;
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.client.Admin;
 import barnabas.client.CommittedOffset;
 import barnabas.client.Consumer;
@@ -10,13 +15,8 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Record;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.MissingTopics;
-import barnabas.tools.connection.ToolLoop;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

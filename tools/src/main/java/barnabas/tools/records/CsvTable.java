@@ -1,11 +1,11 @@
 package barnabas.tools.records;
 
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.client.ProducerRecord;
 import barnabas.schemas.format.FieldType;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Json;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,12 +2,12 @@ package barnabas.tools.records;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.client.ProducerRecord;
 import barnabas.record.Header;
 import barnabas.schemas.format.WireFormat;
 import barnabas.tools.output.Json;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import barnabas.tools.schemas.EncodingOptions.Encoders;
 import barnabas.tools.schemas.PayloadEncoder;
 import java.nio.ByteBuffer;

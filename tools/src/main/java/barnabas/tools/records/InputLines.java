@@ -1,10 +1,10 @@
 package barnabas.tools.records;
 
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.client.ProducerRecord;
 import barnabas.process.text.Utf8Input;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.io.FileInputStream;
 import java.io.IOException;

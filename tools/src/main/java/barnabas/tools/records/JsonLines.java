@@ -1,13 +1,13 @@
 package barnabas.tools.records;
 
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.client.ProducerRecord;
 import barnabas.record.Header;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonText;
 import barnabas.tools.output.JsonValue;
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import barnabas.tools.schemas.EncodingOptions;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;

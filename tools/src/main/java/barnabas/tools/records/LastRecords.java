@@ -1,12 +1,12 @@
 package barnabas.tools.records;
 
+import barnabas.admin.connection.ToolLoop;
 import barnabas.client.Consumer;
 import barnabas.client.ConsumerListener;
 import barnabas.client.ConsumerSettings;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.record.Record;
-import barnabas.tools.connection.ToolLoop;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,11 +1,11 @@
 package barnabas.tools.records;
 
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.client.ProducerRecord;
 import barnabas.record.Header;
 import barnabas.tools.output.Json;
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package barnabas.tools.records;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.schemas.format.FieldType;
-import barnabas.tools.output.ToolFailure;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;

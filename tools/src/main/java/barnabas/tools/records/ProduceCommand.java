@@ -2,20 +2,20 @@ package barnabas.tools.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.admin.connection.MissingTopics;
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.record.Compression;
 import barnabas.record.DueTime;
 import barnabas.record.Header;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.MissingTopics;
-import barnabas.tools.connection.ToolLoop;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import barnabas.tools.schemas.EncodingOptions;
 import java.io.IOException;
 import java.nio.file.Path;

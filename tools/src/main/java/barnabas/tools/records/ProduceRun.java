@@ -2,17 +2,17 @@ package barnabas.tools.records;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Delivery;
 import barnabas.client.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.client.Reply;
 import barnabas.client.Transactions;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.ToolLoop;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package barnabas.tools.records;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.AcquiredRecord;
 import barnabas.client.Reply;
 import barnabas.client.ShareConsumer;
 import barnabas.client.ShareConsumerSettings;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.ToolLoop;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package barnabas.tools.records;
 
-import barnabas.tools.output.ToolFailure;
+import barnabas.admin.text.ToolFailure;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package barnabas.tools.records;
 
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.client.TopicPartition;
 import barnabas.connect.PrintableText;
 import barnabas.record.Header;
 import barnabas.record.Record;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import barnabas.tools.schemas.RecordDecoder;
 import barnabas.tools.schemas.RecordDecoder.Decoded;
 import java.io.PrintStream;

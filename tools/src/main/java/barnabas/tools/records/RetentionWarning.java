@@ -1,12 +1,12 @@
 package barnabas.tools.records;
 
+import barnabas.admin.connection.ToolLoop;
 import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.ProducerRecord;
 import barnabas.client.Reply;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.ToolLoop;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import java.time.Duration;
 import java.time.Instant;

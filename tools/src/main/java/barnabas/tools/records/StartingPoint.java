@@ -1,7 +1,7 @@
 package barnabas.tools.records;
 
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
 import java.util.Locale;
 import java.util.regex.Pattern;
 

@@ -1,11 +1,11 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin.Resource;
 import barnabas.client.Topology;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.Lookups;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.SortedMap;
 import java.util.TreeMap;

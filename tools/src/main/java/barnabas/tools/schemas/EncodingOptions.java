@@ -1,8 +1,8 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.schemas.PayloadEncoder.Choice;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,9 @@ package barnabas.tools.schemas;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 
+import barnabas.admin.text.SchemaText;
+import barnabas.admin.text.ToolFailure;
 import barnabas.process.text.Utf8Input;
-import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;

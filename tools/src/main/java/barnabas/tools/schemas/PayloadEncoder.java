@@ -1,5 +1,6 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.schemas.client.RegistryException;
 import barnabas.schemas.format.FieldType;
 import barnabas.schemas.format.InvalidPayloadException;
@@ -9,7 +10,6 @@ import barnabas.schemas.format.PayloadCodec;
 import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.format.WireFormat;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

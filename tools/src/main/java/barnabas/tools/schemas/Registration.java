@@ -1,11 +1,11 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.schemas.client.RegistryClient;
 import barnabas.schemas.format.CompatibilityPolicy;
 import barnabas.schemas.format.Incompatibility;
 import barnabas.schemas.format.ParsedSchema;
 import barnabas.schemas.format.SchemaReference;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.schemas.SchemaFile.Import;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.net.HttpURLConnection.HTTP_NOT_IMPLEMENTED;
 import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.config.NameSuggestion;
 import barnabas.schemas.client.RegistryClient;
 import barnabas.schemas.client.RegistryEndpoint;
@@ -12,7 +13,6 @@ import barnabas.schemas.client.RegistryException;
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.ParsedSchema;
 import barnabas.tools.connection.RestEndpoint;
-import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,5 +1,6 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.schemas.registry.Settings;
 import barnabas.schemas.store.Mode;
 import barnabas.schemas.store.RegistryState;
@@ -7,7 +8,6 @@ import barnabas.schemas.store.Subject;
 import barnabas.schemas.store.VersionKey;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;

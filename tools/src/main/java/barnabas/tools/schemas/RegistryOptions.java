@@ -1,14 +1,14 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.ToolFailure;
 import barnabas.auth.PlainClient;
 import barnabas.auth.Secret;
 import barnabas.client.NodeAdmin;
 import barnabas.client.Topology;
 import barnabas.security.ConfigProviders;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.RestEndpoint;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeNodeResponse;
 import barnabas.wire.DescribeNodeResponse.SchemaRegistry;
 import java.util.ArrayList;

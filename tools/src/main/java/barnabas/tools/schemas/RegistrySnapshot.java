@@ -1,6 +1,6 @@
 package barnabas.tools.schemas;
 
-import barnabas.tools.output.Counts;
+import barnabas.admin.text.Counts;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import com.fasterxml.jackson.databind.node.ObjectNode;

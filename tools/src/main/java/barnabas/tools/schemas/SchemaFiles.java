@@ -2,6 +2,8 @@ package barnabas.tools.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.admin.text.SchemaText;
+import barnabas.admin.text.ToolFailure;
 import barnabas.schemas.Schemas;
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.JsonText;
@@ -10,7 +12,6 @@ import barnabas.schemas.format.SchemaSource;
 import barnabas.schemas.format.SchemaType;
 import barnabas.schemas.protobuf.ProtobufSchema;
 import barnabas.tools.output.JsonValue;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.schemas.SchemaFile.Import;
 import barnabas.tools.schemas.SchemaFolders.Document;
 import java.net.URLDecoder;

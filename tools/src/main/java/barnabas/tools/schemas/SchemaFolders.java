@@ -1,7 +1,8 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.text.SchemaText;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.output.JsonValue;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package barnabas.tools.schemas;
 
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.schemas.client.RegistryException;
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.ParsedSchema;
 import barnabas.schemas.format.SchemaId;
-import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.HashSet;

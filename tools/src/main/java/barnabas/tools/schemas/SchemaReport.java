@@ -1,12 +1,13 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.text.SchemaText;
+import barnabas.admin.text.ToolFailure;
 import barnabas.connect.PrintableText;
 import barnabas.schemas.client.RegistryEndpoint;
 import barnabas.schemas.format.SchemaReference;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;

@@ -1,9 +1,9 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.SchemaReference;
 import barnabas.schemas.format.SchemaType;
-import barnabas.tools.output.ToolFailure;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;

@@ -1,7 +1,7 @@
 package barnabas.tools.schemas;
 
-import barnabas.tools.output.Durations;
-import barnabas.tools.output.ToolFailure;
+import barnabas.admin.text.Durations;
+import barnabas.admin.text.ToolFailure;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,6 @@
 package barnabas.tools.security;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.acl.Acl;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.PatternType;
@@ -7,7 +8,6 @@ import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
 import barnabas.metadata.config.TopicNames;
-import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

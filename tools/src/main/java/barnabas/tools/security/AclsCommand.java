@@ -1,5 +1,9 @@
 package barnabas.tools.security;
 
+import barnabas.admin.security.AccessReview;
+import barnabas.admin.security.ClusterAcls;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.acl.Access;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.acl.Acl;
@@ -10,10 +14,8 @@ import barnabas.metadata.acl.Resource;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.Subjects;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

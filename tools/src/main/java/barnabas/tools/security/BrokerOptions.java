@@ -1,7 +1,7 @@
 package barnabas.tools.security;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.security.pki.CertificateRequest;
-import barnabas.tools.output.ToolFailure;
 import barnabas.world.Network;
 import java.net.Inet4Address;
 import java.net.InetAddress;

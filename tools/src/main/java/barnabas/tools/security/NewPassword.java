@@ -2,6 +2,7 @@ package barnabas.tools.security;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Scram;
 import barnabas.auth.Secret;
 import barnabas.client.ClientSettings;
@@ -9,7 +10,6 @@ import barnabas.tools.connection.ClientProperties;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.Passwords;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

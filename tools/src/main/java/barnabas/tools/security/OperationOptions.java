@@ -2,9 +2,9 @@ package barnabas.tools.security;
 
 import static barnabas.metadata.acl.Subjects.USER;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.ResourceType;
-import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

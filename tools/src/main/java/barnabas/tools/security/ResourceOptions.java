@@ -1,10 +1,10 @@
 package barnabas.tools.security;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.acl.PatternType;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
-import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

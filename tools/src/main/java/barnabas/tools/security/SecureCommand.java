@@ -1,15 +1,15 @@
 package barnabas.tools.security;
 
-import barnabas.host.config.LauncherName;
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.acl.IpAddress;
 import barnabas.metadata.acl.Subjects;
+import barnabas.process.text.LauncherName;
 import barnabas.security.pki.AuthorityFolder;
 import barnabas.security.pki.CertificateRequest;
 import barnabas.security.pki.Identity;
 import barnabas.tools.connection.PropertiesFile;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

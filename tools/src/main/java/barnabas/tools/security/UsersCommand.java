@@ -2,17 +2,18 @@ package barnabas.tools.security;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.security.ClusterUsers;
+import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Scram;
 import barnabas.auth.Secret;
 import barnabas.client.UserAdmin;
 import barnabas.client.UserAdmin.Credential;
 import barnabas.security.pki.KeyFiles;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ClientProperties;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package barnabas.tools.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,13 +2,13 @@ package barnabas.tools.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.auth.PlainClient;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.RestEndpoint;
 import barnabas.tools.connection.WrongPort;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonValue;
-import barnabas.tools.output.ToolFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

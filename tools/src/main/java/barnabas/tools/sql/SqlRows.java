@@ -1,11 +1,11 @@
 package barnabas.tools.sql;
 
-import barnabas.tools.output.Counts;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.math.BigDecimal;

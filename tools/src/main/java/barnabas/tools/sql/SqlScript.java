@@ -1,8 +1,8 @@
 package barnabas.tools.sql;
 
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.process.text.Utf8Input;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import barnabas.tools.sql.SqlSplitter.Statement;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,17 +1,17 @@
 package barnabas.tools.sql;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.Durations;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin.Resource;
 import barnabas.client.NodeAdmin;
 import barnabas.client.Topology;
 import barnabas.process.ServiceState;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.output.Durations;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import barnabas.wire.DescribeNodeResponse;
 import barnabas.wire.DescribeNodeResponse.SqlServer;

@@ -1,8 +1,8 @@
 package barnabas.tools.sql;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.sql.SqlSplitter.Statement;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package barnabas.tools.sql;
 
-import barnabas.tools.output.ToolFailure;
+import barnabas.admin.text.ToolFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,5 +1,6 @@
 package barnabas.tools.storage;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.log.file.Damage;
 import barnabas.log.file.LogId;
@@ -14,7 +15,6 @@ import barnabas.record.UnusableCodecException;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.records.RecordFormat;
 import java.io.IOException;
 import java.io.PrintStream;

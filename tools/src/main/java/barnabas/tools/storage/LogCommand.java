@@ -1,5 +1,6 @@
 package barnabas.tools.storage;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.log.file.Damage;
 import barnabas.log.file.LogId;
 import barnabas.log.recovery.LogInspection;
@@ -7,7 +8,6 @@ import barnabas.tools.output.Json;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

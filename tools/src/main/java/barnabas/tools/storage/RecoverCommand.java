@@ -1,11 +1,11 @@
 package barnabas.tools.storage;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.QuorumRecovery;
 import barnabas.quorum.Survivor;
 import barnabas.quorum.raft.Voter;
 import barnabas.sockets.HostRandomness;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.world.Network;
 import java.io.IOException;
 import java.net.InetSocketAddress;

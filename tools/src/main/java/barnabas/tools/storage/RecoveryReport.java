@@ -1,5 +1,7 @@
 package barnabas.tools.storage;
 
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.log.file.LogId;
 import barnabas.log.recovery.LogInspection;
 import barnabas.metadata.QuorumRecovery;
@@ -11,10 +13,8 @@ import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.Topic;
 import barnabas.quorum.Identity;
 import barnabas.quorum.Survivor;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.file.Path;

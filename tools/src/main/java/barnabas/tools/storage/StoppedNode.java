@@ -1,9 +1,9 @@
 package barnabas.tools.storage;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.host.disk.OfflineDirectory;
 import barnabas.host.disk.ReadOnlyFolder;
 import barnabas.quorum.Identity;
-import barnabas.tools.output.ToolFailure;
 import barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Files;

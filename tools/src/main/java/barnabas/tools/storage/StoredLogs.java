@@ -1,5 +1,6 @@
 package barnabas.tools.storage;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.host.disk.DirectoryLock;
 import barnabas.host.disk.ReadOnlyFolder;
 import barnabas.log.file.LogId;
@@ -9,7 +10,6 @@ import barnabas.metadata.image.Topic;
 import barnabas.quorum.Identity;
 import barnabas.quorum.StoredEntries;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Uuid;
 import barnabas.world.Folder;

@@ -1,10 +1,10 @@
 package barnabas.tools.transfer;
 
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.AclAdmin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.QuotaAdmin;
-import barnabas.tools.output.Counts;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.AlterClientQuotasResponse;
 import barnabas.wire.CreateAclsRequest.AclCreation;
 import barnabas.wire.CreateAclsResponse.AclCreationResult;

@@ -1,7 +1,7 @@
 package barnabas.tools.transfer;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 
 /// Whether a cluster lets everyone use a resource that has no ACL. That is a broker config, which

@@ -2,15 +2,15 @@ package barnabas.tools.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.AclAdmin;
 import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.UserAdmin;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.CreateAclsRequest.AclCreation;
 import barnabas.wire.ErrorCode;
 import java.util.List;

@@ -1,5 +1,7 @@
 package barnabas.tools.transfer;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ClusterAdmin;
 import barnabas.client.CopyAdmin;
@@ -8,9 +10,7 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
-import barnabas.tools.connection.BlockingAdmin;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ImportRecordsResponse;

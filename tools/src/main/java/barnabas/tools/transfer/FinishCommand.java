@@ -2,12 +2,12 @@ package barnabas.tools.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ListGroupsResponse;
 import java.util.ArrayList;
 import java.util.List;

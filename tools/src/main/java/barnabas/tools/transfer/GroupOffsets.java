@@ -2,12 +2,12 @@ package barnabas.tools.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.CommittedOffset;
 import barnabas.client.CopyAdmin;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.tools.connection.Lookups;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;

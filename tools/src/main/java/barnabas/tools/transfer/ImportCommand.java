@@ -1,8 +1,8 @@
 package barnabas.tools.transfer;
 
-import barnabas.tools.output.Counts;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;

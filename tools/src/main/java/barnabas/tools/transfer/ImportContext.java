@@ -1,9 +1,9 @@
 package barnabas.tools.transfer;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.schemas.store.RegistryState;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.util.Set;
 import java.util.stream.Stream;
 

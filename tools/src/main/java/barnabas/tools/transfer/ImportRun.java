@@ -2,12 +2,12 @@ package barnabas.tools.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Sizes;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Progress;
-import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;

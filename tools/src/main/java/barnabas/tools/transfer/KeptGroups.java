@@ -1,6 +1,6 @@
 package barnabas.tools.transfer;
 
-import barnabas.tools.output.ToolFailure;
+import barnabas.admin.text.ToolFailure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

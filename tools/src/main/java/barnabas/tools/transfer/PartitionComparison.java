@@ -2,10 +2,10 @@ package barnabas.tools.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.Collections;

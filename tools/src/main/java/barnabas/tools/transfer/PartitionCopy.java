@@ -1,9 +1,9 @@
 package barnabas.tools.transfer;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.record.RecordBatch;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.Uuid;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package barnabas.tools.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.tools.output.ToolFailure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package barnabas.tools.transfer;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Header;
@@ -13,7 +14,6 @@ import barnabas.schemas.store.SchemaRecords;
 import barnabas.schemas.store.SchemaVersion;
 import barnabas.schemas.store.Subject;
 import barnabas.schemas.store.VersionKey;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.schemas.RegistryMerge;
 import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;

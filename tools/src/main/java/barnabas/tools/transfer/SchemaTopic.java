@@ -2,11 +2,11 @@ package barnabas.tools.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.record.RecordBatch;
 import barnabas.schemas.store.RegistryState;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.List;

@@ -2,14 +2,14 @@ package barnabas.tools.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.FormerIds;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
-import barnabas.tools.output.Counts;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.ErrorCode;

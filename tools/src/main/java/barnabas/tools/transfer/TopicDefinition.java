@@ -2,14 +2,14 @@ package barnabas.tools.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.metadata.command.TopicSettings;
-import barnabas.tools.connection.BlockingAdmin;
-import barnabas.tools.connection.Lookups;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;

@@ -2,9 +2,9 @@ package barnabas.tools.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.Counts;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
-import barnabas.tools.output.Counts;
 import barnabas.tools.output.Progress;
 import java.util.List;
 import java.util.Queue;

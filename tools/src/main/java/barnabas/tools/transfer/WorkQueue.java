@@ -1,6 +1,6 @@
 package barnabas.tools.transfer;
 
-import barnabas.tools.output.ToolFailure;
+import barnabas.admin.text.ToolFailure;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;

@@ -3,10 +3,11 @@ package barnabas.tools.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.admin.offsets.OffsetTarget;
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
-import barnabas.tools.output.Times;
-import barnabas.tools.output.ToolFailure;
 import barnabas.tools.records.StartingPoint;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

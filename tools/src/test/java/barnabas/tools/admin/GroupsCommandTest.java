@@ -2,6 +2,8 @@ package barnabas.tools.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.CommittedOffset;
 import barnabas.client.Consumer;
 import barnabas.client.ConsumerListener;
@@ -11,8 +13,6 @@ import barnabas.record.Record;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.connection.ToolLoop;
-import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,8 +2,8 @@ package barnabas.tools.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.admin.text.Durations;
 import barnabas.tools.admin.LagTrend.Sample;
-import barnabas.tools.output.Durations;
 import org.junit.jupiter.api.Test;
 
 /// Tests the trend that is computed from two lag samples.

@@ -2,9 +2,9 @@ package barnabas.tools.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.admin.facts.DiskSnapshot;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
-import barnabas.tools.facts.DiskSnapshot;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.DescribeLogDirsResponse.DescribeLogDirsResult;
 import barnabas.wire.ErrorCode;

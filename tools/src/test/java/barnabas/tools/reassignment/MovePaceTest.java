@@ -3,9 +3,9 @@ package barnabas.tools.reassignment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.admin.facts.Move;
+import barnabas.admin.text.Sizes;
 import barnabas.client.TopicPartition;
-import barnabas.tools.facts.Move;
-import barnabas.tools.output.Sizes;
 import barnabas.tools.output.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

@@ -3,10 +3,10 @@ package barnabas.tools.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.client.ProducerRecord;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import barnabas.tools.schemas.EncodingOptions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.tools.Broker;
-import barnabas.tools.connection.ToolLoop;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
-import barnabas.tools.output.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ProducerRecord;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.output.ToolFailure;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -8,6 +8,7 @@ import static barnabas.tools.schemas.Fixtures.json;
 import static barnabas.tools.schemas.Fixtures.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.admin.text.SchemaText;
 import barnabas.schemas.client.RegistryEndpoint;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;

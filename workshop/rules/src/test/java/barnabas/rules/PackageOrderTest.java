@@ -94,6 +94,17 @@ class PackageOrderTest {
         .check(Packages.classes());
   }
 
+  @Test
+  void theConsoleAndTheAdminLibraryDoNotUseTheCommandLine() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("barnabas.console..", "barnabas.admin..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("barnabas.tools..", "picocli..")
+        .check(Packages.classes());
+  }
+
   private static String info(String name) {
     Path file = FILES.get(name).getFirst().resolveSibling("package-info.java");
     return Sources.read(file).replaceAll("\\s*\\n/// ", " ");

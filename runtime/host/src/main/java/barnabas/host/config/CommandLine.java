@@ -1,5 +1,6 @@
 package barnabas.host.config;
 
+import barnabas.process.text.LauncherName;
 import barnabas.process.text.SecretKeys;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

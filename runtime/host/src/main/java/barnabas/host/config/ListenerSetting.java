@@ -1,5 +1,6 @@
 package barnabas.host.config;
 
+import barnabas.process.text.LauncherName;
 import barnabas.security.ServerSecurity;
 import barnabas.security.tls.TlsContext;
 import barnabas.sockets.HostNetwork;

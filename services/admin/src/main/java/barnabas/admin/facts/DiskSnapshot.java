@@ -1,0 +1,176 @@
+package barnabas.admin.facts;
+
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.ClusterSnapshot.State;
+import barnabas.admin.text.Sizes;
+import barnabas.client.ClusterAdmin;
+import barnabas.client.ConfigAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.metadata.command.ReplicaLimits;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
+import barnabas.wire.DescribeLogDirsResponse;
+import barnabas.wire.DescribeLogDirsResponse.DescribeLogDirsResult;
+import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/// Snapshot of replica sizes, free space and cordoned directories on the brokers that answer.
+public final class DiskSnapshot {
+  private static final long ANSWER_MS_MAX = 5_000;
+
+  /// The usable share of a broker's free space; the rest is reserved for ongoing writes.
+  private static final int USABLE_PERCENT = 90;
+
+  /// Below this, a few batches fill the rest.
+  private static final long USABLE_BYTES_MIN = 4 << 20;
+
+  private final List<Integer> answered = new ArrayList<>();
+  private final List<String> advice = new ArrayList<>();
+  private final Map<Integer, List<DescribeLogDirsResult>> online = new HashMap<>();
+  private final Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
+
+  private final Map<Integer, Long> replicaLimits = new HashMap<>();
+
+  /// With the brokers' limits on replicas, if this user may read them.
+  public static DiskSnapshot withLimits(BlockingAdmin admin, ClusterSnapshot cluster) {
+    DiskSnapshot facts = of(admin, cluster);
+    for (int id : facts.answered) {
+      DescribeConfigsResult described =
+          admin.askUnless(
+              List.of(ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
+              DescribeConfigsResult.DEFAULT,
+              (one, reply) -> one.configs().describe(ConfigAdmin.Resource.broker(id), reply));
+      for (var config : described.configs()) {
+        if (config.name().equals(ReplicaLimits.KEY) && config.value() instanceof String limit) {
+          facts.replicaLimits.put(id, Long.parseLong(limit.strip()));
+        }
+      }
+    }
+    return facts;
+  }
+
+  public static DiskSnapshot of(BlockingAdmin admin, ClusterSnapshot cluster) {
+    return of(
+        admin,
+        cluster.brokers().keySet().stream().filter(id -> cluster.state(id) == State.UP).toList());
+  }
+
+  /// With the current free space. A broker answers with its last measurement, however old, and only
+  /// then takes a new one.
+  public static DiskSnapshot remeasured(BlockingAdmin admin, ClusterSnapshot cluster) {
+    return of(admin, of(admin, cluster).answered);
+  }
+
+  public static DiskSnapshot of(BlockingAdmin admin, Collection<Integer> brokerIds) {
+    SortedMap<Integer, DescribeLogDirsResponse> answers =
+        admin.probe((one, reply) -> new ClusterAdmin(one).logDirs(brokerIds, ANSWER_MS_MAX, reply));
+    return of(answers);
+  }
+
+  /// With the sizes of only the partitions that are moving, which costs the brokers little.
+  public static DiskSnapshot ofMoves(BlockingAdmin admin, ClusterSnapshot cluster) {
+    List<Integer> up =
+        cluster.brokers().keySet().stream().filter(id -> cluster.state(id) == State.UP).toList();
+    List<TopicPartition> moving =
+        cluster.partitions(one -> one.move() != null).stream()
+            .map(ClusterSnapshot.Partition::name)
+            .toList();
+    SortedMap<Integer, DescribeLogDirsResponse> answers =
+        admin.probe(
+            (one, reply) -> new ClusterAdmin(one).logDirs(up, moving, ANSWER_MS_MAX, reply));
+    return of(answers);
+  }
+
+  public static DiskSnapshot of(SortedMap<Integer, DescribeLogDirsResponse> answers) {
+    var facts = new DiskSnapshot();
+    facts.answered.addAll(answers.keySet());
+    answers.forEach((id, answer) -> answer.results().forEach(one -> facts.add(id, one)));
+    return facts;
+  }
+
+  private DiskSnapshot() {}
+
+  /// A line for each log directory that is full or has failed.
+  public List<String> advice() {
+    return advice;
+  }
+
+  /// Whether a broker has answered, and has a directory that works.
+  public boolean isOnline(int brokerId) {
+    return online.containsKey(brokerId);
+  }
+
+  /// Whether all of a broker's directories are cordoned.
+  public boolean isCordoned(int brokerId) {
+    return isOnline(brokerId) && directories(brokerId).allMatch(DescribeLogDirsResult::isCordoned);
+  }
+
+  /// How many bytes may be copied to a broker; for a cordoned broker, after it is uncordoned.
+  public long freeBytes(int brokerId) {
+    if (directories(brokerId).anyMatch(one -> one.usableBytes() < 0)) {
+      return Long.MAX_VALUE;
+    }
+    // Directories with the same figures are probably on one volume.
+    record Volume(long totalBytes, long usableBytes) {}
+    return directories(brokerId)
+        .filter(one -> !one.isCordoned() || isCordoned(brokerId))
+        .map(one -> new Volume(one.totalBytes(), one.usableBytes()))
+        .distinct()
+        .mapToLong(volume -> volume.usableBytes() / 100 * USABLE_PERCENT)
+        .sum();
+  }
+
+  /// A broker's `max.broker.partitions`; without a limit if it is unknown.
+  public long replicasMax(int brokerId) {
+    return replicaLimits.getOrDefault(brokerId, Long.MAX_VALUE);
+  }
+
+  /// The size of a partition's largest replica.
+  public long bytes(TopicPartition partition) {
+    return sizes.getOrDefault(partition, Map.of()).values().stream().reduce(0L, Math::max);
+  }
+
+  /// The bytes that a move has yet to copy.
+  public long remainingBytes(Move move) {
+    return move.adding().stream().mapToLong(id -> remainingBytes(id, move)).sum();
+  }
+
+  /// The bytes that a move has yet to copy to one broker.
+  public long remainingBytes(int brokerId, Move move) {
+    long there = sizes.getOrDefault(move.partition(), Map.of()).getOrDefault(brokerId, 0L);
+    return move.adding().contains(brokerId) ? bytes(move.partition()) - there : 0;
+  }
+
+  private Stream<DescribeLogDirsResult> directories(int brokerId) {
+    return online.getOrDefault(brokerId, List.of()).stream();
+  }
+
+  private void add(int brokerId, DescribeLogDirsResult directory) {
+    if (directory.errorCode() == ErrorCode.NONE.code()) {
+      online.computeIfAbsent(brokerId, _ -> new ArrayList<>()).add(directory);
+      // A file system that does not report its space has a total of 0 or -1.
+      if (directory.totalBytes() > 0 && directory.usableBytes() < USABLE_BYTES_MIN) {
+        advice.add(
+            "Node %d: the log directory %s is full (%s usable). Writes to it fail until space is freed."
+                .formatted(brokerId, directory.logDir(), Sizes.format(directory.usableBytes())));
+      }
+    } else {
+      advice.add(
+          "Node %d: the log directory %s is offline. See the node's log."
+              .formatted(brokerId, directory.logDir()));
+    }
+    for (var topic : directory.topics()) {
+      for (var one : topic.partitions()) {
+        sizes
+            .computeIfAbsent(
+                new TopicPartition(topic.name(), one.partitionIndex()), _ -> new HashMap<>())
+            .merge(brokerId, one.partitionSize(), Math::max);
+      }
+    }
+  }
+}

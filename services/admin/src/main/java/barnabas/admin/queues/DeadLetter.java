@@ -1,0 +1,112 @@
+package barnabas.admin.queues;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.admin.text.Utf8;
+import barnabas.client.TopicPartition;
+import barnabas.record.DeadLetterHeaders;
+import barnabas.record.Header;
+import barnabas.record.Record;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// A record of a dead-letter topic.
+///
+/// @param id its place in that topic, as `PARTITION-OFFSET`
+/// @param topic with `partition` and `offset`, where the record was
+/// @param reason rejected, released or timed out: how its last attempt has ended
+/// @param key the start of its text, or of its Base64 after `base64:`; null if it has none or was
+///   not copied
+/// @param omitted why it has no copy although its queue wants one; else null
+/// @param resent whether it was sent again
+public record DeadLetter(
+    String id,
+    long timestampMs,
+    String topic,
+    int partition,
+    long offset,
+    int attempts,
+    String reason,
+    @Nullable String key,
+    @Nullable String value,
+    @Nullable String omitted,
+    boolean resent) {
+  private static final Pattern INT = Pattern.compile("\\d{1,9}");
+  private static final Pattern LONG = Pattern.compile("\\d{1,18}");
+  private static final int SHOWN_BYTES_MAX = 1_000;
+
+  /// Null if the record is not one of this group's dead letters.
+  static @Nullable DeadLetter of(
+      String group, TopicPartition place, Record record, Predicate<String> resent) {
+    String id = place.partition() + "-" + record.offset();
+    String partition = header(record, DeadLetterHeaders.PARTITION);
+    String offset = header(record, DeadLetterHeaders.OFFSET);
+    String attempts = header(record, DeadLetterHeaders.DELIVERY_COUNT);
+    if (!header(record, DeadLetterHeaders.GROUP).equals(group)
+        || !INT.matcher(partition).matches()
+        || !LONG.matcher(offset).matches()) {
+      return null;
+    }
+    String failure = header(record, DeadLetterHeaders.LAST_FAILURE);
+    return new DeadLetter(
+        id,
+        record.timestampMs(),
+        shortened(header(record, DeadLetterHeaders.TOPIC)),
+        Integer.parseInt(partition),
+        Long.parseLong(offset),
+        INT.matcher(attempts).matches() ? Integer.parseInt(attempts) : 0,
+        shortened(failure.isEmpty() ? header(record, DeadLetterHeaders.MESSAGE) : failure),
+        shown(record.key()),
+        shown(record.value()),
+        lastOwnHeader(record, DeadLetterHeaders.OMITTED) instanceof String omitted
+            ? shortened(omitted)
+            : null,
+        resent.test(id));
+  }
+
+  /// The last header of that name; empty if there is none.
+  static String header(Record record, String name) {
+    for (Header header : record.headers().reversed()) {
+      if (header.key().equals(name) && header.value() instanceof ByteBuffer value) {
+        return UTF_8.decode(value.duplicate()).toString();
+      }
+    }
+    return "";
+  }
+
+  /// A header that this letter's broker has added after the last failure, and that is therefore not
+  /// copied from an earlier letter. Null if there is none.
+  static @Nullable String lastOwnHeader(Record record, String name) {
+    for (Header header : record.headers().reversed()) {
+      if (header.key().equals(DeadLetterHeaders.LAST_FAILURE)) {
+        break;
+      } else if (header.key().equals(name)) {
+        return header(record, name);
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable String shown(@Nullable ByteBuffer bytes) {
+    if (bytes == null) {
+      return null;
+    }
+    String text = Utf8.text(bytes);
+    if (text == null) {
+      ByteBuffer start =
+          bytes.slice(bytes.position(), Math.min(bytes.remaining(), SHOWN_BYTES_MAX));
+      text = "base64:" + UTF_8.decode(Base64.getEncoder().encode(start));
+    }
+    return shortened(text);
+  }
+
+  private static String shortened(String text) {
+    return text.length() <= SHOWN_BYTES_MAX
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, text.codePointCount(0, SHOWN_BYTES_MAX) - 1))
+            + "…";
+  }
+}

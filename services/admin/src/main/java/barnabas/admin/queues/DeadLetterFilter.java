@@ -1,0 +1,56 @@
+package barnabas.admin.queues;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.admin.text.Utf8;
+import barnabas.record.Record;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Selects dead letters. All conditions must hold.
+///
+/// @param key the whole key
+/// @param text a part of the value, in any letter case
+/// @param reason rejected, released or timed out
+/// @param ids of single letters; empty for any
+/// @param resent whether to include those that were sent again
+public record DeadLetterFilter(
+    @Nullable String topic,
+    @Nullable String key,
+    @Nullable String text,
+    @Nullable String reason,
+    long sinceMs,
+    Set<String> ids,
+    boolean resent) {
+  private static final List<String> REASONS = List.of("rejected", "released", "timed out");
+
+  /// @throws ToolFailure for an unknown reason
+  public DeadLetterFilter {
+    reason =
+        reason == null ? null : reason.strip().toLowerCase(Locale.ROOT).replaceAll("[-_]", " ");
+    if (reason != null && !REASONS.contains(reason)) {
+      throw ToolFailure.usage("the reason must be rejected, released or timed-out");
+    }
+  }
+
+  boolean matches(DeadLetter letter, Record record) {
+    ByteBuffer value = record.value();
+    return (resent || !letter.resent())
+        && letter.timestampMs() >= sinceMs
+        && (ids.isEmpty() || ids.contains(letter.id()))
+        && (topic == null || topic.equals(letter.topic()))
+        && (reason == null || reason.equals(letter.reason()))
+        && (key == null || Utf8.bytes(key).equals(record.key()))
+        && (text == null
+            || (value != null
+                && UTF_8
+                    .decode(value.duplicate())
+                    .toString()
+                    .toLowerCase(Locale.ROOT)
+                    .contains(text.toLowerCase(Locale.ROOT))));
+  }
+}

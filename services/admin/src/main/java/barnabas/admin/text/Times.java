@@ -1,0 +1,170 @@
+package barnabas.admin.text;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Parses timestamps: a date with the year first and an optional time and zone (default UTC), a
+/// Unix time, or a relative time such as `10m` (ago).
+public final class Times {
+
+  static final String FORMS =
+      "give something like 2001-01-10T18:20:00Z, 2001-01-10 18:20, 2001-01-10, 90s, 10m, 2h or 3d"
+          + " (ago), or seconds or milliseconds since 1970";
+
+  private static final Pattern AGO =
+      Pattern.compile(
+          "-?(\\d{1,9}) ?(ms|[smhdw]|sec|min|(?:second|minute|hour|day|week)s?)( ago)?");
+
+  private static final Pattern DATE =
+      Pattern.compile(
+          "(\\d{4})([-/])(\\d{1,2})\\2(\\d{1,2})"
+              + "(?:(?:t| +)(\\d{1,2}):(\\d{2})(?::(\\d{2})(?:[.,](\\d{1,9}))?)?"
+              + " *(z|utc|gmt|[+-]\\d{2}(?::?\\d{2})?)?(?:\\[(.*)])?)?");
+
+  /// As a number it would be a time of 1970, or of the year 2600.
+  private static final Pattern DATE_IN_DIGITS =
+      Pattern.compile(
+          "((?:19|20)\\d{2})(0[1-9]|1[0-2])([0-2]\\d|3[01])(?:t?([0-2]\\d)([0-5]\\d)([0-5]\\d)(\\D.*)?)?");
+
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,8}|\\d{9,19}(\\.\\d{1,9})?");
+
+  private static final Pattern YEAR_LAST =
+      Pattern.compile("\\d{1,2}([-/.])\\d{1,2}\\1(\\d{2}|\\d{4})\\b.*");
+
+  /// Days since 1899, from 1954 to 2091, with the time as a fraction.
+  private static final Pattern DAY_NUMBER = Pattern.compile("[2-6]\\d{4}([.,]\\d+)?");
+
+  private static final Map<String, Duration> UNITS =
+      Map.of(
+          "ms", Duration.ofMillis(1),
+          "s", Duration.ofSeconds(1),
+          "m", Duration.ofMinutes(1),
+          "h", Duration.ofHours(1),
+          "d", Duration.ofDays(1),
+          "w", Duration.ofDays(7));
+
+  /// Milliseconds since 1970.
+  ///
+  /// @param what the prefix of the error message, such as the option's name
+  public static long milliseconds(String what, String text, long nowMs) {
+    return milliseconds(what, text, nowMs, ZoneOffset.UTC);
+  }
+
+  /// @param zone for a time that names none
+  public static long milliseconds(String what, String text, long nowMs, ZoneId zone) {
+    String plain = text.strip().toLowerCase(Locale.ROOT);
+    if (AGO.matcher(plain).matches()) {
+      return nowMs - spanMs(what, plain);
+    }
+    try {
+      Matcher digits = DATE_IN_DIGITS.matcher(plain);
+      if (digits.matches()) {
+        String time = digits.group(4) == null ? "" : "t$4:$5:$6$7";
+        return date(digits.replaceFirst("$1-$2-$3" + time), zone).toEpochMilli();
+      }
+      return NUMBER.matcher(plain).matches()
+          ? sinceEpoch(new BigDecimal(plain))
+          : date(plain, zone).toEpochMilli();
+    } catch (DateTimeException | ArithmeticException e) {
+      String advice =
+          YEAR_LAST.matcher(plain).matches()
+              ? "which number is the month? write the year first, such as 2001-01-10"
+              : FORMS;
+      throw ToolFailure.usage("%s'%s' is not a time: %s".formatted(what, text, advice));
+    }
+  }
+
+  /// The same for data that may come from a spreadsheet.
+  public static long ofCell(String what, String text, long nowMs) {
+    if (DAY_NUMBER.matcher(text).matches()) {
+      throw new ToolFailure(
+          "%s'%s' seems to be a spreadsheet's date serial number: show that column as dates, such as"
+                  .formatted(what, text)
+              + " 2001-01-10 18:20:00, before saving");
+    }
+    return milliseconds(what, text, nowMs);
+  }
+
+  /// A length of time, such as `90s`.
+  public static long spanMs(String what, String text) {
+    Matcher span = AGO.matcher(text);
+    if (!span.matches()) {
+      throw ToolFailure.usage("%s'%s' is not a duration, such as 90s or 10m".formatted(what, text));
+    }
+    String unit = span.group(2).equals("ms") ? "ms" : span.group(2).substring(0, 1);
+    return UNITS
+        .getOrDefault(unit, Duration.ZERO)
+        .multipliedBy(Long.parseLong(span.group(1)))
+        .toMillis();
+  }
+
+  /// A timestamp for ListOffsets. Clamped to 0, since negative values have special meanings there,
+  /// such as -1 for the log end.
+  public static long toSearchFor(String what, String text, long nowMs) {
+    return Math.max(0, milliseconds(what, text, nowMs));
+  }
+
+  /// Converts to milliseconds, inferring the unit from the number of digits: seconds from March
+  /// 1973 on have 9 or 10, milliseconds 11 to 14, microseconds 15 to 17, nanoseconds more. Fewer
+  /// digits are also milliseconds.
+  private static long sinceEpoch(BigDecimal number) {
+    int digits = number.precision() - number.scale();
+    int shift = digits <= 8 ? 0 : digits <= 10 ? 3 : digits <= 14 ? 0 : digits <= 17 ? -3 : -6;
+    return number.movePointRight(shift).setScale(0, RoundingMode.FLOOR).longValueExact();
+  }
+
+  private static Instant date(String text, ZoneId zone) {
+    Matcher date = DATE.matcher(text);
+    if (!date.matches()) {
+      // As e-mail and HTTP write it: Wed, 10 Jan 2001 18:20:00 GMT.
+      return ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
+    }
+    String fraction = date.group(8) == null ? "" : date.group(8);
+    return LocalDateTime.of(
+            number(date.group(1)),
+            number(date.group(3)),
+            number(date.group(4)),
+            number(date.group(5)),
+            number(date.group(6)),
+            number(date.group(7)),
+            number((fraction + "000000000").substring(0, 9)))
+        .atZone(
+            date.group(9) == null && date.group(10) == null
+                ? zone
+                : zone(date.group(9), date.group(10)))
+        .toInstant();
+  }
+
+  private static int number(@Nullable String digits) {
+    return digits == null ? 0 : Integer.parseInt(digits);
+  }
+
+  /// @param region in lower case, such as `europe/zurich`; used if there is no offset
+  private static ZoneId zone(@Nullable String offset, @Nullable String region) {
+    if (offset == null && region != null) {
+      return ZoneId.of(
+          ZoneId.getAvailableZoneIds().stream()
+              .filter(region::equalsIgnoreCase)
+              .findAny()
+              .orElse(region));
+    }
+    return offset == null || !(offset.startsWith("+") || offset.startsWith("-"))
+        ? ZoneOffset.UTC
+        : ZoneOffset.of(offset);
+  }
+
+  private Times() {}
+}

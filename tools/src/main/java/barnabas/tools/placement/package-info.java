@@ -1,5 +1,0 @@
-/// Computes replica assignments. Pure functions without I/O.
-///
-/// Start with [Planner].
-@org.jspecify.annotations.NullMarked
-package barnabas.tools.placement;
