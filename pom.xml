@@ -41,6 +41,7 @@
     <module>sdk/application</module>
     <module>services/schemas/core</module>
     <module>services/schemas/registry</module>
+    <module>services/schemas/testkit</module>
     <module>services/schemas/data</module>
     <module>services/admin</module>
     <module>services/connect/shared</module>
@@ -50,9 +51,8 @@
     <module>services/sql/core</module>
     <module>services/sql/flink</module>
     <module>services/sql/server</module>
-    <module>runtime/host</module>
+    <module>host</module>
     <module>sdk/testkit</module>
-    <module>sdk/testkit-schemas</module>
     <module>tools</module>
     <module>services/backup/s3</module>
     <module>console</module>

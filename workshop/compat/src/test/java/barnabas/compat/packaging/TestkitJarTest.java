@@ -110,7 +110,7 @@ public class TestkitJarTest {
   /// Each format loads other relocated libraries and resources.
   @Test
   void theRegistryRunsFromItsJarAlone() throws Exception {
-    Path schemas = jar().resolveSibling("../../testkit-schemas/target");
+    Path schemas = jar().resolveSibling("../../../services/schemas/testkit/target");
     Path own =
         schemas.resolve(jar().getFileName().toString().replace("testkit", "testkit-schemas"));
     Map<String, String> texts =

@@ -35,7 +35,7 @@ class ImageSecurityTest {
           | users add a --bootstrap-server none b
           """)
   void theLauncherIsCalledWithTheSameMeaning(String call, String printed) throws IOException {
-    Path image = Path.of("../../packaging/image").toAbsolutePath();
+    Path image = Path.of("../packaging/image").toAbsolutePath();
     Files.writeString(folder.resolve("barnabas"), LAUNCHER).toFile().setExecutable(true);
     Files.copy(image.resolve("kafka"), folder.resolve("kafka-acls"));
     Files.copy(image.resolve("kafka"), folder.resolve("kafka-configs"));

@@ -151,8 +151,8 @@ class ServerSettingsTest {
   void everyKeyThatTheBrokerReadsIsKnownToDoSomething() throws IOException {
     List<String> idle = new ArrayList<>();
     Pattern literals = Pattern.compile("\"([a-z]+(?:\\.[a-z]+)+)\"");
-    for (String module : List.of("runtime/host", "core/broker")) {
-      try (Stream<Path> files = Files.walk(Path.of("../../" + module + "/src/main/java"))) {
+    for (String module : List.of("host", "core/broker")) {
+      try (Stream<Path> files = Files.walk(Path.of("../" + module + "/src/main/java"))) {
         for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
           literals
               .matcher(Files.readString(file))

@@ -7,7 +7,7 @@
     <groupId>dev.barnabas</groupId>
     <artifactId>barnabas</artifactId>
     <version>0.4.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>testkit-schemas</artifactId>
   <description>The schema registry for the testkit, and the tests of the registry in a running broker</description>

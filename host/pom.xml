@@ -7,7 +7,6 @@
     <groupId>dev.barnabas</groupId>
     <artifactId>barnabas</artifactId>
     <version>0.4.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>host</artifactId>
   <description>The broker's process: files, configuration, metrics, logging, main</description>

@@ -218,7 +218,7 @@ class ClusterKeysTest {
     Path script =
         Files.createSymbolicLink(
             folder.resolve("kafka-storage.sh"),
-            Path.of("../../packaging/image/kafka").toAbsolutePath());
+            Path.of("../packaging/image/kafka").toAbsolutePath());
 
     Process format =
         new ProcessBuilder(
