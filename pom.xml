@@ -38,6 +38,8 @@
     <module>runtime/sockets</module>
     <module>runtime/security</module>
     <module>runtime/process</module>
+    <module>runtime/node</module>
+    <module>sdk/testkit</module>
     <module>sdk/application</module>
     <module>services/schemas/core</module>
     <module>services/schemas/registry</module>
@@ -52,7 +54,6 @@
     <module>services/sql/flink</module>
     <module>services/sql/server</module>
     <module>host</module>
-    <module>sdk/testkit</module>
     <module>tools</module>
     <module>services/backup/s3</module>
     <module>console</module>
@@ -128,6 +129,7 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>sockets</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>process</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-registry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-data</artifactId><version>${project.version}</version></dependency>

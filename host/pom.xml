@@ -9,7 +9,7 @@
     <version>0.4.0</version>
   </parent>
   <artifactId>host</artifactId>
-  <description>The broker's process: files, configuration, metrics, logging, main</description>
+  <description>The broker's process: child processes, metrics, logging, main</description>
   <properties>
     <forkCount>2</forkCount>
   </properties>
@@ -22,10 +22,10 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>process</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>connect-shared</artifactId></dependency>
-    <!-- Loaded at first use, and not a part of the testkit's jar. -->
-    <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-registry</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-registry</artifactId></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>

@@ -27,7 +27,8 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>sockets</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId></dependency>
-    <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

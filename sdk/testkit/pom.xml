@@ -19,13 +19,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>prelink</artifactId><scope>provided</scope></dependency>
-    <dependency>
-      <groupId>dev.barnabas</groupId><artifactId>host</artifactId>
-      <exclusions>
-        <!-- The testkit serves no metrics, and the application may use another version of the library. -->
-        <exclusion><groupId>io.prometheus</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- JNI binds these libraries to their package names, so they cannot be relocated. A client that compresses
          already depends on the codec that it needs. -->
@@ -75,32 +69,8 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
-                    <exclude>simplelogger.properties</exclude>
-                    <exclude>META-INF/services/org.slf4j.*</exclude>
-                    <!-- Code of the standalone process, including its logging and its metrics endpoint. -->
-                    <exclude>barnabas/host/Main.class</exclude>
-                    <exclude>barnabas/host/StartC*.class</exclude>
-                    <exclude>barnabas/host/LocalCluster*.class</exclude>
-                    <exclude>barnabas/host/LaunchedProcess*.class</exclude>
-                    <exclude>barnabas/host/os/Exec.class</exclude>
-                    <exclude>barnabas/host/Server.class</exclude>
-                    <exclude>barnabas/host/Service*.class</exclude>
-                    <exclude>barnabas/host/disk/HugePages.class</exclude>
-                    <exclude>barnabas/host/os/CLibrary.class</exclude>
-                    <exclude>barnabas/host/disk/HeldFile.class</exclude>
-                    <exclude>barnabas/host/disk/FileSystemSync*.class</exclude>
-                    <exclude>barnabas/host/disk/GradualDeletion*.class</exclude>
-                    <exclude>barnabas/host/disk/NativeFileOptimizations*.class</exclude>
-                    <exclude>barnabas/host/Connect*.class</exclude>
-                    <exclude>barnabas/host/Sql*.class</exclude>
-                    <exclude>barnabas/host/child/**</exclude>
-                    <exclude>barnabas/host/sql/**</exclude>
+                    <!-- Child processes and metrics, which only the standalone process has. -->
                     <exclude>barnabas/process/*.class</exclude>
-                    <exclude>barnabas/connect/**</exclude>
-                    <exclude>barnabas/host/connect/**</exclude>
-                    <exclude>barnabas/host/http/**</exclude>
-                    <exclude>barnabas/host/logging/**</exclude>
-                    <exclude>barnabas/host/metrics/**</exclude>
                     <exclude>barnabas/broker/MetricsCollector*.class</exclude>
                     <exclude>barnabas/broker/measure/*Metrics*.class</exclude>
                     <exclude>barnabas/broker/measure/ByteRate*.class</exclude>
@@ -116,10 +86,6 @@
                     <exclude>barnabas/metadata/QuorumRecovery*.class</exclude>
                     <exclude>barnabas/metadata/image/StoredImage*.class</exclude>
                     <exclude>barnabas/security/pki/AuthorityFolder*.class</exclude>
-                    <exclude>barnabas/host/disk/FolderCheck*.class</exclude>
-                    <exclude>barnabas/host/disk/OfflineDirectory*.class</exclude>
-                    <exclude>barnabas/host/disk/ReadOnlyFolder*.class</exclude>
-                    <exclude>barnabas/host/os/ProcessAge*.class</exclude>
                     <exclude>**/module-info.class</exclude>
                   </excludes>
                 </filter>

@@ -16,6 +16,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-core</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- A managed version would also replace that of Connect's worker. -->

@@ -4,6 +4,7 @@ import barnabas.connect.BrokerRegistry;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.connect.ConnectConfig;
 import barnabas.host.disk.DataDirectory;
+import barnabas.host.node.ChildSettings;
 import barnabas.security.options.Options;
 import java.io.IOException;
 import java.nio.file.Path;

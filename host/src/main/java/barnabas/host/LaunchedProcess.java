@@ -1,8 +1,9 @@
 package barnabas.host;
 
 import barnabas.broker.shard.NodeProcess;
-import barnabas.host.os.Exec;
-import barnabas.host.os.ProcessAge;
+import barnabas.host.linux.Exec;
+import barnabas.host.linux.ProcessAge;
+import barnabas.host.node.Release;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import barnabas.host.config.GivenSettings;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.disk.DirectoryLock;
-import barnabas.host.os.ProcessAge;
+import barnabas.host.linux.ProcessAge;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.process.text.LauncherName;
 import java.io.IOException;

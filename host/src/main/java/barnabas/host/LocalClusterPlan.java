@@ -9,6 +9,7 @@ import barnabas.host.config.QuorumKeys;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.disk.DataDirectory;
+import barnabas.host.node.LazyRegistry;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.process.SqlStartup;
 import barnabas.security.options.Options;

@@ -4,6 +4,8 @@ import barnabas.broker.Node;
 import barnabas.host.child.RunningService;
 import barnabas.host.config.GivenSettings;
 import barnabas.host.config.ServerSettings;
+import barnabas.host.node.ChildSettings;
+import barnabas.host.node.LazyRegistry;
 import barnabas.host.os.HostMeter;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;

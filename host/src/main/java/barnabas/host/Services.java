@@ -7,6 +7,8 @@ import barnabas.host.config.ServerSettings;
 import barnabas.host.config.Sizes;
 import barnabas.host.config.StartRefused;
 import barnabas.host.connect.RunningConnect;
+import barnabas.host.node.LazyRegistry;
+import barnabas.host.node.Release;
 import barnabas.host.os.OpenFiles;
 import barnabas.host.sql.RunningSqlServer;
 import barnabas.host.sql.SqlRole;

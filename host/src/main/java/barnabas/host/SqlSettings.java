@@ -4,6 +4,7 @@ import barnabas.host.config.HttpSetting;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.config.StartRefused;
 import barnabas.host.disk.DataDirectory;
+import barnabas.host.node.ChildSettings;
 import barnabas.host.sql.SqlPlan;
 import barnabas.process.SqlStartup;
 import barnabas.sockets.HostNetwork;

@@ -5,7 +5,7 @@ import barnabas.host.config.GivenSettings;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
-import barnabas.host.disk.FolderCheck;
+import barnabas.host.offline.FolderCheck;
 import barnabas.metadata.config.ConfigCatalogue;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import barnabas.host.config.GivenSettings;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
+import barnabas.host.node.ChildSettings;
 import barnabas.metadata.config.ConfigCatalogue;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,6 +8,7 @@ import barnabas.host.config.GivenSettings;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
+import barnabas.host.node.ChildSettings;
 import barnabas.host.sql.SqlPlan;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.process.SqlStartup;

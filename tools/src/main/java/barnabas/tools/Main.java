@@ -2,7 +2,7 @@ package barnabas.tools;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.connect.PrintableText;
-import barnabas.host.Release;
+import barnabas.host.node.Release;
 import barnabas.metadata.config.NameSuggestion;
 import barnabas.tools.output.MessageStreams;
 import barnabas.tools.output.Terminal;

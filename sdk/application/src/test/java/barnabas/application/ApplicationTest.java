@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
-import barnabas.host.Server;
 import barnabas.record.Header;
+import barnabas.testkit.Barnabas;
 import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class ApplicationTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 
   @TempDir static Path folder;
-  private static Server server;
+  private static Barnabas server;
   private static String address;
   private Cluster cluster;
 
@@ -43,20 +43,18 @@ class ApplicationTest {
   static void start() throws Exception {
     var keys =
         Map.of(
-            "listeners", "PLAINTEXT://127.0.0.1:0",
-            "log.dirs", folder.toString(),
             "log.retention.ms", "-1",
             "group.initial.rebalance.delay.ms", "0",
             "group.consumer.min.heartbeat.interval.ms", "100",
             "group.consumer.heartbeat.interval.ms", "100",
             "num.partitions", "2");
-    server = Server.start(new java.util.TreeMap<>(keys), reason -> {});
-    address = server.listeners().getFirst().replaceFirst(".*//", "");
+    server = Barnabas.builder().configs(keys).inFolder(folder).start();
+    address = server.bootstrapServers();
   }
 
   @AfterAll
   static void stop() {
-    server.stop();
+    server.close();
   }
 
   @BeforeEach

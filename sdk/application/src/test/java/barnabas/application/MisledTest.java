@@ -2,11 +2,10 @@ package barnabas.application;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.host.Server;
+import barnabas.testkit.Barnabas;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,16 +19,10 @@ class MisledTest {
     try (var free = new ServerSocket(0)) {
       nowhere = "127.0.0.1:" + free.getLocalPort();
     }
-    var keys =
-        Map.of(
-            "listeners",
-            "PLAINTEXT://127.0.0.1:0",
-            "advertised.listeners",
-            "PLAINTEXT://" + nowhere,
-            "log.dirs",
-            folder.toString());
-    Server server = Server.start(new TreeMap<>(keys), _ -> {});
-    String address = server.listeners().getFirst().replaceFirst(".*//", "");
+    var keys = Map.of("advertised.listeners", "PLAINTEXT://" + nowhere);
+
+    Barnabas server = Barnabas.builder().configs(keys).inFolder(folder).start();
+    String address = server.bootstrapServers();
 
     try (Cluster cluster = Cluster.at(address);
         Producer producer = cluster.producer(Map.of("delivery.timeout.ms", "1000"))) {
@@ -37,7 +30,7 @@ class MisledTest {
           .hasMessageContaining("broker 1 can't be reached at " + nowhere + " (connection refused)")
           .hasMessageContaining("advertised.listeners");
     } finally {
-      server.stop();
+      server.close();
     }
   }
 }

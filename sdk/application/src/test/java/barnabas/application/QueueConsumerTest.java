@@ -3,13 +3,12 @@ package barnabas.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.ProducerRecord;
-import barnabas.host.Server;
+import barnabas.testkit.Barnabas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,12 +18,11 @@ class QueueConsumerTest {
 
   @Test
   void aQueueRetriesAReleasedTaskAndHoldsBackAScheduledOne(@TempDir Path folder) throws Exception {
-    var keys = Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", folder.toString());
-    Server server = Server.start(new TreeMap<>(keys), _ -> {});
-    try (Cluster cluster = Cluster.at(server.listeners().getFirst())) {
+    Barnabas server = Barnabas.builder().inFolder(folder).start();
+    try (Cluster cluster = Cluster.at("PLAINTEXT://" + server.bootstrapServers())) {
       work(cluster);
     } finally {
-      server.stop();
+      server.close();
     }
   }
 

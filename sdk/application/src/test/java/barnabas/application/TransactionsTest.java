@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
 import barnabas.client.Transactions.State;
-import barnabas.host.Server;
+import barnabas.testkit.Barnabas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,28 +28,26 @@ class TransactionsTest {
   private static final Duration MOMENT = Duration.ofMillis(20);
 
   @TempDir static Path folder;
-  private static Server server;
+  private static Barnabas server;
   private static Cluster cluster;
 
   @BeforeAll
   static void start() throws Exception {
     var keys =
         Map.of(
-            "listeners", "PLAINTEXT://127.0.0.1:0",
-            "log.dirs", folder.toString(),
             "group.initial.rebalance.delay.ms", "0",
             "group.consumer.min.heartbeat.interval.ms", "100",
             "group.consumer.heartbeat.interval.ms", "100",
             "offsets.topic.num.partitions", "1",
             "transaction.state.log.num.partitions", "1");
-    server = Server.start(new TreeMap<>(keys), reason -> {});
-    cluster = Cluster.at(server.listeners().getFirst());
+    server = Barnabas.builder().configs(keys).inFolder(folder).start();
+    cluster = Cluster.at("PLAINTEXT://" + server.bootstrapServers());
   }
 
   @AfterAll
   static void stop() {
     cluster.close();
-    server.stop();
+    server.close();
   }
 
   @ParameterizedTest

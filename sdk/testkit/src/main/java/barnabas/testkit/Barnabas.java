@@ -1,7 +1,7 @@
 package barnabas.testkit;
 
 import barnabas.auth.Scram;
-import barnabas.host.LazyRegistry;
+import barnabas.host.node.LazyRegistry;
 import barnabas.metadata.acl.AclFilter;
 import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.CreateAcls;

@@ -3,7 +3,7 @@ package barnabas.tools.cluster;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.NodeAdmin;
-import barnabas.host.Release;
+import barnabas.host.node.Release;
 import barnabas.tools.connection.NodeSnapshot;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.RestartNodeResponse;

@@ -1,8 +1,8 @@
 package barnabas.tools.storage;
 
 import barnabas.admin.text.ToolFailure;
-import barnabas.host.disk.OfflineDirectory;
-import barnabas.host.disk.ReadOnlyFolder;
+import barnabas.host.offline.OfflineDirectory;
+import barnabas.host.offline.ReadOnlyFolder;
 import barnabas.quorum.Identity;
 import barnabas.world.Disk;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package barnabas.tools.storage;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.host.disk.DirectoryLock;
-import barnabas.host.disk.ReadOnlyFolder;
+import barnabas.host.offline.ReadOnlyFolder;
 import barnabas.log.file.LogId;
 import barnabas.log.recovery.LogInspection;
 import barnabas.metadata.image.StoredImage;

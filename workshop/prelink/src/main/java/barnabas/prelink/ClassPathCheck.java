@@ -6,7 +6,6 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -15,17 +14,8 @@ import java.util.stream.Stream;
 /// Used by the tests of the modules that are published as jars.
 public final class ClassPathCheck {
 
-  /// The process of its own, its log and its page of metrics are in no jar for others.
-  private static final List<String> NOT_FOR_OTHERS =
-      List.of(
-          "barnabas/prelink/",
-          "barnabas/host/os/CLibrary.class",
-          "barnabas/host/os/Exec.class",
-          "barnabas/host/disk/HeldFile.class",
-          "barnabas/host/Main.class",
-          "barnabas/host/Server.class",
-          "barnabas/host/logging/",
-          "barnabas/host/metrics/");
+  /// This tool is on the class path, but in no published jar.
+  private static final String OWN_PACKAGE = "barnabas/prelink/";
 
   private final EarlierRelease release;
   private final Set<String> missing = new TreeSet<>();
@@ -62,7 +52,7 @@ public final class ClassPathCheck {
     try (Stream<Path> files = Files.walk(ours)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
         String name = root.relativize(file).toString().replace(File.separatorChar, '/');
-        if (NOT_FOR_OTHERS.stream().noneMatch(name::startsWith)) {
+        if (!name.startsWith(OWN_PACKAGE)) {
           classes++;
           Set<String> lacking = release.missing(Files.readAllBytes(file));
           if (!lacking.isEmpty()) {

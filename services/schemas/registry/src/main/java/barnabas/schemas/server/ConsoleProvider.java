@@ -1,5 +1,6 @@
 package barnabas.schemas.server;
 
+import barnabas.host.node.ConsoleSettings;
 import barnabas.schemas.rest.Authenticator;
 import barnabas.schemas.rest.RestHandler;
 import barnabas.security.http.HttpRules;

@@ -2,6 +2,9 @@ package barnabas.schemas.server;
 
 import barnabas.broker.HttpAccess;
 import barnabas.broker.SchemaLog;
+import barnabas.host.node.ConsoleSettings;
+import barnabas.host.node.RegistryService;
+import barnabas.host.os.HostMeter;
 import barnabas.replica.model.SchemaValidator;
 import barnabas.schemas.registry.ParsedSchemas;
 import barnabas.schemas.rest.Authenticator;
@@ -15,12 +18,11 @@ import barnabas.world.HeapBudget.Share;
 import barnabas.world.Meter;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The schema registry of one broker. The broker creates it at the first connection to its port, or
 /// for the first batch to validate, and guards [#serve] and [#close] with one lock.
-public final class EmbeddedRegistry implements AutoCloseable {
+public final class EmbeddedRegistry implements RegistryService {
 
   private final Meter meter;
   private final SchemaStore store;
@@ -28,17 +30,15 @@ public final class EmbeddedRegistry implements AutoCloseable {
   private final BatchValidation validation;
   private @Nullable RestServer server;
 
-  public EmbeddedRegistry(SchemaLog log, HeapBudget heap, Meter meter) {
+  private EmbeddedRegistry(SchemaLog log, HeapBudget heap, HostMeter meter) {
     this.meter = meter;
     this.store = new SchemaStore(log, heap.account(Share.SCHEMAS));
     this.schemas = new ParsedSchemas(heap.account(Share.PARSED_SCHEMAS));
     this.validation = new BatchValidation(store, schemas, heap, meter);
+    meter.gauge("schema_registry_versions", () -> store.cached().versions().count());
   }
 
-  /// Serves the REST API.
-  ///
-  /// @param access null without authentication
-  /// @param console null if it is off
+  @Override
   public void serve(
       ServerSocketChannel socket,
       HttpRules rules,
@@ -59,16 +59,12 @@ public final class EmbeddedRegistry implements AutoCloseable {
                     new ConsoleProvider.Context(console, rules, authenticator, tls, rest)));
   }
 
+  @Override
   public SchemaValidator validator() {
     return validation;
   }
 
-  /// The number of versions that this node has read, soft-deleted ones included.
-  public LongSupplier versionCount() {
-    return () -> store.cached().versions().count();
-  }
-
-  /// Waits until this node has read all committed changes.
+  @Override
   public void catchUp() {
     store.latest();
   }
@@ -80,5 +76,13 @@ public final class EmbeddedRegistry implements AutoCloseable {
     }
     validation.close();
     store.close();
+  }
+
+  /// The entry in `META-INF/services`.
+  public static final class Factory implements Provider {
+    @Override
+    public RegistryService create(SchemaLog log, HeapBudget heap, HostMeter meter) {
+      return new EmbeddedRegistry(log, heap, meter);
+    }
   }
 }

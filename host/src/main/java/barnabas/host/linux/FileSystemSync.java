@@ -1,0 +1,89 @@
+package barnabas.host.linux;
+
+import static barnabas.host.linux.CLibrary.call;
+import static barnabas.host.linux.CLibrary.link;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.invoke.MethodHandle;
+import java.lang.ref.Cleaner;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Scanner;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Linux's syncfs(2) for one log directory, which syncs hundreds of files for the price of a few.
+/// Thread-safe: calls run one at a time, since the kernel reports an error only once.
+final class FileSystemSync {
+  private static final Logger LOG = LoggerFactory.getLogger(FileSystemSync.class);
+
+  /// On others, such as FUSE, it may sync nothing.
+  private static final Set<String> TYPES = Set.of("ext4", "xfs");
+
+  private static final int O_RDONLY_CLOEXEC = 0x80000;
+
+  private @Nullable MethodHandle syncfs;
+  private int descriptor;
+  private boolean unusable;
+
+  /// See [FileOptimizations#syncFileSystem]. It is never tried again after a failure, which may be
+  /// that of a file that another caller has written.
+  synchronized boolean sync(Path folder) {
+    if (unusable) {
+      return false;
+    }
+    try {
+      if (syncfs == null) {
+        syncfs = open(folder);
+        return false;
+      } else if (call(syncfs, descriptor) != 0) {
+        throw new IOException("syncfs has failed");
+      }
+      return true;
+    } catch (IOException e) {
+      LOG.info("{}: new files are synced one by one: {}", folder, e.getMessage());
+      unusable = true;
+      return false;
+    }
+  }
+
+  /// A descriptor reports the errors since it was opened, also those that another one has reported.
+  /// So it is kept, and is not used for files that were written before.
+  private MethodHandle open(Path folder) throws IOException {
+    String type = Files.getFileStore(folder).type();
+    if (!TYPES.contains(type) || !reportsErrors(System.getProperty("os.version"))) {
+      throw new IOException("syncfs needs ext4 or XFS, and Linux 5.17");
+    }
+    var ofDescriptor = FunctionDescriptor.of(JAVA_INT, JAVA_INT);
+    MethodHandle close = link("close", ofDescriptor);
+    MethodHandle linked = link("syncfs", ofDescriptor);
+    int opened = CLibrary.open(folder, O_RDONLY_CLOEXEC);
+    if (opened < 0) {
+      throw new IOException("the directory can't be opened");
+    }
+    descriptor = opened;
+    Cleaner.create().register(this, () -> close(close, opened));
+    return linked;
+  }
+
+  private static void close(MethodHandle close, int descriptor) {
+    try {
+      LOG.debug("closed a descriptor for syncfs, with result {}", call(close, descriptor));
+    } catch (IOException e) {
+      LOG.warn("cannot close a descriptor for syncfs: {}", e.getMessage());
+    }
+  }
+
+  /// Whether syncfs of this kernel release reports all errors. It reports failed writes of files
+  /// since 5.8, but a failure of the file system's own sync only since 5.17.
+  static boolean reportsErrors(String release) {
+    try (Scanner numbers = new Scanner(release).useDelimiter("\\D+")) {
+      int major = numbers.hasNextInt() ? numbers.nextInt() : 0;
+      return major > 5 || (major == 5 && numbers.hasNextInt() && numbers.nextInt() >= 17);
+    }
+  }
+}

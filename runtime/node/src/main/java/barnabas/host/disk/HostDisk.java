@@ -1,0 +1,415 @@
+package barnabas.host.disk;
+
+import barnabas.host.os.PageCache;
+import barnabas.sockets.HostLoop;
+import barnabas.world.Disk;
+import barnabas.world.DiskFile;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The [Disk] of one log directory on the real file system, with its I/O threads. Shared by all
+/// loops.
+///
+/// A loop that serves sockets never modifies the file system during an iteration, because even a
+/// write to the page cache hangs if the disk does. A loop that also writes the journal runs short
+/// journal writes between two iterations. A loop without sockets may do its own I/O.
+public final class HostDisk implements Disk {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
+
+  /// More than there are cores: they mostly wait for syncs, and a device flushes for many of them
+  /// at once.
+  private static final int THREADS = 16;
+
+  /// Fewer, because they are all busy for seconds and compete with the loops for the cores.
+  private static final int BULK_THREADS = 8;
+
+  private static final int READ_AHEAD_THREADS = 2;
+  private static final int READ_AHEAD_QUEUED_MAX = 64;
+
+  /// Longer than from one checkpoint to the next: a thread that ends leaves its buffers as garbage.
+  private static final int THREAD_IDLE_SECONDS = 90;
+
+  private static final int INLINE_READ_BYTES_MAX = 256 << 10;
+  private static final long SPACE_PERIOD_MS = 1_000;
+
+  /// For a write this slow, two wake-ups cost less than a stalled loop.
+  private static final long SLOW_NANOS = 1_000_000;
+
+  private final Path directory;
+  private final Closeable lock;
+  private final HostLoop journal;
+  private final HostFolder folder;
+  private final TransferBuffer transferBuffer;
+  private final PageCacheEstimate.Clock clock;
+  private final ThreadGroup group;
+  private final ThreadPoolExecutor threads;
+
+  /// For the metadata log: a vote must not queue behind the syncs of a thousand partitions.
+  private final ThreadPoolExecutor urgent;
+
+  /// For the journal of a loop that serves sockets. One thread keeps its processor caches warm,
+  /// while the others would take turns.
+  private final ThreadPoolExecutor journalWrites;
+
+  /// For [#runInBulk]. A replica whose appends wait for seconds considers its disk hung.
+  private final ThreadPoolExecutor bulk;
+
+  /// For [#readAhead], which must not delay flushes.
+  private final ThreadPoolExecutor readAheads;
+
+  private final Map<Integer, Lane> lanes = new HashMap<>();
+
+  /// Refreshes `space`, which a loop must not ask the file system for.
+  private final ScheduledThreadPoolExecutor spaceChecks;
+
+  private volatile Space space;
+
+  /// Whether the last task of [#runSoon] took longer than [#SLOW_NANOS].
+  private volatile boolean slow;
+
+  private HostDisk(Path directory, Closeable lock, HostLoop journal, FileOptimizations means) {
+    this.directory = directory;
+    this.lock = lock;
+    this.journal = journal;
+    this.folder = new HostFolder(this, directory, means);
+    this.transferBuffer = new TransferBuffer(folder);
+    this.clock = new PageCacheEstimate.Clock(PageCache.trustedBytes());
+    this.group = new ThreadGroup("disk " + directory.getFileName());
+    ThreadFactory factory = named(group);
+    this.threads = pool(THREADS, factory);
+    this.urgent = pool(1, factory);
+    this.journalWrites = pool(1, factory);
+    this.bulk = pool(BULK_THREADS, factory);
+    this.readAheads = pool(READ_AHEAD_THREADS, factory);
+    this.space = space(directory);
+    this.spaceChecks = new ScheduledThreadPoolExecutor(1, factory);
+    var _ =
+        spaceChecks.scheduleWithFixedDelay(
+            () -> space = space(directory),
+            SPACE_PERIOD_MS,
+            SPACE_PERIOD_MS,
+            TimeUnit.MILLISECONDS);
+  }
+
+  /// Its threads start on demand, and exit when idle.
+  private static ThreadPoolExecutor pool(int count, ThreadFactory factory) {
+    var pool =
+        new ThreadPoolExecutor(
+            count,
+            count,
+            THREAD_IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            factory);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  private static ThreadFactory named(ThreadGroup group) {
+    var count = new AtomicInteger();
+    return work -> {
+      // The builder's own numbering links method handles, which would cost each start 5 ms.
+      var thread = new Thread(group, work, group.getName() + " " + count.getAndIncrement());
+      thread.setDaemon(true);
+      return thread;
+    };
+  }
+
+  /// Opens and locks a directory, creating it if necessary.
+  ///
+  /// @param journal the directory's journal loop: a blocking loop, or the node's only loop
+  /// @throws IOException with a one-line message for the user
+  public static HostDisk open(Path directory, HostLoop journal) throws IOException {
+    return open(directory, journal, FileOptimizations.PORTABLE);
+  }
+
+  public static HostDisk open(Path directory, HostLoop journal, FileOptimizations means)
+      throws IOException {
+    Path absolute = directory.toAbsolutePath().normalize();
+    DataDirectory.prepare(absolute);
+    Closeable lock = DirectoryLock.take(absolute);
+    return new HostDisk(absolute, lock, journal, means);
+  }
+
+  /// Stops the threads once their work is done, and releases the lock.
+  ///
+  /// @return whether all work finished in time; if not, the lock is held until the process exits
+  public boolean close(long timeoutMs) {
+    List<ThreadPoolExecutor> pools =
+        List.of(threads, urgent, journalWrites, bulk, readAheads, spaceChecks);
+    pools.forEach(ThreadPoolExecutor::shutdown);
+    try {
+      for (ThreadPoolExecutor pool : pools) {
+        if (!pool.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS)) {
+          return false;
+        }
+      }
+      lock.close();
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (IOException e) {
+      LOG.warn("{}: failed to release the lock: {}", directory, e.getMessage());
+      return false;
+    }
+  }
+
+  @Override
+  public String path() {
+    return directory.toString();
+  }
+
+  @Override
+  public <T> void run(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    Lane numbered = enterLane(lane);
+    Runnable piece = piece(owner, lane, numbered, task, outcome);
+    if (!mayBlock(owner) || !numbered.runIfIdle(piece)) {
+      numbered.add(piece);
+    }
+  }
+
+  @Override
+  public <T> void runUrgently(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    if (owner != journal) {
+      runOn(urgent, owner, lane, task, outcome);
+    } else if (journal.blocking()) {
+      run(owner, lane, task, outcome);
+    } else {
+      runOn(journalWrites, owner, lane, task, outcome);
+    }
+  }
+
+  @Override
+  public <T> void runSoon(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    if (owner != journal || journal.blocking()) {
+      runUrgently(owner, lane, task, outcome);
+      return;
+    }
+    if (slow) {
+      runUrgently(owner, lane, timed(task), outcome);
+      return;
+    }
+    Lane numbered = enterLane(lane);
+    numbered.prepare(piece(owner, lane, numbered, timed(task), outcome));
+    journal.betweenTurns(numbered::runWaiting);
+  }
+
+  @Override
+  public <T> void runInBulk(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    runOn(bulk, owner, lane, task, outcome);
+  }
+
+  private <T> void runOn(
+      ThreadPoolExecutor pool, Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    Lane numbered = enterLane(lane);
+    numbered.prepare(piece(owner, lane, numbered, task, outcome));
+    pool.execute(numbered::runWaiting);
+  }
+
+  private <T> Task<T> timed(Task<T> task) {
+    return files -> {
+      long beganNanos = journal.nanos();
+      T value = task.run(files);
+      slow = journal.nanos() - beganNanos > SLOW_NANOS;
+      return value;
+    };
+  }
+
+  private <T> Runnable piece(
+      Loop owner, int lane, Lane numbered, Task<T> task, Outcome<T> outcome) {
+    return () -> {
+      attempt(owner, () -> task.run(folder), outcome);
+      leaveLane(lane, numbered);
+    };
+  }
+
+  @Override
+  public <T> T call(Loop owner, Task<T> task) throws IOException {
+    if (!mayBlock(owner)) {
+      throw new IllegalStateException("blocking disk calls are not allowed on this thread");
+    }
+    return task.run(folder);
+  }
+
+  @Override
+  public void read(
+      Loop owner, DiskFile file, long position, ByteBuffer target, Outcome<Integer> outcome) {
+    var hostFile = (HostFile) file;
+    Operation<Integer> reading = () -> hostFile.read(position, target);
+    int size = target.remaining();
+    boolean inline =
+        owner.current()
+            && (size == 0
+                || mayBlock(owner)
+                || (size <= INLINE_READ_BYTES_MAX && hostFile.isWarm(position, size)));
+    if (inline) {
+      attempt(owner, reading, outcome);
+    } else {
+      perform((HostLoop) owner, hostFile, reading, outcome);
+    }
+  }
+
+  @Override
+  public Space space() {
+    return space;
+  }
+
+  /// The space of the file system that holds a path; both values are 0 if it reports none, as with
+  /// some FUSE and network file systems.
+  ///
+  /// Avoids [java.nio.file.FileStore], which needs the mount table and so fails in a chroot.
+  public static Space space(Path path) {
+    File file = path.toFile();
+    return new Space(file.getUsableSpace(), file.getTotalSpace());
+  }
+
+  /// An operation that may block.
+  interface Operation<T> {
+    T run() throws IOException;
+  }
+
+  HostFile file(String path, FileChannel channel, boolean durable) {
+    return new HostFile(this, path, channel, durable, new PageCacheEstimate(clock));
+  }
+
+  /// Whether O_DIRECT has been seen to work here.
+  boolean hasDirectIo() {
+    return folder.hasDirectIo();
+  }
+
+  TransferBuffer transferBuffer() {
+    return transferBuffer;
+  }
+
+  void execute(Runnable piece) {
+    threads.execute(piece);
+  }
+
+  /// Does an operation on a file on the directory's threads.
+  <T> void perform(HostLoop owner, HostFile file, Operation<T> operation, Outcome<T> outcome) {
+    file.beginLease();
+    execute(
+        () -> {
+          attempt(owner, operation, outcome);
+          file.endLease();
+        });
+  }
+
+  /// Runs a read that no request waits for, unless many are queued already.
+  void readAhead(HostFile file, Operation<?> operation) {
+    if (readAheads.getQueue().size() >= READ_AHEAD_QUEUED_MAX) {
+      return;
+    }
+    file.beginLease();
+    readAheads.execute(
+        () -> {
+          try {
+            operation.run();
+          } catch (IOException e) {
+            LOG.debug("failed to read ahead in {}/{}: {}", directory, file.path(), e.getMessage());
+          } finally {
+            file.endLease();
+          }
+        });
+  }
+
+  /// Closes a channel: inline within a task, which may block, otherwise on the I/O threads. If
+  /// queued tasks deferred their closes, they would keep all their files open.
+  void close(FileChannel channel, String path) {
+    Runnable closing =
+        () -> {
+          try {
+            channel.close();
+          } catch (IOException e) {
+            LOG.warn("failed to close {}/{}: {}", directory, path, e.getMessage());
+          }
+        };
+    boolean inTask = Thread.currentThread().getThreadGroup() == group || mayBlock(journal);
+    if (inTask || threads.isShutdown()) {
+      closing.run();
+    } else {
+      execute(closing);
+    }
+  }
+
+  /// Runs an operation inline and reports to the owner. An exception other than an I/O failure is a
+  /// bug, and is rethrown on the owner's loop.
+  private static <T> void attempt(Loop owner, Operation<T> operation, Outcome<T> outcome) {
+    T value;
+    try {
+      value = operation.run();
+    } catch (IOException e) {
+      deliver(owner, () -> outcome.failed(withClearMessage(e)));
+      return;
+    } catch (RuntimeException | Error e) {
+      deliver(
+          owner,
+          () -> {
+            throw new IllegalStateException("a disk task threw", e);
+          });
+      return;
+    }
+    deliver(owner, () -> outcome.done(value));
+  }
+
+  /// Java's message for a denied access is only the file name.
+  private static IOException withClearMessage(IOException e) {
+    if (!(e instanceof AccessDeniedException denied) || denied.getReason() != null) {
+      return e;
+    }
+    String user = System.getProperty("user.name");
+    var named =
+        new AccessDeniedException(
+            denied.getFile(), denied.getOtherFile(), "permission denied to the user " + user);
+    named.initCause(e);
+    return named;
+  }
+
+  private static void deliver(Loop owner, Runnable message) {
+    if (owner.current()) {
+      message.run();
+    } else {
+      owner.post(message);
+    }
+  }
+
+  private static boolean mayBlock(Loop owner) {
+    return owner.current() && ((HostLoop) owner).blocking();
+  }
+
+  private Lane enterLane(int number) {
+    synchronized (lanes) {
+      Lane lane = lanes.computeIfAbsent(number, _ -> new Lane(threads));
+      lane.pieces++;
+      return lane;
+    }
+  }
+
+  private void leaveLane(int number, Lane lane) {
+    synchronized (lanes) {
+      if (--lane.pieces == 0) {
+        lanes.remove(number);
+      }
+    }
+  }
+}

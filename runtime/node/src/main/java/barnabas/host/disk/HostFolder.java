@@ -1,0 +1,235 @@
+package barnabas.host.disk;
+
+import barnabas.world.DiskFile;
+import barnabas.world.Folder;
+import com.sun.nio.file.ExtendedOpenOption;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The [Folder] operations of one log directory on the real file system. Used by the directory's
+/// I/O threads.
+public final class HostFolder implements Folder {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
+  private static final Set<OpenOption> READ_WRITE_CREATE =
+      Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+  private static final Set<OpenOption> DURABLE =
+      Set.of(
+          StandardOpenOption.READ,
+          StandardOpenOption.WRITE,
+          StandardOpenOption.CREATE,
+          StandardOpenOption.DSYNC);
+  private static final Set<OpenOption> DURABLE_DIRECT =
+      Set.of(
+          StandardOpenOption.READ,
+          StandardOpenOption.WRITE,
+          StandardOpenOption.CREATE,
+          StandardOpenOption.DSYNC,
+          ExtendedOpenOption.DIRECT);
+
+  /// Fewer files are synced one after the other: threads would take longer to begin.
+  private static final int SYNCS_AT_ONCE_MIN = 8;
+
+  /// Each sync in progress occupies a platform thread and its stack.
+  private static final int SYNCS_AT_ONCE_MAX = 64;
+
+  /// A sync of the file system also waits for what other programs have written.
+  private static final int FILE_SYSTEM_SYNC_MIN = 256;
+
+  private final Semaphore syncPermits = new Semaphore(SYNCS_AT_ONCE_MAX);
+
+  private final HostDisk disk;
+  private final Path root;
+  private final FileOptimizations means;
+
+  private volatile boolean directIo;
+
+  HostFolder(HostDisk disk, Path root, FileOptimizations means) {
+    this.means = means;
+    this.disk = disk;
+    this.root = root;
+  }
+
+  @Override
+  public DiskFile open(String path) throws IOException {
+    return disk.file(path, FileChannel.open(resolve(path), READ_WRITE_CREATE), false);
+  }
+
+  @Override
+  public DiskFile openDurable(String path) throws IOException {
+    return disk.file(path, openPastCache(resolve(path)), true);
+  }
+
+  /// Some file systems (tmpfs, some network ones) lack O_DIRECT, and some need larger blocks. A
+  /// test read detects both. Java's block size comes from the mount table, and is unavailable in a
+  /// chroot.
+  private FileChannel openPastCache(Path file) throws IOException {
+    try {
+      FileChannel direct = FileChannel.open(file, DURABLE_DIRECT);
+      try {
+        direct.read(Folder.alignedBuffer(BLOCK_BYTES), 0);
+        directIo = true;
+        return direct;
+      } catch (IOException e) {
+        direct.close();
+        throw e;
+      }
+    } catch (IOException | UnsupportedOperationException e) {
+      LOG.info("{} is written without O_DIRECT: {}", file, e.getMessage());
+    }
+    return FileChannel.open(file, DURABLE);
+  }
+
+  /// Whether O_DIRECT has been seen to work here.
+  boolean hasDirectIo() {
+    return directIo;
+  }
+
+  @Override
+  public ByteBuffer contiguousBuffer(int bytes) {
+    return means.contiguousBuffer(bytes);
+  }
+
+  @Override
+  public void discard(ByteBuffer buffer) {
+    means.discard(buffer);
+  }
+
+  @Override
+  public boolean exists(String path) {
+    return Files.exists(resolve(path));
+  }
+
+  @Override
+  public List<String> list(String path) throws IOException {
+    return names(resolve(path));
+  }
+
+  public static List<String> names(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
+    } catch (UncheckedIOException unreadable) {
+      throw unreadable.getCause();
+    }
+  }
+
+  @Override
+  public void makeFolders(String path) throws IOException {
+    Files.createDirectories(resolve(path));
+  }
+
+  @Override
+  public void rename(String from, String to) throws IOException {
+    Path source = resolve(from);
+    Path target = resolve(to);
+    means.unlink(target, () -> Files.move(source, target, StandardCopyOption.ATOMIC_MOVE));
+  }
+
+  @Override
+  public void delete(String path) throws IOException {
+    Path file = resolve(path);
+    means.unlink(file, () -> Files.delete(file));
+  }
+
+  @Override
+  public void sync(String path) throws IOException {
+    syncFolder(resolve(path));
+  }
+
+  public static void syncFolder(Path path) throws IOException {
+    try (FileChannel folder = FileChannel.open(path, StandardOpenOption.READ)) {
+      folder.force(true);
+    }
+  }
+
+  @Override
+  public void sync(List<DiskFile> files) throws IOException {
+    if (files.size() < SYNCS_AT_ONCE_MIN) {
+      Folder.super.sync(files);
+      return;
+    }
+    inParallel(files, DiskFile::sync);
+  }
+
+  @Override
+  public void syncAll(List<String> files, List<String> folders) throws IOException {
+    int count = files.size() + folders.size();
+    if (count < SYNCS_AT_ONCE_MIN) {
+      Folder.super.syncAll(files, folders);
+    } else if (count >= FILE_SYSTEM_SYNC_MIN && means.syncFileSystem(root)) {
+      // Flushes the device's cache, after the last blocks that ext4 writes.
+      syncFolder(root);
+    } else {
+      inParallel(files, path -> Folder.super.syncAll(List.of(path), List.of()));
+      inParallel(folders, this::sync);
+    }
+  }
+
+  private interface Sync<T> {
+    void run(T item) throws IOException;
+  }
+
+  private <T> void inParallel(List<T> items, Sync<T> operation) throws IOException {
+    List<Future<?>> syncs = new ArrayList<>();
+    // Closing it waits for all of them.
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (T item : items) {
+        syncs.add(
+            threads.submit(
+                () -> {
+                  syncPermits.acquire();
+                  try {
+                    operation.run(item);
+                  } finally {
+                    syncPermits.release();
+                  }
+                  return null;
+                }));
+      }
+    }
+    for (Future<?> sync : syncs) {
+      if (sync.state() != Future.State.SUCCESS) {
+        Throwable cause = sync.exceptionNow();
+        throw new IOException(cause.getMessage(), cause);
+      }
+    }
+  }
+
+  @Override
+  public Times times(String path) throws IOException {
+    BasicFileAttributes file = Files.readAttributes(resolve(path), BasicFileAttributes.class);
+    return new Times(file.creationTime().toMillis(), file.lastModifiedTime().toMillis());
+  }
+
+  @Override
+  public void setChanged(String path, long changedMs) throws IOException {
+    Files.setLastModifiedTime(resolve(path), FileTime.fromMillis(changedMs));
+  }
+
+  private Path resolve(String path) {
+    Path resolved = root.resolve(path).normalize();
+    if (!resolved.startsWith(root)) {
+      throw new IllegalArgumentException(path + " is outside of " + root);
+    }
+    return resolved;
+  }
+}
