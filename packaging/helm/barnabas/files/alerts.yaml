@@ -1,5 +1,4 @@
-# Prometheus rules, generated from docs/operate/monitoring.md. Change that page, and run:
-#   WRITE_ALERTS=1 ./check rules AlertRulesTest
+# Prometheus rules. docs/operate/monitoring.md lists the critical alerts.
 groups:
   - name: barnabas
     rules:

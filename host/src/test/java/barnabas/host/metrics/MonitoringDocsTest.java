@@ -45,6 +45,8 @@ class MonitoringDocsTest {
     String page = Files.readString(DOCS.resolve("reference/metrics.md"));
 
     Set<String> named = names(page + Files.readString(DOCS.resolve("operate/monitoring.md")));
+    Path alerts = DOCS.resolveSibling("packaging/helm/barnabas/files/alerts.yaml");
+    named.addAll(names(Files.readString(alerts)));
     named.removeIf("barnabas_partition"::equals);
     assertThat(known).containsAll(named);
     for (Metric metric : Metric.values()) {
