@@ -103,6 +103,23 @@ final class CompactedDivergenceTest {
   }
 
   @Test
+  void aFollowerThatHasForgottenTheHighWatermarkKeepsTheOnlyIntactCopy() throws IOException {
+    cluster.create(TOPIC, 4, 5);
+    List.of(1, 2, 3).forEach(this::write);
+    nodes.stop(5);
+    cluster.awaitInSync(TOPIC, 1);
+    nodes.stop(4);
+    loseCheckpoint();
+    cluster
+        .disk(5)
+        .flipBit(nodes.image().topic(TOPIC).id() + ".0/00000000000000000000.log", 1_000, 0);
+
+    nodes.start(5);
+
+    assertOffsetZeroReturnsAfterElection();
+  }
+
+  @Test
   void aFollowerThatHasCopiedOnlyACompactedPrefixGetsBackItsRecords() {
     cluster.create(TOPIC, 3, 4, 5);
     nodes.stop(4);
@@ -177,7 +194,9 @@ final class CompactedDivergenceTest {
     "follower.Follower, isOvertakenByPurge, aFollowerStartsOverIfARepairPurgesATombstoneThatItHasYetToCopy"
   })
   void aTestRevealsAMissingSafeguard(String type, String method, String test) throws Exception {
-    Object mutant = new Mutant("replica." + type, method, "replica", "coordinator", "broker").create(getClass());
+    Object mutant =
+        new Mutant("replica." + type, method, "replica", "coordinator", "broker")
+            .create(getClass());
 
     assertThat(Mutant.fails(mutant, test)).isTrue();
   }
@@ -185,6 +204,11 @@ final class CompactedDivergenceTest {
   private void throttleFollowers(String replicas) {
     nodes.configure(ConfigResource.ALL_BROKERS, "leader.replication.throttled.rate", "2000");
     nodes.configure(ConfigResource.topic(TOPIC), "leader.replication.throttled.replicas", replicas);
+  }
+
+  private void loseCheckpoint() {
+    cluster.disk(4).revert("summaries", SimMedium.Image.EMPTY);
+    cluster.disk(4).revert("checkpoint", SimMedium.Image.EMPTY);
   }
 
   private Caller leader() {
@@ -198,8 +222,7 @@ final class CompactedDivergenceTest {
 
     nodes.stop(4);
     if (losesCheckpoint) {
-      nodes.machine(4).medium("data").revert("summaries", SimMedium.Image.EMPTY);
-      nodes.machine(4).medium("data").revert("checkpoint", SimMedium.Image.EMPTY);
+      loseCheckpoint();
     }
     nodes.start(5);
     cluster.world.runFor(1_000);

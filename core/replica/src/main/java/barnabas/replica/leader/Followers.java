@@ -258,7 +258,8 @@ public final class Followers implements FollowerView, StreamAcceptor {
         isComplete(follower)
             || (isDoubtful(follower) && position.endOffset() >= commits.highWatermark());
     Delivery.Correction correction = comparison().correction(position, electable);
-    if (correction == null && mustCopyAgain(follower, position)) {
+    // A follower can give records for a repair only once it has learned the high watermark.
+    if (correction == null && mustCopyAgain(follower, position) && log.damages().isEmpty()) {
       correction = comparison().restart();
     }
     if (correction != null) {
