@@ -125,6 +125,10 @@ final class NodeListeners {
     listeners.values().forEach(Network.Listener::close);
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   void closeController() {
     controllers.forEach(Network.Listener::close);
     if (tools != null) {

@@ -143,7 +143,11 @@ final class NodeStart {
   }
 
   private void registered(long brokerEpoch) {
-    node.metadata().beginHeartbeats(brokerEpoch, new LoopHealth(node.ports())::isHealthy);
+    var health =
+        new LoopHealth(
+            node.ports(),
+            () -> node.listening().isClosed() && node.image().hasBrokerBesides(node.id()));
+    node.metadata().beginHeartbeats(brokerEpoch, health::isHealthy);
     node.logs().resumeMoves();
     node.logs().deleteStrays(node.image());
     serve();

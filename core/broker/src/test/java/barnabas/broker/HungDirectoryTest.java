@@ -7,6 +7,7 @@ import barnabas.replica.model.Placement;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Broker 3 follows partitions in two log directories, of which one hangs.
@@ -37,6 +38,19 @@ class HungDirectoryTest {
     assertThat(nodes.state(sound, 0).isr()).containsExactly(1, 2, 3);
     assertThat(nodes.state(hung, 0).isr()).containsExactly(1, 2);
     nodes.await("it is back", () -> nodes.state(hung, 0).isr().size() == 3);
+  }
+
+  @Test
+  void aBrokerWhoseUncontrolledShutdownHangsLosesItsLeaderships() {
+    var cluster = new LostQuorum(1, 4, Map.of("controlled.shutdown.enable", "false"));
+    cluster.create("t", 4, 1, 2);
+    cluster.commit("t", "a");
+
+    cluster.disk(4).freezeUntil(cluster.world.nanos() + 30_000_000_000L);
+    cluster.nodes.node(4).stop(() -> {});
+    cluster.world.runFor(10_000);
+
+    assertThat(cluster.nodes.state("t", 0).leader()).isIn(1, 2);
   }
 
   private String onFirstLoopIn(String directory) {
