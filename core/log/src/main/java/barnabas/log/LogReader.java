@@ -105,7 +105,7 @@ final class LogReader {
       if (from < tail.start()) {
         parts.addFirst(segment.file().slice(from, tail.start() - from));
       }
-      result.accept(range.result(Payload.of(parts)));
+      result.accept(batches(range, Payload.of(parts)));
     } else if (tail != null && to > tail.flushedBytes() && tail.isStalled()) {
       result.accept(refused(new DiskFull(environment.disk().path())));
     } else if (tail != null && to > tail.flushedBytes()) {
@@ -114,8 +114,12 @@ final class LogReader {
               wanted.offset(), wanted.maxBytes(), range.nextOffset(), wanted.firstWhole());
       tail.flush(() -> environment.loop().post(() -> read(flushed, result, rounds)));
     } else {
-      result.accept(range.result(segment.file().slice(from, range.size())));
+      result.accept(batches(range, segment.file().slice(from, range.size())));
     }
+  }
+
+  private static ReadResult batches(ReadPlan.Range range, Payload bytes) {
+    return new ReadResult.Batches(bytes, range.nextOffset(), range.hasRecords());
   }
 
   /// Blocks that are verified are read only for their batches' positions, from the cache if

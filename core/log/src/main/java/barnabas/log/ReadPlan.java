@@ -1,9 +1,11 @@
 package barnabas.log;
 
 import barnabas.log.file.BatchMap;
+import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
-import barnabas.wire.Payload;
+import barnabas.log.file.SegmentIndex;
+import java.util.List;
 
 /// The plan for a segment read, computed from in-memory state: a byte range to send, or a range
 /// that an I/O thread must read first.
@@ -13,11 +15,7 @@ sealed interface ReadPlan {
   int AHEAD_BYTES = 1 << 20;
 
   /// Whole batches of the file; none if `size` is 0.
-  record Range(int position, int size, long nextOffset, boolean hasRecords) implements ReadPlan {
-    ReadResult result(Payload bytes) {
-      return new ReadResult.Batches(bytes, nextOffset, hasRecords);
-    }
-  }
+  record Range(int position, int size, long nextOffset, boolean hasRecords) implements ReadPlan {}
 
   /// A range of closed blocks, both ends inclusive, that must be read and verified first.
   record Check(int fromBlock, int toBlock) implements ReadPlan {}
@@ -36,8 +34,8 @@ sealed interface ReadPlan {
   /// Plans a read of an open segment. The start is found in the open block's map, at a block
   /// boundary, or in a cached block map. The end is the last batch that fits or, without a map, the
   /// last block that fits.
-  static ReadPlan of(Segment segment, Request wanted) {
-    BlockTable table = segment.blocks().table();
+  static ReadPlan of(SegmentIndex segment, Request wanted) {
+    BlockTable table = segment.table();
     int delta = (int) (wanted.offset() - segment.baseOffset());
     int block = table.holding(delta);
     boolean closed = block < table.count();
@@ -51,7 +49,7 @@ sealed interface ReadPlan {
   }
 
   private static ReadPlan fromBlock(
-      Segment segment, BlockTable table, int block, int delta, Request wanted) {
+      SegmentIndex segment, BlockTable table, int block, int delta, Request wanted) {
     int start = table.position(block);
     boolean fits =
         table.offsetDelta(block) == delta
@@ -63,7 +61,7 @@ sealed interface ReadPlan {
   }
 
   private static ReadPlan fromMap(
-      Segment segment, BlockTable table, int block, BatchMap map, int delta, Request wanted) {
+      SegmentIndex segment, BlockTable table, int block, BatchMap map, int delta, Request wanted) {
     int first = map.at(delta);
     if (first == map.count() || map.offsetDelta(first) > delta) {
       return damaged(segment, block, map, first, wanted.offset());
@@ -87,7 +85,7 @@ sealed interface ReadPlan {
   /// Extends a range that has records by whole blocks from `block` on, and by part of the next one
   /// if its map is in memory.
   private static Range onward(
-      Segment segment, BlockTable table, int block, int start, Request wanted) {
+      SegmentIndex segment, BlockTable table, int block, int start, Request wanted) {
     long endMax = (long) start + wanted.maxBytes();
     long limitDelta = limitDelta(segment, wanted);
     int next = block;
@@ -109,18 +107,19 @@ sealed interface ReadPlan {
   }
 
   private static Range range(
-      Segment segment, BatchMap map, int last, int start, boolean hasRecords) {
+      SegmentIndex segment, BatchMap map, int last, int start, boolean hasRecords) {
     return new Range(
         start, map.end(last) - start, segment.baseOffset() + map.nextDelta(last), hasRecords);
   }
 
-  private static Damaged damaged(Segment segment, int block, BatchMap map, int next, long offset) {
-    for (Damage damage : segment.damages(block)) {
+  private static Damaged damaged(SegmentIndex segment, int block, BatchMap map, int next, long offset) {
+    BlockCheck.Found check = segment.check(block);
+    for (Damage damage : check == null ? List.<Damage>of() : check.damages()) {
       if (offset >= damage.fromOffset() && offset < damage.toOffset()) {
         return new Damaged(damage);
       }
     }
-    BlockTable table = segment.blocks().table();
+    BlockTable table = segment.table();
     long end = segment.nextOffset();
     if (next < map.count()) {
       end = segment.baseOffset() + map.offsetDelta(next);
@@ -139,7 +138,7 @@ sealed interface ReadPlan {
     return last;
   }
 
-  private static long limitDelta(Segment segment, Request wanted) {
+  private static long limitDelta(SegmentIndex segment, Request wanted) {
     return wanted.limitOffset() - segment.baseOffset();
   }
 }

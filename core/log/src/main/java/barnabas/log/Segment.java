@@ -5,19 +5,18 @@ import barnabas.log.file.BatchMap;
 import barnabas.log.file.BlockBuilder;
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
-import barnabas.log.file.Damage;
 import barnabas.log.file.SegmentExtent;
+import barnabas.log.file.SegmentIndex;
 import barnabas.log.file.SegmentTimes;
 import barnabas.log.journal.JournalEntry;
 import barnabas.world.DiskFile;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One file of a log, holding the batches from its base offset up to the next segment's. Owned by
 /// the log's loop.
 ///
 /// An idle segment's file is closed; only its size and offset range stay in memory.
-public final class Segment implements JournalEntry.Target {
+public final class Segment implements JournalEntry.Target, SegmentIndex {
 
   private final long baseOffset;
   private final BlockCache readBlocks;
@@ -49,6 +48,7 @@ public final class Segment implements JournalEntry.Target {
     this.unreadTimes = unknownTimes;
   }
 
+  @Override
   public long baseOffset() {
     return baseOffset;
   }
@@ -58,7 +58,7 @@ public final class Segment implements JournalEntry.Target {
     return size;
   }
 
-  /// The offset after its last record.
+  @Override
   public long nextOffset() {
     return nextOffset;
   }
@@ -195,7 +195,7 @@ public final class Segment implements JournalEntry.Target {
       return;
     }
     blocks().close();
-    BlockTable table = blocks().table();
+    BlockTable table = table();
     int block = table.holding(Math.clamp(offset - baseOffset, 0, Integer.MAX_VALUE));
     while (block < table.count() && baseOffset + table.nextDelta(block) <= writtenOffset) {
       table.doubt(block++);
@@ -206,21 +206,26 @@ public final class Segment implements JournalEntry.Target {
   /// Records the result of a block check.
   void found(BlockCheck.Found check) {
     if (check.damages().isEmpty()) {
-      blocks().table().verify(check.block().index());
+      table().verify(check.block().index());
     } else {
-      blocks().table().doubt(check.block().index());
+      table().doubt(check.block().index());
     }
     readBlocks.put(opening, check);
   }
 
-  /// The batch map of a block, if it is the open block, or was closed or read recently.
-  @Nullable BatchMap map(int block) {
-    int closed = blocks().table().count();
+  @Override
+  public BlockTable table() {
+    return blocks().table();
+  }
+
+  @Override
+  public @Nullable BatchMap map(int block) {
+    int closed = table().count();
     if (block == closed) {
       return blocks().open();
     }
     if (block == closed - 1
-        && blocks().table().verified(block)
+        && table().verified(block)
         && blocks().previous().count() > 0) {
       return blocks().previous();
     }
@@ -228,13 +233,8 @@ public final class Segment implements JournalEntry.Target {
     return check == null ? null : check.batches();
   }
 
-  /// The damages of a block that was read lately.
-  List<Damage> damages(int block) {
-    BlockCheck.Found check = check(block);
-    return check == null ? List.of() : check.damages();
-  }
-
-  BlockCheck.@Nullable Found check(int block) {
+  @Override
+  public BlockCheck.@Nullable Found check(int block) {
     return readBlocks.find(opening, block);
   }
 }
