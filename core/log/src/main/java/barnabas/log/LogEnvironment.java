@@ -1,6 +1,7 @@
 package barnabas.log;
 
 import barnabas.log.cache.WriteCache;
+import barnabas.log.file.BlockCache;
 import barnabas.log.journal.JournalWriter;
 import barnabas.log.retention.TrustedClock;
 import barnabas.world.Disk;

@@ -5,6 +5,7 @@ import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
+import barnabas.log.file.ReadPlan;
 import barnabas.log.producer.AbortedPageDamaged;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;

@@ -4,6 +4,7 @@ import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
+import barnabas.log.file.ReadPlan;
 import barnabas.log.producer.AbortedTransaction;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.recovery.RecoveredLog;

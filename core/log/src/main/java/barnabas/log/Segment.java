@@ -3,6 +3,7 @@ package barnabas.log;
 import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.BatchMap;
 import barnabas.log.file.BlockBuilder;
+import barnabas.log.file.BlockCache;
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.SegmentExtent;

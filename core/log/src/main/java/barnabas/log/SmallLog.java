@@ -3,6 +3,7 @@ package barnabas.log;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
+import barnabas.log.file.ReadPlan;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.journal.JournalEntry;
 import barnabas.log.producer.ProducerStates;

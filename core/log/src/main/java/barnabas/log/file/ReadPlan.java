@@ -1,15 +1,10 @@
-package barnabas.log;
+package barnabas.log.file;
 
-import barnabas.log.file.BatchMap;
-import barnabas.log.file.BlockCheck;
-import barnabas.log.file.BlockTable;
-import barnabas.log.file.Damage;
-import barnabas.log.file.SegmentIndex;
 import java.util.List;
 
 /// The plan for a segment read, computed from in-memory state: a byte range to send, or a range
 /// that an I/O thread must read first.
-sealed interface ReadPlan {
+public sealed interface ReadPlan {
 
   /// The read-ahead size.
   int AHEAD_BYTES = 1 << 20;

@@ -1,6 +1,5 @@
-package barnabas.log;
+package barnabas.log.file;
 
-import barnabas.log.file.BlockCheck;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A fetch that starts inside a block finds its position here. A miss costs a round trip to the
 /// directory's I/O threads and a read of the whole block.
-final class BlockCache {
+public final class BlockCache {
 
   /// Some 2 to 4 MiB.
   private static final int BATCHES_MAX = 128 << 10;
@@ -44,12 +43,12 @@ final class BlockCache {
   }
 
   /// A new id for one opening of a segment file. Entries of earlier openings are no longer found.
-  long opening() {
+  public long opening() {
     return ++openings;
   }
 
   /// Caches the result of a block check, replacing any earlier one.
-  void put(long opening, BlockCheck.Found found) {
+  public void put(long opening, BlockCheck.Found found) {
     BlockCheck.Found before = entries.put(new Key(opening, found.block().index()), found);
     batches += weight(found) - (before == null ? 0 : weight(before));
     Iterator<BlockCheck.Found> oldest = entries.values().iterator();
@@ -60,7 +59,7 @@ final class BlockCache {
   }
 
   /// The cached result for a block, if there is one.
-  BlockCheck.@Nullable Found find(long opening, int block) {
+  public BlockCheck.@Nullable Found find(long opening, int block) {
     return entries.get(new Key(opening, block));
   }
 
