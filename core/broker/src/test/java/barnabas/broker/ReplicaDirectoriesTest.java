@@ -91,7 +91,7 @@ final class ReplicaDirectoriesTest {
           log.suspect(0);
           log.read(0, 1, Long.MAX_VALUE, true, answer);
         });
-    nodes.await("the repair", () -> log.internals().metadata().generation() > 0);
+    nodes.await("the repair", () -> log.segmented().metadata().generation() > 0);
     disks.throttle(Long.MAX_VALUE);
 
     disks.awaitOnlyIn("more");

@@ -279,11 +279,11 @@ class ReplicationTest {
     three.commit("b");
 
     world.runFor(6_000);
-    assertThat(three.poll(2, Partition::log).internals().fullyReplicatedOffset()).isEqualTo(1);
+    assertThat(three.poll(2, Partition::log).segmented().fullyReplicatedOffset()).isEqualTo(1);
 
     nodes.start(3);
     world.runFor(6_000);
-    assertThat(three.poll(2, Partition::log).internals().fullyReplicatedOffset()).isEqualTo(2);
+    assertThat(three.poll(2, Partition::log).segmented().fullyReplicatedOffset()).isEqualTo(2);
   }
 
   @Test

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// loop.
 ///
 /// A log is *unloaded* and has only its [LogSummary]; or it is loaded, either as a [SmallLog] or
-/// with its files ([LogInternals]). Each load begins from the unloaded state, so a small log is
+/// with its files ([SegmentedLog]). Each load begins from the unloaded state, so a small log is
 /// stored and unloaded before it gets its files.
 public final class LogResidency {
   private static final Refusal UNLOADED =
@@ -44,7 +44,7 @@ public final class LogResidency {
   private @Nullable LogSummary summary;
 
   private @Nullable SmallLog small;
-  private @Nullable LogInternals files;
+  private @Nullable SegmentedLog files;
 
   /// The callers that wait for the load in progress; null if there is none.
   private @Nullable List<Waiter> waiting;
@@ -94,7 +94,7 @@ public final class LogResidency {
     this.environment = environment.view();
     this.settings = settings;
     this.listener = listener;
-    this.files = new LogInternals(recovered, settings, this.environment, listener);
+    this.files = new SegmentedLog(recovered, settings, this.environment, listener);
     this.offsets = files.state().offsets();
     this.appendedNanos = environment.loop().nanos();
     recovered.producers().usedAt(appendedNanos);
@@ -146,7 +146,7 @@ public final class LogResidency {
     return small;
   }
 
-  @Nullable LogInternals files() {
+  @Nullable SegmentedLog files() {
     return files;
   }
 
@@ -321,7 +321,7 @@ public final class LogResidency {
       return;
     }
     environment = environment.view();
-    LogInternals loaded = new LogInternals(recovered, settings, environment, listener);
+    SegmentedLog loaded = new SegmentedLog(recovered, settings, environment, listener);
     loaded.state().purged(summary().purgedOffset());
     loaded.state().offsets().committed(offsets.committed());
     loaded.roller().activeSince(activeSinceNanos);

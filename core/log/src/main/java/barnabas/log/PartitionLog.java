@@ -93,7 +93,7 @@ public final class PartitionLog {
   /// The offset before which every transaction has a marker below the high watermark; never before
   /// the log's start.
   public long lastStableOffset(long highWatermark) {
-    LogInternals files = residency.files();
+    SegmentedLog files = residency.files();
     return files == null
         ? Math.max(startOffset(), highWatermark)
         : files.state().lastStableOffset(highWatermark);
@@ -101,7 +101,7 @@ public final class PartitionLog {
 
   /// The log's leader epochs; of an unloaded log only the first and the last. Read only.
   public EpochHistory epochs() {
-    LogInternals files = residency.files();
+    SegmentedLog files = residency.files();
     SmallLog small = residency.small();
     return files != null
         ? files.state().epochs()
@@ -117,12 +117,12 @@ public final class PartitionLog {
   /// updates the state.
   public ProducerStates producers() {
     SmallLog small = residency.small();
-    return small != null ? small.producers() : internals().state().producers();
+    return small != null ? small.producers() : segmented().state().producers();
   }
 
   /// Bytes of its segments.
   public long sizeBytes() {
-    LogInternals files = residency.files();
+    SegmentedLog files = residency.files();
     SmallLog small = residency.small();
     return files != null
         ? files.segments().sizeBytes()
@@ -131,7 +131,7 @@ public final class PartitionLog {
 
   /// How many segments it has.
   public int segmentCount() {
-    LogInternals files = residency.files();
+    SegmentedLog files = residency.files();
     return files != null
         ? files.segments().count()
         : isLoaded() ? 1 : residency.summary().segmentCount();
@@ -140,7 +140,7 @@ public final class PartitionLog {
   /// The retention-related properties of the segment that contains an offset. For an unloaded log
   /// with several segments they are unknown, and those of an active segment are returned.
   public SegmentRetentionInfo retentionInfoOf(long offset) {
-    LogInternals files = residency.files();
+    SegmentedLog files = residency.files();
     if (files != null) {
       return files.segments().retentionInfoOf(offset);
     }
@@ -150,7 +150,7 @@ public final class PartitionLog {
 
   /// Records that were found unreadable since the log was opened, and are not repaired.
   public List<Damage> damages() {
-    LogInternals files = residency.files();
+    SegmentedLog files = residency.files();
     return files == null ? List.of() : files.state().damages().from(startOffset());
   }
 
@@ -180,7 +180,7 @@ public final class PartitionLog {
   /// producer state may include batches that are being rolled back, and must not be used for
   /// decisions.
   public @Nullable Refusal refusal() {
-    LogInternals files = residency.files();
+    SegmentedLog files = residency.files();
     return files == null ? residency.closed() : files.state().refusal();
   }
 
@@ -216,7 +216,7 @@ public final class PartitionLog {
     if (closed != null) {
       return new AppendResult.Refused(closed);
     }
-    return small != null ? small.append(batches) : internals().appends().append(batches);
+    return small != null ? small.append(batches) : segmented().appends().append(batches);
   }
 
   /// Appends batches fetched from the leader at [#endOffset]. Corrupt batches, and those that do
@@ -228,7 +228,7 @@ public final class PartitionLog {
   public AppendResult appendCopied(ByteBuffer batches, Runnable released) {
     Refusal closed = beginAppend(batches);
     if (residency.hasFiles()) {
-      return internals().appends().appendCopied(batches, released);
+      return segmented().appends().appendCopied(batches, released);
     }
     Refusal refusal =
         closed != null ? closed : CopiedBatches.fault(batches, endOffset(), epochs().latest());
@@ -275,7 +275,7 @@ public final class PartitionLog {
       result.accept(small.read(wanted));
     } else {
       residency.used();
-      internals().reader().read(wanted, result);
+      segmented().reader().read(wanted, result);
     }
   }
 
@@ -306,7 +306,7 @@ public final class PartitionLog {
       long highWatermark,
       BiConsumer<ReadResult, List<AbortedTransaction>> result) {
     if (residency.hasFiles()) {
-      new StableRead(this, internals().reader(), offset, maxBytes, result)
+      new StableRead(this, segmented().reader(), offset, maxBytes, result)
           .run(lastStableOffset(highWatermark));
     } else if (isLoaded()) {
       read(offset, maxBytes, highWatermark, true, read -> result.accept(read, List.of()));
@@ -350,7 +350,7 @@ public final class PartitionLog {
       deleted.done(startOffset());
     } else {
       afterLoadOfFiles(
-          () -> internals().changes().moveStart(offset, deleted),
+          () -> segmented().changes().moveStart(offset, deleted),
           refusal -> deleted.failed(new IOException(refusal.reason())));
     }
   }
@@ -366,7 +366,7 @@ public final class PartitionLog {
     if (offset >= endOffset() && acceptsAppends()) {
       truncated.done(endOffset());
     } else {
-      internals().changes().truncate(offset, truncated);
+      segmented().changes().truncate(offset, truncated);
     }
   }
 
@@ -374,7 +374,7 @@ public final class PartitionLog {
   /// Appends are refused until that is done.
   public void restartAt(long offset, Outcome<Long> restarted) {
     if (!isRefused(restarted)) {
-      internals().changes().restartAt(offset, restarted);
+      segmented().changes().restartAt(offset, restarted);
     }
   }
 
@@ -395,7 +395,7 @@ public final class PartitionLog {
   public void sweep(long highWatermark, long fullyReplicatedOffset) {
     requireLoop();
     if (!isClosed() && residency.hasFiles()) {
-      internals().maintenance().run(highWatermark, fullyReplicatedOffset);
+      segmented().maintenance().run(highWatermark, fullyReplicatedOffset);
     }
   }
 
@@ -419,7 +419,7 @@ public final class PartitionLog {
   /// that this one was copied from. A replica that ends before it cannot continue from this log,
   /// because it would keep records that they deleted.
   public long purgedOffset() {
-    LogInternals files = residency.files();
+    SegmentedLog files = residency.files();
     return files != null
         ? files.state().purgedOffset()
         : isLoaded() ? 0 : residency.summary().purgedOffset();
@@ -433,8 +433,8 @@ public final class PartitionLog {
   /// Raises the [#purgedOffset] of a log whose files are loaded.
   public void notePurged(long offset) {
     if (offset > purgedOffset()) {
-      internals().state().purged(offset);
-      internals().maintenance().storePurged();
+      segmented().state().purged(offset);
+      segmented().maintenance().storePurged();
     }
   }
 
@@ -442,7 +442,7 @@ public final class PartitionLog {
   /// received them corrupt.
   public void suspect(long offset) {
     if (residency.hasFiles()) {
-      internals().segments().holding(offset).markUnverified(offset, writtenOffset());
+      segmented().segments().holding(offset).markUnverified(offset, writtenOffset());
     }
   }
 
@@ -470,7 +470,7 @@ public final class PartitionLog {
 
   /// Whether appends are refused for the short time in which a move switches to its copy.
   public boolean isSwitching() {
-    return residency.hasFiles() && internals().state().isSwitching();
+    return residency.hasFiles() && segmented().state().isSwitching();
   }
 
   public LogResidency residency() {
@@ -478,8 +478,8 @@ public final class PartitionLog {
   }
 
   /// The components of a log whose files are loaded. Not for use outside of `barnabas.log`.
-  public LogInternals internals() {
-    LogInternals files = residency.files();
+  public SegmentedLog segmented() {
+    SegmentedLog files = residency.files();
     if (files == null) {
       throw new IllegalStateException("the files of log " + id() + " are not loaded");
     }

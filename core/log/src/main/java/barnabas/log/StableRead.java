@@ -62,7 +62,7 @@ final class StableRead {
       return;
     }
     LogId id = log.id();
-    log.internals()
+    log.segmented()
         .segments()
         .runByName(
             id.lane(),

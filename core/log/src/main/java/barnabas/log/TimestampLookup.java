@@ -42,11 +42,11 @@ record TimestampLookup(
               Outcome.of(hit -> found(hit, small.epochs()), outcome::failed));
       return;
     }
-    LogInternals files = log.internals();
+    SegmentedLog files = log.segmented();
     files.queue().flush(() -> searchFiles(files, readable), outcome);
   }
 
-  private void searchFiles(LogInternals files, long readable) {
+  private void searchFiles(SegmentedLog files, long readable) {
     if (log.isRefused(outcome)) {
       return;
     }

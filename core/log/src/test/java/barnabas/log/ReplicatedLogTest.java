@@ -50,7 +50,7 @@ final class ReplicatedLogTest {
     w.until(() -> releases == 1 && w.log.syncedOffset() == 4);
     w.restart();
 
-    assertThat(w.log.internals().segments().list())
+    assertThat(w.log.segmented().segments().list())
         .extracting(Segment::baseOffset)
         .containsExactly(0L, 2L, 3L);
     assertThat(w.records(0, 1)).hasSize(4);

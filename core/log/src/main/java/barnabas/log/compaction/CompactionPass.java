@@ -75,7 +75,7 @@ public final class CompactionPass {
     this.compactedTo = compactedTo;
     this.aborted = new AbortedBatches(log.id(), log.producers().ended().aborted());
     this.ended = ended;
-    this.generation = log.internals().metadata().generation();
+    this.generation = log.segmented().metadata().generation();
     this.beganNanos = environment.loop().nanos();
     this.tasks =
         new ThrottledTasks(
@@ -108,7 +108,7 @@ public final class CompactionPass {
   }
 
   void start() {
-    log.internals()
+    log.segmented()
         .freeBefore(
             scope.to(),
             Outcome.of(
@@ -151,7 +151,7 @@ public final class CompactionPass {
             deleteRetentionMs,
             remembered,
             compactedTo,
-            log.internals().fullyReplicatedOffset());
+            log.segmented().fullyReplicatedOffset());
     superseded = found;
     compaction = made;
     copyNext(made);
@@ -216,7 +216,7 @@ public final class CompactionPass {
   }
 
   private void replace(List<Segment> group, SegmentCopy copy, BatchCompaction by) {
-    log.internals()
+    log.segmented()
         .replacement(group, copy.extent(), copy.times())
         .run(
             outcome -> {
@@ -228,7 +228,7 @@ public final class CompactionPass {
             },
             cause -> {
               copying = null;
-              log.internals().diskFailed(cause);
+              log.segmented().diskFailed(cause);
               end(End.Kind.GIVEN_UP);
             });
   }
@@ -290,7 +290,7 @@ public final class CompactionPass {
 
   /// If so, its files may be missing without a disk failure.
   private boolean wasCut() {
-    return !log.acceptsAppends() || log.internals().metadata().generation() != generation;
+    return !log.acceptsAppends() || log.segmented().metadata().generation() != generation;
   }
 
   private void failed(IOException cause) {
@@ -308,7 +308,7 @@ public final class CompactionPass {
     } else if (cause instanceof SegmentDamaged || cause instanceof AbortedPageDamaged) {
       LOG.warn("{} can't be compacted: {}", log.name(), cause.getMessage());
       if (cause instanceof SegmentDamaged damaged && damaged.offset >= 0) {
-        log.internals()
+        log.segmented()
             .repairAccess()
             .found(new Damage(damaged.offset, damaged.offset + 1, "compaction cannot read them"));
       }
@@ -317,7 +317,7 @@ public final class CompactionPass {
       LOG.info("{}: compaction postponed: {}", log.name(), cause.getMessage());
       giveUp(log.isClosed() ? End.Kind.GIVEN_UP : End.Kind.NO_ROOM);
     } else {
-      log.internals().diskFailed(cause);
+      log.segmented().diskFailed(cause);
       end(End.Kind.GIVEN_UP);
     }
   }
@@ -346,7 +346,7 @@ public final class CompactionPass {
         Outcome.of(
             _ -> end(kind),
             cause -> {
-              log.internals().diskFailed(cause);
+              log.segmented().diskFailed(cause);
               end(kind);
             }));
   }

@@ -63,7 +63,7 @@ public final class LogCompaction {
   public LogCompaction(PartitionLog log, LogEnvironment environment) {
     this.log = log;
     this.environment = environment;
-    this.segments = log.internals().segments();
+    this.segments = log.segmented().segments();
     this.pausedToNanos = environment.loop().nanos();
   }
 
@@ -86,7 +86,7 @@ public final class LogCompaction {
   /// How far the log is compacted; null while that is not known, as after each cut.
   private CompactedFile.@Nullable Content known() {
     CompactedFile.Content last = state;
-    return last == null || last.generation() != log.internals().metadata().generation()
+    return last == null || last.generation() != log.segmented().metadata().generation()
         ? null
         : last;
   }
@@ -98,7 +98,7 @@ public final class LogCompaction {
     CompactionConfig settings = log.settings().compaction();
     boolean able =
         settings.enabled()
-            && damagedGeneration != log.internals().metadata().generation()
+            && damagedGeneration != log.segmented().metadata().generation()
             && !(log.isReplicated() && !log.damages().isEmpty())
             && underWay == null
             && !suspended
@@ -113,7 +113,7 @@ public final class LogCompaction {
       learnState();
       return null;
     }
-    if (remembered != null && remembered.generation() != log.internals().metadata().generation()) {
+    if (remembered != null && remembered.generation() != log.segmented().metadata().generation()) {
       remembered = null;
     }
     Scope scope = scope(settings, known.compactedTo(), checkpointedBase());
@@ -200,12 +200,12 @@ public final class LogCompaction {
   }
 
   private long checkpointedBase() {
-    return log.internals().snapshots().checkpointed().point().segmentBase();
+    return log.segmented().snapshots().checkpointed().point().segmentBase();
   }
 
   private boolean tombstonesMayGo(CompactedFile.Content known) {
     return known.tombstonesGoMs() <= environment.trustedWallMs()
-        || heldOffset < log.internals().fullyReplicatedOffset();
+        || heldOffset < log.segmented().fullyReplicatedOffset();
   }
 
   /// How far records were compacted, -1 while that is not known.
@@ -241,7 +241,7 @@ public final class LogCompaction {
   /// Whether a segment is closed, stable, and known by the checkpoint to be synced.
   private boolean isSettled(Segment segment, long checkpointedBase) {
     return segment != segments.active()
-        && segment.nextOffset() <= log.internals().sweptStableOffset()
+        && segment.nextOffset() <= log.segmented().sweptStableOffset()
         && (remembered == null || segment.nextOffset() <= remembered.logEnd())
         && segment.baseOffset() < checkpointedBase;
   }
@@ -270,14 +270,14 @@ public final class LogCompaction {
   private void learnState() {
     if (!learning) {
       learning = true;
-      int generation = log.internals().metadata().generation();
+      int generation = log.segmented().metadata().generation();
       environment.run(
           log.id().lane(),
           folder -> CompactedFile.read(folder, log.id(), generation),
           Outcome.of(
               found -> {
                 learned();
-                if (log.internals().metadata().generation() == generation) {
+                if (log.segmented().metadata().generation() == generation) {
                   state = found;
                 }
               },
@@ -295,7 +295,7 @@ public final class LogCompaction {
     if (ResourceExhaustion.causedBy(cause)) {
       pausedToNanos = environment.loop().nanos() + NO_SPACE_BACKOFF_NANOS;
     } else if (!log.isClosed()) {
-      damagedGeneration = log.internals().metadata().generation();
+      damagedGeneration = log.segmented().metadata().generation();
       LOG.warn("{} can't be compacted", log.name(), cause);
     }
   }
@@ -307,9 +307,9 @@ public final class LogCompaction {
       ended.accept(CompactionPass.End.NOTHING);
       return;
     }
-    int generation = log.internals().metadata().generation();
+    int generation = log.segmented().metadata().generation();
     long compactedTo = Math.min(compactedTo(), scope.from());
-    log.internals().snapshots().forgetAbortedBefore(compactedTo);
+    log.segmented().snapshots().forgetAbortedBefore(compactedTo);
     ProducerBatches kept = remembered != null ? remembered : ProducerBatches.of(log);
     remembered = null;
     checkpointRequested = false;
@@ -363,7 +363,7 @@ public final class LogCompaction {
   private void note(CompactionPass.End end, int generation) {
     switch (end.kind()) {
       case DONE -> {
-        if (log.internals().metadata().generation() == generation) {
+        if (log.segmented().metadata().generation() == generation) {
           state = end.state();
         }
       }

@@ -23,7 +23,7 @@ record ProducerBatches(int generation, long logEnd, List<Long> offsets) {
       }
     }
     Collections.sort(offsets);
-    return new ProducerBatches(log.internals().metadata().generation(), log.endOffset(), offsets);
+    return new ProducerBatches(log.segmented().metadata().generation(), log.endOffset(), offsets);
   }
 
   boolean areCommitted(PartitionLog log) {

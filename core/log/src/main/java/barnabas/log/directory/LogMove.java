@@ -61,7 +61,7 @@ public final class LogMove {
     this.future = future;
     this.pace = pace;
     this.ended = ended;
-    this.site = log.internals().moveAccess();
+    this.site = log.segmented().moveAccess();
     this.compaction = source.compactions().of(log.id());
     this.loop = source.loop();
   }

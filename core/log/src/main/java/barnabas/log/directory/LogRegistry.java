@@ -199,7 +199,7 @@ public final class LogRegistry {
             // Running tasks open files by name, and those names may next belong to a new log.
             : () ->
                 compaction.suspend(
-                    () -> open.internals().segments().afterTasksByName(() -> outcome.done(log)));
+                    () -> open.segmented().segments().afterTasksByName(() -> outcome.done(log)));
     Runnable forgotten = small ? done : () -> retire(log, done, outcome);
     loader.afterLoad(
         log,
@@ -366,7 +366,7 @@ public final class LogRegistry {
   private ArrayDeque<PartitionLog> dirtyLogs() {
     ArrayDeque<PartitionLog> dirty = new ArrayDeque<>();
     for (PartitionLog log : withFiles.values()) {
-      if (log.internals().snapshots().isDirty()) {
+      if (log.segmented().snapshots().isDirty()) {
         dirty.add(log);
       }
     }

@@ -43,7 +43,7 @@ final class RegistryCheckpoint {
       PartitionLog log = left.removeFirst();
       if (registry.find(log.id()) == log && log.residency().hasFiles()) {
         underWay++;
-        log.internals().snapshots().take(Outcome.of(_ -> took(log), registry::failed));
+        log.segmented().snapshots().take(Outcome.of(_ -> took(log), registry::failed));
       }
     }
     advancing = false;
@@ -64,9 +64,9 @@ final class RegistryCheckpoint {
     Map<LogId, Checkpoint.Entry> entries = new TreeMap<>();
     for (PartitionLog log : registry.logs()) {
       if (log.isReplicated()) {
-        entries.put(log.id(), log.internals().snapshots().withCommitted());
+        entries.put(log.id(), log.segmented().snapshots().withCommitted());
       } else if (taken.contains(log.id())) {
-        entries.put(log.id(), log.internals().snapshots().checkpointed());
+        entries.put(log.id(), log.segmented().snapshots().checkpointed());
       }
     }
     return entries;

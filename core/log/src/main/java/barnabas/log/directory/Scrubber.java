@@ -100,7 +100,7 @@ final class Scrubber {
     }
     next.afterLoadOfFiles(
         () -> {
-          log = next.internals().scrub();
+          log = next.segmented().scrub();
           next();
         },
         _ -> goOn.run());

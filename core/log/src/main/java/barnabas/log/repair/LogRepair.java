@@ -58,7 +58,7 @@ public final class LogRepair {
   /// @param ended receives why the repair failed; null if it succeeded
   public LogRepair(PartitionLog log, List<Donor> donors, Consumer<@Nullable String> ended) {
     this.log = log;
-    this.site = log.internals().repairAccess();
+    this.site = log.segmented().repairAccess();
     this.environment = site.environment();
     this.damage = log.damages().getFirst();
     this.donors = new ArrayList<>(donors);
@@ -106,7 +106,7 @@ public final class LogRepair {
             log.id(),
             bounds,
             log.startOffset(),
-            from < log.internals().segments().first().baseOffset()));
+            from < log.segmented().segments().first().baseOffset()));
   }
 
   private void next(RepairedSegments output) {
@@ -144,7 +144,7 @@ public final class LogRepair {
   }
 
   private void copyOwn(ByteBuffer batches, RepairedSegments output) {
-    EpochHistory epochs = log.internals().segments().epochs();
+    EpochHistory epochs = log.segmented().segments().epochs();
     run(
         folder -> output.add(folder, batches, Long.MAX_VALUE, epochs),
         Outcome.of(
@@ -190,7 +190,7 @@ public final class LogRepair {
       EpochHistory epochs =
           donor.isInSync() && wasMissed()
               ? new EpochHistory(List.of())
-              : log.internals().segments().epochs();
+              : log.segmented().segments().epochs();
       run(
           folder -> output.add(folder, copy.batches(), limit, epochs),
           Outcome.of(
@@ -229,7 +229,7 @@ public final class LogRepair {
   private boolean wasMissed() {
     Damage missed = log.producers().missed();
     return (missed != null && missed.toOffset() > bounds.getFirst())
-        || bounds.getFirst() < log.internals().segments().first().baseOffset();
+        || bounds.getFirst() < log.segmented().segments().first().baseOffset();
   }
 
   /// A log that was copied from a compacted one has never seen some aborted records that a donor
@@ -286,7 +286,7 @@ public final class LogRepair {
 
   private void failDisk(IOException cause) {
     if (!ResourceExhaustion.causedBy(cause)) {
-      log.internals().diskFailed(cause);
+      log.segmented().diskFailed(cause);
     }
   }
 

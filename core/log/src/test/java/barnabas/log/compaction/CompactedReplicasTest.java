@@ -162,7 +162,7 @@ final class CompactedReplicasTest {
     rig.node.kill();
     Segment segment =
         rig.log
-            .internals()
+            .segmented()
             .segments()
             .list()
             .get(rig.random.nextInt(Math.min(3, rig.log.segmentCount() - 1)));

@@ -246,7 +246,7 @@ final class CompactionTest {
 
     assertThat(rig.passes()).isOne();
     assertThat(rig.registry.compactions().of(rig.log.id()).compactedTo())
-        .isEqualTo(rig.log.internals().segments().active().baseOffset());
+        .isEqualTo(rig.log.segmented().segments().active().baseOffset());
   }
 
   @Test

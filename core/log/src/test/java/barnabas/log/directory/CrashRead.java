@@ -67,7 +67,7 @@ final class CrashRead {
   }
 
   private int generation() {
-    return log.internals().metadata().generation();
+    return log.segmented().metadata().generation();
   }
 
   private String where(long offset) {

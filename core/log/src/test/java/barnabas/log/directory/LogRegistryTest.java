@@ -63,7 +63,7 @@ final class LogRegistryTest {
       w.appendSynced("a");
     }
     int times = 0;
-    while (all[0].internals().snapshots().isDirty() && times < 20) {
+    while (all[0].segmented().snapshots().isDirty() && times < 20) {
       w.appendSynced("x".repeat(CHECKPOINT_BYTES));
       w.world.runFor(1_000);
       times++;

@@ -14,7 +14,7 @@ import java.util.List;
 ///
 /// The state is in [LogState] and [Segments], and each activity is a separate class that operates
 /// on them.
-public final class LogInternals {
+public final class SegmentedLog {
   private final LogEnvironment environment;
   private final LogState state;
   private final Segments segments;
@@ -27,7 +27,7 @@ public final class LogInternals {
   private final LogMaintenance sweep;
   private final LogAppends appends;
 
-  LogInternals(
+  SegmentedLog(
       RecoveredLog recovered,
       LogSettings settings,
       LogEnvironment environment,
