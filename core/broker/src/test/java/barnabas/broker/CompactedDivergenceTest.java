@@ -3,6 +3,7 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import barnabas.log.readiness.Need;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.record.BatchBuilder;
@@ -73,8 +74,10 @@ final class CompactedDivergenceTest {
         partition ->
             partition
                 .log()
-                .afterLoadOfFiles(
-                    () -> partition.appendOwn(open), refusal -> fail(refusal.reason())));
+                .whenReady(
+                    Need.FILES,
+                    () -> partition.appendOwn(open),
+                    refusal -> fail(refusal.reason())));
     write(2);
     nodes.stop(5);
     cluster.awaitInSync(TOPIC, 1);

@@ -4,6 +4,7 @@ import static barnabas.broker.ThreeReplicas.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.readiness.Need;
 import barnabas.metadata.command.DeleteTopics;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.SimMedium;
@@ -28,14 +29,14 @@ class FollowerLoadTest {
     SimMedium disk = placeOnSecondDisk();
     three.commit("a");
     log = three.poll(3, Partition::log);
-    nodes.await("the log is unloaded", () -> !log.isLoaded());
+    nodes.await("the log is unloaded", () -> !log.isReady(Need.READ));
     assertThat(log.residency().isSmall()).isTrue();
     three.cut(1, 2);
 
     disk.freezeUntil(three.world.nanos() + LOAD_MS * 1_000_000L);
     List.of("b", "c", "d").forEach(this::writeToLeader);
 
-    assertThat(log.isLoading()).isTrue();
+    assertThat(log.residency().isLoading()).isTrue();
     assertThat(log.endOffset()).isEqualTo(1);
   }
 
@@ -61,7 +62,7 @@ class FollowerLoadTest {
     three.awaitIsr(2, 3);
     assertThat(three.leader()).isEqualTo(2);
     writeToLeader("x");
-    assertThat(log.isLoading()).isTrue();
+    assertThat(log.residency().isLoading()).isTrue();
     three.cut(2, 3);
 
     awaitLoad();
@@ -92,7 +93,7 @@ class FollowerLoadTest {
   }
 
   private void awaitLoad() {
-    nodes.await("the log is loaded", log::isLoaded);
+    nodes.await("the log is loaded", () -> log.isReady(Need.READ));
     three.world.runFor(20);
   }
 

@@ -3,6 +3,7 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.readiness.Need;
 import barnabas.replica.Partition;
 import barnabas.replica.model.DeletedRecords;
 import barnabas.wire.ErrorCode;
@@ -17,14 +18,14 @@ final class StalledFollowerTest {
     var three = new ThreeReplicas(3, Map.of("log.unload.idle.ms", "10"));
     three.commit("a");
     PartitionLog log = three.poll(3, Partition::log);
-    three.nodes.await("the log is unloaded", () -> !log.isLoaded());
+    three.nodes.await("the log is unloaded", () -> !log.isReady(Need.READ));
     three.world.wires().slow(Nodes.host(1), Nodes.host(3), 200_000_000);
 
     three.send(1, 1, "b");
     three.world.runFor(2_000);
 
     assertThat(log.endOffset()).isEqualTo(2);
-    assertThat(log.isLoaded()).isFalse();
+    assertThat(log.isReady(Need.READ)).isFalse();
   }
 
   @Test

@@ -1,11 +1,11 @@
 package barnabas.log;
 
-import static java.util.Objects.requireNonNull;
-
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
 import barnabas.log.producer.AppendTimes;
 import barnabas.log.producer.ProducerStates;
+import barnabas.log.readiness.Need;
+import barnabas.log.readiness.Readiness;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
@@ -20,12 +20,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks how much of a log is in memory, and loads and unloads it (ADR 32). Owned by the log's
-/// loop.
+/// Loads and unloads a log, by replacing its [LogContent] (ADR 32). Owned by the log's loop.
 ///
-/// A log is *unloaded* and has only its [LogSummary]; or it is loaded, either as a [SmallLog] or
-/// with its files ([SegmentedLog]). Each load begins from the unloaded state, so a small log is
-/// stored and unloaded before it gets its files.
+/// Each load begins with an [UnloadedLog], so a [SmallLog] is stored and unloaded before it becomes
+/// a [SegmentedLog].
 public final class LogResidency {
   private static final Refusal UNLOADED =
       new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "the log was unloaded");
@@ -37,14 +35,8 @@ public final class LogResidency {
 
   private LogSettings settings;
   private LogListener listener;
-  private LogOffsets offsets;
+  private LogContent content;
   private @Nullable Refusal closed;
-
-  /// Exactly one of these three is set.
-  private @Nullable LogSummary summary;
-
-  private @Nullable SmallLog small;
-  private @Nullable SegmentedLog files;
 
   /// The callers that wait for the load in progress; null if there is none.
   private @Nullable List<Waiter> waiting;
@@ -66,7 +58,6 @@ public final class LogResidency {
   private boolean folderBegun;
 
   private int usageCount;
-  private int prefixVersion;
 
   LogResidency(
       LogId id,
@@ -78,11 +69,12 @@ public final class LogResidency {
     this.environment = environment;
     this.settings = settings;
     this.listener = listener;
-    this.summary = summary;
-    this.offsets = new LogOffsets(summary.entry().startOffset(), summary.endOffset());
+    this.content =
+        new UnloadedLog(
+            summary, new LogOffsets(summary.entry().startOffset(), summary.endOffset()));
     this.appendedNanos = environment.loop().nanos();
     this.activeSinceNanos = appendedNanos;
-    offsets.committed(summary.entry().committedOffset());
+    offsets().committed(summary.entry().committedOffset());
   }
 
   LogResidency(
@@ -94,8 +86,8 @@ public final class LogResidency {
     this.environment = environment.view();
     this.settings = settings;
     this.listener = listener;
-    this.files = new SegmentedLog(recovered, settings, this.environment, listener);
-    this.offsets = files.state().offsets();
+    this.content =
+        new SegmentedLog(recovered, new LogState(recovered, settings, listener), this.environment);
     this.appendedNanos = environment.loop().nanos();
     recovered.producers().usedAt(appendedNanos);
   }
@@ -104,12 +96,12 @@ public final class LogResidency {
     return id;
   }
 
-  public LogEnvironment environment() {
+  LogEnvironment environment() {
     return environment;
   }
 
   LogOffsets offsets() {
-    return offsets;
+    return content.offsets;
   }
 
   LogSettings settings() {
@@ -118,7 +110,7 @@ public final class LogResidency {
 
   void settings(LogSettings changed) {
     settings = changed;
-    if (files != null) {
+    if (content instanceof SegmentedLog files) {
       files.settings(changed);
     }
   }
@@ -129,7 +121,7 @@ public final class LogResidency {
 
   void listener(LogListener changed) {
     listener = changed;
-    if (files != null) {
+    if (content instanceof SegmentedLog files) {
       files.state().listener(changed);
     }
   }
@@ -142,42 +134,18 @@ public final class LogResidency {
     return closed != null;
   }
 
-  @Nullable SmallLog small() {
-    return small;
-  }
-
-  @Nullable SegmentedLog files() {
-    return files;
-  }
-
-  /// The summary of a log whose files are not loaded.
-  LogSummary summary() {
-    return small != null ? small.summary() : requireNonNull(summary);
-  }
-
-  /// Changes before and after a repair replaces the log's prefix by another replica's.
-  public int prefixVersion() {
-    return prefixVersion;
-  }
-
-  public void prefixChanges() {
-    prefixVersion++;
-  }
-
-  public boolean hasFiles() {
-    return files != null;
+  LogContent content() {
+    return content;
   }
 
   /// Whether the log has no folder, nor a part of one.
   public boolean isSmall() {
-    return !folderBegun && (small != null || (summary != null && summary.small()));
+    return !folderBegun
+        && (content instanceof SmallLog
+            || (content instanceof UnloadedLog unloaded && unloaded.summary.small()));
   }
 
-  boolean isLoaded() {
-    return summary == null;
-  }
-
-  boolean isLoading() {
+  public boolean isLoading() {
     return waiting != null;
   }
 
@@ -190,11 +158,11 @@ public final class LogResidency {
   void appended() {
     used();
     long nowNanos = environment.loop().nanos();
-    boolean truncated = earlierAppends != null && earlierAppends.endOffset() > offsets.end();
+    boolean truncated = earlierAppends != null && earlierAppends.endOffset() > offsets().end();
     if (truncated
-        || (offsets.end() > 0
+        || (offsets().end() > 0
             && AppendTimes.isDue(appendedNanos, nowNanos, settings.producerExpirationMs()))) {
-      earlierAppends = appendTimes().upTo(offsets.end());
+      earlierAppends = appendTimes().upTo(offsets().end());
     }
     appendedNanos = nowNanos;
   }
@@ -206,7 +174,7 @@ public final class LogResidency {
   }
 
   private AppendTimes appendTimes() {
-    return new AppendTimes(offsets.end(), appendedNanos, earlierAppends);
+    return new AppendTimes(offsets().end(), appendedNanos, earlierAppends);
   }
 
   /// Whether this process has unloaded the log within this time.
@@ -219,48 +187,70 @@ public final class LogResidency {
     return usageCount;
   }
 
-  /// Whether these batches can be appended without a load.
-  boolean takes(ByteBuffer batches) {
-    return files != null
-        || closed != null
-        || (waiting == null && small != null && small.fits(batches));
-  }
-
-  /// Like [#takes], but without the age of a small log, since the clock may have advanced after the
-  /// caller asked.
-  boolean hasTaken(ByteBuffer batches) {
-    return small != null && waiting == null
-        ? closed != null || SmallLog.fits(this, small.size(), -1, batches)
-        : takes(batches);
-  }
-
-  /// Whether appending these batches needs the log's files.
-  boolean needsFiles(ByteBuffer batches) {
-    if (summary != null) {
-      return !summary.small() || !SmallLog.fits(this, summary.sizeBytes(), -1, batches);
+  boolean isReady(Need need) {
+    if (content instanceof SegmentedLog) {
+      return true;
     }
-    return small == null || !small.fits(batches);
+    return switch (need) {
+      case Need.Read _ -> content instanceof SmallLog;
+      case Need.Epoch(int epoch) ->
+          !(content instanceof UnloadedLog unloaded)
+              || epoch < 0
+              || epoch >= unloaded.summary.lastEpoch();
+      case Need.Append(ByteBuffer batches) ->
+          closed != null
+              || (waiting == null && content instanceof SmallLog small && small.fits(batches));
+      case Need.Files _ -> false;
+    };
   }
 
-  /// Whether a load for these batches waits for no folder, neither its own nor another caller's.
-  public boolean staysSmallWith(ByteBuffer batches) {
-    return isSmall()
-        && !needsFiles(batches)
-        && (waiting == null || waiting.stream().noneMatch(Waiter::withFiles));
+  /// A wait is short if it is for no folder, neither for this need nor for an earlier caller's.
+  Readiness readiness(Need need) {
+    if (isReady(need)) {
+      return Readiness.READY;
+    }
+    boolean staysSmall =
+        isSmall()
+            && !needsFiles(need)
+            && (waiting == null || waiting.stream().noneMatch(Waiter::withFiles));
+    return staysSmall ? Readiness.SHORT_WAIT : Readiness.LONG_WAIT;
   }
 
-  /// Loads the log, then calls `then` with null or the failure; possibly before this call returns.
-  /// Callers are served in order.
-  ///
+  /// Whether the log is ready for an append, apart from the age of a small log, since the clock may
+  /// have advanced after the caller asked.
+  boolean mayAppend(ByteBuffer batches) {
+    return content instanceof SegmentedLog
+        || closed != null
+        || (waiting == null
+            && content instanceof SmallLog
+            && SmallLog.fits(this, content.sizeBytes(), -1, batches));
+  }
+
+  private boolean needsFiles(Need need) {
+    if (!(need instanceof Need.Append(ByteBuffer batches))) {
+      return need instanceof Need.Files;
+    }
+    return switch (content) {
+      case UnloadedLog unloaded ->
+          !unloaded.summary.small() || !SmallLog.fits(this, unloaded.sizeBytes(), -1, batches);
+      case SmallLog small -> !small.fits(batches);
+      case SegmentedLog _ -> true;
+    };
+  }
+
+  void whenReady(Need need, Consumer<@Nullable Refusal> then) {
+    load(needsFiles(need), then);
+  }
+
   /// @param withFiles whether a small log must get its folder
-  public void load(boolean withFiles, Consumer<@Nullable Refusal> then) {
+  private void load(boolean withFiles, Consumer<@Nullable Refusal> then) {
     environment.loop().requireCurrent();
     used();
     if (closed != null) {
       then.accept(closed);
     } else if (waiting != null) {
       waiting.add(new Waiter(withFiles, then));
-    } else if (files != null || (small != null && !withFiles)) {
+    } else if (isReady(withFiles ? Need.FILES : Need.READ)) {
       then.accept(null);
     } else {
       waiting = new ArrayList<>(List.of(new Waiter(withFiles, then)));
@@ -272,11 +262,11 @@ public final class LogResidency {
     if (closed != null) {
       return;
     }
-    if (small != null) {
+    if (content instanceof SmallLog small) {
       small.drain(
           () -> {
             if (closed == null) {
-              unloaded(summary());
+              unloaded(small.summary());
               beginLoad(true);
             }
           });
@@ -291,6 +281,14 @@ public final class LogResidency {
     }
   }
 
+  private LogSummary summary() {
+    return switch (content) {
+      case UnloadedLog unloaded -> unloaded.summary;
+      case SmallLog small -> small.summary();
+      case SegmentedLog _ -> throw new IllegalStateException("log " + id + " has no summary");
+    };
+  }
+
   private void smallLoaded(ByteBuffer batches) {
     if (closed != null) {
       return;
@@ -300,44 +298,45 @@ public final class LogResidency {
       beginLoad(true);
       return;
     }
-    small = new SmallLog(this, summary(), batches);
-    loaded();
+    loaded(new SmallLog(this, summary(), batches));
   }
 
   private void filesLoaded(RecoveredLog recovered) {
     if (closed != null) {
       return;
     }
-    if (recovered.endOffset() != offsets.end()
-        || recovered.facts().startOffset() != offsets.start()) {
+    if (recovered.endOffset() != offsets().end()
+        || recovered.facts().startOffset() != offsets().start()) {
       String reason =
           "its files have offsets %d to %d, but had %d to %d when they were closed; the next start accepts them"
               .formatted(
                   recovered.facts().startOffset(),
                   recovered.endOffset(),
-                  offsets.start(),
-                  offsets.end());
+                  offsets().start(),
+                  offsets().end());
       fail(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, reason));
       return;
     }
     environment = environment.view();
-    SegmentedLog loaded = new SegmentedLog(recovered, settings, environment, listener);
+    SegmentedLog loaded =
+        new SegmentedLog(recovered, new LogState(recovered, settings, listener), environment);
     loaded.state().purged(summary().purgedOffset());
-    loaded.state().offsets().committed(offsets.committed());
+    loaded.state().offsets().committed(offsets().committed());
     loaded.roller().activeSince(activeSinceNanos);
     loaded.maintenance().checkSoon();
-    files = loaded;
-    offsets = loaded.state().offsets();
     age(recovered.producers());
-    loaded();
+    loaded(loaded);
     if (!recovered.damages().isEmpty()) {
       listener.damaged();
     }
   }
 
-  private void loaded() {
-    Invariant.check((small == null) != (files == null), "a log is loaded in one way", id);
-    summary = null;
+  private void loaded(LogContent next) {
+    Invariant.check(
+        content instanceof UnloadedLog && isLoading(),
+        "a log must stay unloaded during its load",
+        id);
+    content = next;
     storage().loaded(id);
     listener.residencyChanged();
     takeWaiting().forEach(waiter -> load(waiter.withFiles, waiter.then));
@@ -368,11 +367,14 @@ public final class LogResidency {
 
   /// Whether the log's files must be loaded for retention or compaction.
   public boolean isMaintenanceDue() {
-    return files == null && closed == null && waiting == null && isDue(summary());
+    return !(content instanceof SegmentedLog)
+        && closed == null
+        && waiting == null
+        && isDue(summary());
   }
 
   private boolean isDue(LogSummary of) {
-    return new Retention(settings, environment.trustedWallMs(), offsets.committed()).isDue(of);
+    return new Retention(settings, environment.trustedWallMs(), offsets().committed()).isDue(of);
   }
 
   /// Syncs and unloads the log, unless it is in use or is used meanwhile.
@@ -394,27 +396,31 @@ public final class LogResidency {
         };
     // By a message, so that reads that have waited for the same sync end first.
     Runnable stored = () -> environment.loop().post(finish);
-    if (small != null) {
+    if (content instanceof SmallLog small) {
       small.sync(stored);
-    } else {
-      requireNonNull(files).unloading().prepare(stored);
+    } else if (content instanceof SegmentedLog files) {
+      files.unloading().prepare(stored);
     }
   }
 
   private boolean mayUnload() {
     boolean quiet =
-        small != null
-            ? small.isQuiet() && offsets.committed() == offsets.end()
-            : files != null && files.unloading().isQuiet();
+        switch (content) {
+          case UnloadedLog _ -> false;
+          case SmallLog small -> small.isQuiet() && offsets().committed() == offsets().end();
+          case SegmentedLog files -> files.unloading().isQuiet();
+        };
     return quiet && closed == null && waiting == null && listener.mayUnload();
   }
 
   private void unloadIfStored(long compactionDueMs) {
-    if (small != null) {
+    if (content instanceof SmallLog small) {
       if (small.isStored()) {
         unloaded(small.summary());
       }
-    } else if (files != null && files.unloading().isPrepared() && compactionDueMs > 0) {
+    } else if (content instanceof SegmentedLog files
+        && files.unloading().isPrepared()
+        && compactionDueMs > 0) {
       LogSummary next = files.unloading().summary(compactionDueMs);
       if (!isDue(next)) {
         activeSinceNanos = files.roller().activeSinceNanos();
@@ -425,16 +431,14 @@ public final class LogResidency {
   }
 
   private void unloaded(LogSummary next) {
-    Invariant.equal(next.endOffset(), offsets.safe(), "an unloaded log must be synced", id);
-    if (small != null) {
+    Invariant.equal(next.endOffset(), offsets().safe(), "an unloaded log must be synced", id);
+    if (content instanceof SmallLog small) {
       environment.journal().forget(small);
     }
-    summary = next;
+    content = new UnloadedLog(next, offsets());
     wasUnloaded = true;
     unloadedNanos = environment.loop().nanos();
     environment = environment.shared();
-    small = null;
-    files = null;
     storage().unloaded(id, next);
     listener.residencyChanged();
   }
@@ -443,9 +447,9 @@ public final class LogResidency {
   void close(Refusal refusal) {
     if (closed == null) {
       closed = refusal;
-      if (files != null) {
+      if (content instanceof SegmentedLog files) {
         files.close(refusal);
-      } else if (small != null) {
+      } else if (content instanceof SmallLog small) {
         environment.journal().forget(small);
       }
       // By a message, so that the log's owner learns of the cause first.
@@ -462,7 +466,7 @@ public final class LogResidency {
   }
 
   /// See [LogStorage#loadCount].
-  public long loadCount() {
+  long loadCount() {
     return storage().loadCount();
   }
 

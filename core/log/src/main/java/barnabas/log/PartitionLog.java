@@ -7,6 +7,8 @@ import barnabas.log.file.LogSummary;
 import barnabas.log.file.ReadPlan;
 import barnabas.log.producer.AbortedTransaction;
 import barnabas.log.producer.ProducerStates;
+import barnabas.log.readiness.Need;
+import barnabas.log.readiness.Readiness;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.log.retention.SegmentRetentionInfo;
 import barnabas.wire.Refusal;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +30,11 @@ import org.jspecify.annotations.Nullable;
 /// [#safeOffset] may be acknowledged: those that are synced or, depending on the flush settings,
 /// written to their files.
 ///
-/// An idle log is unloaded ([LogResidency]). Its offsets and size stay known, and reads, lookups
-/// and deletions load it. Before any other operation, the caller must [#load] it.
+/// An idle log is unloaded. Its offsets and size stay known, and reads, lookups, deletions and
+/// truncations load it. For other operations, the caller uses [#readiness] and [#whenReady].
 public final class PartitionLog {
   private final LogResidency residency;
+  private int prefixVersion;
 
   public PartitionLog(
       RecoveredLog recovered,
@@ -93,65 +97,41 @@ public final class PartitionLog {
   /// The offset before which every transaction has a marker below the high watermark; never before
   /// the log's start.
   public long lastStableOffset(long highWatermark) {
-    SegmentedLog files = residency.files();
-    return files == null
-        ? Math.max(startOffset(), highWatermark)
-        : files.state().lastStableOffset(highWatermark);
+    return residency.content().lastStableOffset(highWatermark);
   }
 
   /// The log's leader epochs; of an unloaded log only the first and the last. Read only.
   public EpochHistory epochs() {
-    SegmentedLog files = residency.files();
-    SmallLog small = residency.small();
-    return files != null
-        ? files.state().epochs()
-        : small != null ? small.epochs() : residency.summary().epochs();
-  }
-
-  /// Whether [#epochs] has the end of this epoch without a load.
-  public boolean knowsEpoch(int epoch) {
-    return isLoaded() || epoch < 0 || epoch >= residency.summary().lastEpoch();
+    return residency.content().epochs();
   }
 
   /// The producer state of a loaded log. Call [ProducerStates#decide] before an append; the append
   /// updates the state.
   public ProducerStates producers() {
-    SmallLog small = residency.small();
-    return small != null ? small.producers() : segmented().state().producers();
+    return residency.content() instanceof SmallLog small
+        ? small.producers()
+        : segmented().state().producers();
   }
 
   /// Bytes of its segments.
   public long sizeBytes() {
-    SegmentedLog files = residency.files();
-    SmallLog small = residency.small();
-    return files != null
-        ? files.segments().sizeBytes()
-        : small != null ? small.size() : residency.summary().sizeBytes();
+    return residency.content().sizeBytes();
   }
 
   /// How many segments it has.
   public int segmentCount() {
-    SegmentedLog files = residency.files();
-    return files != null
-        ? files.segments().count()
-        : isLoaded() ? 1 : residency.summary().segmentCount();
+    return residency.content().segmentCount();
   }
 
   /// The retention-related properties of the segment that contains an offset. For an unloaded log
   /// with several segments they are unknown, and those of an active segment are returned.
   public SegmentRetentionInfo retentionInfoOf(long offset) {
-    SegmentedLog files = residency.files();
-    if (files != null) {
-      return files.segments().retentionInfoOf(offset);
-    }
-    long newestMs = segmentCount() == 1 ? residency.summary().firstSegmentMs() : -1;
-    return new SegmentRetentionInfo(newestMs, endOffset(), 0, true);
+    return residency.content().retentionInfoOf(offset);
   }
 
   /// Records that were found unreadable since the log was opened, and are not repaired.
   public List<Damage> damages() {
-    SegmentedLog files = residency.files();
-    return files == null ? List.of() : files.state().damages().from(startOffset());
+    return residency.content().damages();
   }
 
   public LogSettings settings() {
@@ -180,31 +160,49 @@ public final class PartitionLog {
   /// producer state may include batches that are being rolled back, and must not be used for
   /// decisions.
   public @Nullable Refusal refusal() {
-    SegmentedLog files = residency.files();
-    return files == null ? residency.closed() : files.state().refusal();
+    return residency.content() instanceof SegmentedLog files
+        ? files.state().refusal()
+        : residency.closed();
   }
 
-  public boolean isLoaded() {
-    return residency.isLoaded();
+  /// Whether the log meets a need now, or else how long [#whenReady] takes.
+  public Readiness readiness(Need need) {
+    return residency.readiness(need);
   }
 
-  public boolean isLoading() {
-    return residency.isLoading();
+  public boolean isReady(Need need) {
+    return residency.isReady(need);
   }
 
-  /// Whether batches can be appended, or are refused, without a load.
-  public boolean takes(ByteBuffer batches) {
-    return residency.takes(batches);
+  /// Loads the log for a need, then calls `then` with null or the failure; possibly before this
+  /// call returns. Callers are served in order. An append must ask for its [#readiness] again,
+  /// since an earlier caller may have filled a small log.
+  public void whenReady(Need need, Consumer<@Nullable Refusal> then) {
+    residency.whenReady(need, then);
   }
 
-  /// Loads the log for [#takes], which the caller must then ask again.
-  public void loadFor(ByteBuffer batches, Consumer<@Nullable Refusal> then) {
-    residency.load(residency.needsFiles(batches), then);
+  /// The same, with one callback for each result.
+  public void whenReady(Need need, Runnable then, Consumer<Refusal> failed) {
+    whenReady(
+        need,
+        refusal -> {
+          if (refusal == null) {
+            then.run();
+          } else {
+            failed.accept(refusal);
+          }
+        });
   }
 
-  /// Loads the log, then calls `then` with null or the failure; possibly before this call returns.
-  public void load(Consumer<@Nullable Refusal> then) {
-    residency.load(false, then);
+  /// Whether a load, an append or a cut waits for the disk, or the log has failed.
+  public boolean awaitsDisk() {
+    return safeOffset() < endOffset() || !acceptsAppends() || residency.isLoading();
+  }
+
+  /// Changes while the disk makes progress. A load may be queued after thousands of others, whose
+  /// progress counts for it.
+  public long diskProgress() {
+    return residency.isLoading() ? residency.loadCount() : safeOffset();
   }
 
   /// Appends complete batches that already have their leader epochs and contiguous offsets from
@@ -212,11 +210,12 @@ public final class PartitionLog {
   /// them.
   public AppendResult append(ByteBuffer batches) {
     Refusal closed = beginAppend(batches);
-    SmallLog small = residency.small();
     if (closed != null) {
       return new AppendResult.Refused(closed);
     }
-    return small != null ? small.append(batches) : segmented().appends().append(batches);
+    return residency.content() instanceof SmallLog small
+        ? small.append(batches)
+        : segmented().appends().append(batches);
   }
 
   /// Appends batches fetched from the leader at [#endOffset]. Corrupt batches, and those that do
@@ -227,8 +226,8 @@ public final class PartitionLog {
   ///   returns
   public AppendResult appendCopied(ByteBuffer batches, Runnable released) {
     Refusal closed = beginAppend(batches);
-    if (residency.hasFiles()) {
-      return segmented().appends().appendCopied(batches, released);
+    if (residency.content() instanceof SegmentedLog files) {
+      return files.appends().appendCopied(batches, released);
     }
     Refusal refusal =
         closed != null ? closed : CopiedBatches.fault(batches, endOffset(), epochs().latest());
@@ -239,7 +238,7 @@ public final class PartitionLog {
 
   private @Nullable Refusal beginAppend(ByteBuffer batches) {
     requireLoop();
-    Invariant.check(residency.hasTaken(batches), "a log must be loaded for an append", id());
+    Invariant.check(residency.mayAppend(batches), "a log must be loaded for an append", id());
     residency.appended();
     return residency.closed();
   }
@@ -266,34 +265,17 @@ public final class PartitionLog {
       result.accept(new ReadResult.OutOfRange());
     } else if (offset >= wanted.limitOffset()) {
       result.accept(LogReader.nothingAt(offset));
-    } else if (!isLoaded()) {
-      afterLoad(
-          () -> read(offset, maxBytes, limitOffset, firstWhole, result),
-          refusal -> result.accept(new ReadResult.Refused(refusal)));
-    } else if (residency.small() instanceof SmallLog small) {
+    } else if (residency.content() instanceof SegmentedLog files) {
+      residency.used();
+      files.reader().read(wanted, result);
+    } else if (residency.content() instanceof SmallLog small) {
       residency.used();
       result.accept(small.read(wanted));
     } else {
-      residency.used();
-      segmented().reader().read(wanted, result);
-    }
-  }
-
-  /// Runs `then` once the log is loaded, or reports why it can't be.
-  public void afterLoad(Runnable then, Consumer<Refusal> failed) {
-    load(refusal -> report(refusal, then, failed));
-  }
-
-  /// The same for an operation that a small log can't perform, such as a truncation.
-  public void afterLoadOfFiles(Runnable then, Consumer<Refusal> failed) {
-    residency.load(true, refusal -> report(refusal, then, failed));
-  }
-
-  private static void report(@Nullable Refusal refusal, Runnable then, Consumer<Refusal> failed) {
-    if (refusal == null) {
-      then.run();
-    } else {
-      failed.accept(refusal);
+      whenReady(
+          Need.READ,
+          () -> read(offset, maxBytes, limitOffset, firstWhole, result),
+          refusal -> result.accept(new ReadResult.Refused(refusal)));
     }
   }
 
@@ -305,13 +287,14 @@ public final class PartitionLog {
       int maxBytes,
       long highWatermark,
       BiConsumer<ReadResult, List<AbortedTransaction>> result) {
-    if (residency.hasFiles()) {
-      new StableRead(this, segmented().reader(), offset, maxBytes, result)
+    if (residency.content() instanceof SegmentedLog files) {
+      new StableRead(this, files.reader(), offset, maxBytes, result)
           .run(lastStableOffset(highWatermark));
-    } else if (isLoaded()) {
+    } else if (isReady(Need.READ)) {
       read(offset, maxBytes, highWatermark, true, read -> result.accept(read, List.of()));
     } else {
-      afterLoad(
+      whenReady(
+          Need.READ,
           () -> readStable(offset, maxBytes, highWatermark, result),
           refusal -> result.accept(new ReadResult.Refused(refusal), List.of()));
     }
@@ -349,7 +332,8 @@ public final class PartitionLog {
     if (offset <= startOffset()) {
       deleted.done(startOffset());
     } else {
-      afterLoadOfFiles(
+      whenReady(
+          Need.FILES,
           () -> segmented().changes().moveStart(offset, deleted),
           refusal -> deleted.failed(new IOException(refusal.reason())));
     }
@@ -358,24 +342,43 @@ public final class PartitionLog {
   /// Truncates the log to `offset`, or to the start of the batch that contains it. Appends are
   /// rejected meanwhile. For an offset before the log's start, this is [#restartAt].
   ///
+  /// @param wanted asked after a load, during which the caller's role may have changed; if false,
+  ///   the log stays as it is and the outcome fails
   /// @param truncated receives the new end offset
-  public void truncate(long offset, Outcome<Long> truncated) {
-    if (isRefused(truncated)) {
-      return;
-    }
-    if (offset >= endOffset() && acceptsAppends()) {
+  public void truncate(long offset, BooleanSupplier wanted, Outcome<Long> truncated) {
+    requireLoop();
+    if (offset >= endOffset() && acceptsAppends() && !residency.isLoading()) {
       truncated.done(endOffset());
     } else {
-      segmented().changes().truncate(offset, truncated);
+      cut(changes -> changes.truncate(offset, truncated), wanted, truncated);
     }
   }
 
   /// Drops all records, epochs and producers, durably: the log is empty and begins at `offset`.
   /// Appends are refused until that is done.
-  public void restartAt(long offset, Outcome<Long> restarted) {
-    if (!isRefused(restarted)) {
-      segmented().changes().restartAt(offset, restarted);
+  ///
+  /// @param wanted see [#truncate]
+  public void restartAt(long offset, BooleanSupplier wanted, Outcome<Long> restarted) {
+    cut(changes -> changes.restartAt(offset, restarted), wanted, restarted);
+  }
+
+  private void cut(Consumer<LogChanges> change, BooleanSupplier wanted, Outcome<Long> outcome) {
+    if (isRefused(outcome)) {
+      return;
     }
+    if (residency.content() instanceof SegmentedLog files) {
+      change.accept(files.changes());
+      return;
+    }
+    whenReady(
+        Need.FILES,
+        refusal -> {
+          if (refusal == null && wanted.getAsBoolean()) {
+            change.accept(segmented().changes());
+          } else {
+            outcome.failed(new IOException(refusal == null ? "cancelled" : refusal.reason()));
+          }
+        });
   }
 
   boolean isRefused(Outcome<?> outcome) {
@@ -394,14 +397,9 @@ public final class PartitionLog {
   ///   markers are kept
   public void sweep(long highWatermark, long fullyReplicatedOffset) {
     requireLoop();
-    if (!isClosed() && residency.hasFiles()) {
-      segmented().maintenance().run(highWatermark, fullyReplicatedOffset);
+    if (!isClosed() && residency.content() instanceof SegmentedLog files) {
+      files.maintenance().run(highWatermark, fullyReplicatedOffset);
     }
-  }
-
-  /// Sweeps an unreplicated log.
-  public void sweep(long highWatermark) {
-    sweep(highWatermark, Long.MAX_VALUE);
   }
 
   /// Notes a high watermark for [#committedHint].
@@ -419,10 +417,7 @@ public final class PartitionLog {
   /// that this one was copied from. A replica that ends before it cannot continue from this log,
   /// because it would keep records that they deleted.
   public long purgedOffset() {
-    SegmentedLog files = residency.files();
-    return files != null
-        ? files.state().purgedOffset()
-        : isLoaded() ? 0 : residency.summary().purgedOffset();
+    return residency.content().purgedOffset();
   }
 
   /// Whether compaction may have removed records, here or at another replica.
@@ -441,8 +436,8 @@ public final class PartitionLog {
   /// Verifies the batches from an offset on again before they are next served, because a reader
   /// received them corrupt.
   public void suspect(long offset) {
-    if (residency.hasFiles()) {
-      segmented().segments().holding(offset).markUnverified(offset, writtenOffset());
+    if (residency.content() instanceof SegmentedLog files) {
+      files.segments().holding(offset).markUnverified(offset, writtenOffset());
     }
   }
 
@@ -470,7 +465,16 @@ public final class PartitionLog {
 
   /// Whether appends are refused for the short time in which a move switches to its copy.
   public boolean isSwitching() {
-    return residency.hasFiles() && segmented().state().isSwitching();
+    return residency.content() instanceof SegmentedLog files && files.state().isSwitching();
+  }
+
+  /// Changes before and after a repair replaces the log's prefix by another replica's.
+  public int prefixVersion() {
+    return prefixVersion;
+  }
+
+  public void prefixChanges() {
+    prefixVersion++;
   }
 
   public LogResidency residency() {
@@ -479,8 +483,7 @@ public final class PartitionLog {
 
   /// The components of a log whose files are loaded. Not for use outside of `barnabas.log`.
   public SegmentedLog segmented() {
-    SegmentedLog files = residency.files();
-    if (files == null) {
+    if (!(residency.content() instanceof SegmentedLog files)) {
       throw new IllegalStateException("the files of log " + id() + " are not loaded");
     }
     return files;

@@ -225,9 +225,7 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
     if (block == closed) {
       return blocks().open();
     }
-    if (block == closed - 1
-        && table().verified(block)
-        && blocks().previous().count() > 0) {
+    if (block == closed - 1 && table().verified(block) && blocks().previous().count() > 0) {
       return blocks().previous();
     }
     BlockCheck.Found check = check(block);

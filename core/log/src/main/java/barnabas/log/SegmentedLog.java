@@ -1,9 +1,12 @@
 package barnabas.log;
 
+import barnabas.log.file.Damage;
+import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentTimes;
 import barnabas.log.recovery.RecoveredLog;
+import barnabas.log.retention.SegmentRetentionInfo;
 import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -14,7 +17,7 @@ import java.util.List;
 ///
 /// The state is in [LogState] and [Segments], and each activity is a separate class that operates
 /// on them.
-public final class SegmentedLog {
+public final class SegmentedLog extends LogContent {
   private final LogEnvironment environment;
   private final LogState state;
   private final Segments segments;
@@ -27,13 +30,10 @@ public final class SegmentedLog {
   private final LogMaintenance sweep;
   private final LogAppends appends;
 
-  SegmentedLog(
-      RecoveredLog recovered,
-      LogSettings settings,
-      LogEnvironment environment,
-      LogListener listener) {
+  SegmentedLog(RecoveredLog recovered, LogState state, LogEnvironment environment) {
+    super(state.offsets());
     this.environment = environment;
-    this.state = new LogState(recovered, settings, listener);
+    this.state = state;
     this.segments = new Segments(state, environment, recovered.segments(), this::release);
     this.reader = new LogReader(state, segments, environment);
     this.queue = new AppendQueue(state, environment, new QueueListener());
@@ -45,6 +45,45 @@ public final class SegmentedLog {
     this.changes = new LogChanges(state, segments, queue, roller, snapshots, closer, environment);
     this.sweep = new LogMaintenance(state, segments, queue, roller, closer, changes, environment);
     this.appends = new LogAppends(state, segments, queue, roller, environment);
+  }
+
+  @Override
+  long sizeBytes() {
+    return segments.sizeBytes();
+  }
+
+  @Override
+  int segmentCount() {
+    return segments.count();
+  }
+
+  @Override
+  EpochHistory epochs() {
+    return state.epochs();
+  }
+
+  @Override
+  long purgedOffset() {
+    return state.purgedOffset();
+  }
+
+  @Override
+  SegmentRetentionInfo retentionInfoOf(long offset) {
+    return segments.retentionInfoOf(offset);
+  }
+
+  @Override
+  long lastStableOffset(long highWatermark) {
+    return state.lastStableOffset(highWatermark);
+  }
+
+  @Override
+  List<Damage> damages() {
+    return state.damages().from(offsets.start());
+  }
+
+  public LogEnvironment environment() {
+    return environment;
   }
 
   SegmentRoller roller() {

@@ -7,6 +7,7 @@ import barnabas.log.file.ReadPlan;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.journal.JournalEntry;
 import barnabas.log.producer.ProducerStates;
+import barnabas.log.retention.SegmentRetentionInfo;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.wire.Payload;
@@ -24,10 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// A small log is one segment from offset 0, without transactions. For any other change than an
 /// append that [#fits], it gets a folder first. Its epochs and producers are computed from the
 /// batches on each use.
-final class SmallLog implements JournalEntry.Target {
+final class SmallLog extends LogContent implements JournalEntry.Target {
   private final LogResidency log;
   private final LogEnvironment environment;
-  private final LogOffsets offsets;
 
   /// Replaced by each append, so that readers and disk tasks may keep it.
   private ByteBuffer batches;
@@ -39,9 +39,9 @@ final class SmallLog implements JournalEntry.Target {
   private @Nullable Runnable whenQuiet;
 
   SmallLog(LogResidency log, LogSummary stored, ByteBuffer batches) {
+    super(log.offsets());
     this.log = log;
     this.environment = log.environment();
-    this.offsets = log.offsets();
     this.stored = stored;
     this.batches = batches;
   }
@@ -83,7 +83,7 @@ final class SmallLog implements JournalEntry.Target {
     return fits(log, size(), size() == 0 ? -1 : RecordBatch.at(batches()).maxTimestamp(), more);
   }
 
-  int size() {
+  private int size() {
     return batches.remaining();
   }
 
@@ -91,6 +91,27 @@ final class SmallLog implements JournalEntry.Target {
     return batches.duplicate();
   }
 
+  @Override
+  long sizeBytes() {
+    return size();
+  }
+
+  @Override
+  int segmentCount() {
+    return 1;
+  }
+
+  @Override
+  long purgedOffset() {
+    return 0;
+  }
+
+  @Override
+  SegmentRetentionInfo retentionInfoOf(long offset) {
+    return new SegmentRetentionInfo(summary().firstSegmentMs(), offsets.end(), 0, true);
+  }
+
+  @Override
   EpochHistory epochs() {
     EpochHistory epochs = new EpochHistory(List.of());
     for (RecordBatch batch : RecordBatches.in(batches())) {

@@ -1,6 +1,7 @@
 package barnabas.log;
 
 import barnabas.log.file.EpochHistory;
+import barnabas.log.readiness.Need;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,14 +26,16 @@ record TimestampLookup(
     if (log.sizeBytes() == 0) {
       outcome.done(NONE);
     } else {
-      log.afterLoad(
-          () -> search(residency), refusal -> outcome.failed(new IOException(refusal.reason())));
+      log.whenReady(
+          Need.READ,
+          () -> search(residency),
+          refusal -> outcome.failed(new IOException(refusal.reason())));
     }
   }
 
   private void search(LogResidency residency) {
     long readable = Math.min(limitOffset, log.writtenOffset());
-    if (residency.small() instanceof SmallLog small) {
+    if (residency.content() instanceof SmallLog small) {
       ByteBuffer batches = small.batches();
       residency
           .environment()

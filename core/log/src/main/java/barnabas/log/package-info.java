@@ -10,8 +10,8 @@
 /// A log is *synced* if each append is synced before it is acknowledged, and *relaxed* otherwise. A
 /// *cut* is any truncation of its files, including the rollback of a failed append.
 ///
-/// This package uses the subpackages `file`, `producer`, `journal`, `recovery` and `retention`;
-/// `compaction`, `repair` and `directory` use it. The entry point for callers is
+/// This package uses the subpackages `file`, `producer`, `journal`, `recovery`, `retention` and
+/// `readiness`; `compaction`, `repair` and `directory` use it. The entry point for callers is
 /// [barnabas.log.directory.LogDirectory#open].
 ///
 /// Invariants: a synced append is not acknowledged before its sync; a failed sync is never trusted;

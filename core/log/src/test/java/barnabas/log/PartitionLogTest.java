@@ -188,7 +188,10 @@ class PartitionLogTest {
       w.appendSynced(LogWorld.value(i, 10), "second");
     }
     long[] end = {-1};
-    w.onLoop(() -> w.log.truncate(7, barnabas.world.Outcome.of(at -> end[0] = at, LogWorld::fail)));
+    w.onLoop(
+        () ->
+            w.log.truncate(
+                7, () -> true, barnabas.world.Outcome.of(at -> end[0] = at, LogWorld::fail)));
     w.until(() -> end[0] >= 0);
     assertThat(end[0]).isEqualTo(6);
     w.appendSynced("new");
@@ -213,7 +216,9 @@ class PartitionLogTest {
       w.restart();
       long[] end = {-1};
       w.onLoop(
-          () -> w.log.truncate(8, barnabas.world.Outcome.of(at -> end[0] = at, LogWorld::fail)));
+          () ->
+              w.log.truncate(
+                  8, () -> true, barnabas.world.Outcome.of(at -> end[0] = at, LogWorld::fail)));
       int[] left = {steps};
       w.world.runUntil(() -> left[0]-- <= 0, 1_000);
 

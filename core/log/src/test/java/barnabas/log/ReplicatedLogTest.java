@@ -87,7 +87,7 @@ final class ReplicatedLogTest {
     w.onLoop(
         () -> {
           w.log.appendCopied(batch(0, "a").bytes(), () -> releases++);
-          w.log.truncate(0, Outcome.of(answers::add, answers::add));
+          w.log.truncate(0, () -> true, Outcome.of(answers::add, answers::add));
           w.registry.delete(LogWorld.LOG, Outcome.of(_ -> {}, LogWorld::fail));
         });
     w.until(() -> releases == 1);
@@ -215,7 +215,9 @@ final class ReplicatedLogTest {
     w.onLoop(
         () ->
             Arrays.stream(offsets)
-                .forEach(offset -> w.log.truncate(offset, Outcome.of(ends::add, LogWorld::fail))));
+                .forEach(
+                    offset ->
+                        w.log.truncate(offset, () -> true, Outcome.of(ends::add, LogWorld::fail))));
     w.until(() -> ends.size() == offsets.length);
     return ends;
   }

@@ -58,7 +58,7 @@ class TimestampSearchTest {
                     ? DiskFaults.Fault.broken()
                     : DiskFaults.Fault.NONE);
     w.onLoop(() -> w.log.settings(w.settings));
-    w.onLoop(() -> w.log.sweep(2));
+    w.onLoop(() -> w.log.sweep(2, Long.MAX_VALUE));
     w.world.runFor(1_000);
     w.medium().faults(DiskFaults.NONE);
 

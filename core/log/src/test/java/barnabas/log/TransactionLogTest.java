@@ -51,7 +51,7 @@ class TransactionLogTest {
     }
     w.onLoop(() -> w.log.deleteRecordsBefore(1_000, Outcome.of(_ -> {}, LogWorld::fail)));
     w.world.runFor(100);
-    w.onLoop(() -> w.log.sweep(0));
+    w.onLoop(() -> w.log.sweep(0, Long.MAX_VALUE));
 
     w.stopAndStart();
 
@@ -126,7 +126,7 @@ class TransactionLogTest {
     append(data(1), marker(1, false));
     w.checkpoint();
 
-    w.onLoop(() -> w.log.truncate(1, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.onLoop(() -> w.log.truncate(1, () -> true, Outcome.of(_ -> {}, LogWorld::fail)));
     w.until(w.log::acceptsAppends);
 
     assertThat(w.log.lastStableOffset(1)).isZero();

@@ -400,7 +400,7 @@ class UpkeepTest {
 
   private static void sweep(LogWorld w, long highWatermark) {
     for (int i = 0; i < 3; i++) {
-      w.onLoop(() -> w.log.sweep(highWatermark));
+      w.onLoop(() -> w.log.sweep(highWatermark, Long.MAX_VALUE));
       w.world.runFor(100);
     }
   }

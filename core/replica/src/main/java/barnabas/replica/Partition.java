@@ -3,6 +3,7 @@ package barnabas.replica;
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
+import barnabas.log.readiness.Need;
 import barnabas.record.RecordBatch;
 import barnabas.replica.follower.Follower;
 import barnabas.replica.leader.Leader;
@@ -89,7 +90,9 @@ public final class Partition {
   /// The open transactions, oldest first; empty unless this broker is the leader, and during an
   /// import, whose transactions have no coordinator here.
   public List<OpenTransaction> openTransactions() {
-    return role() instanceof Role.Leading(Leader leader) && !leader.isImporting() && hasFiles()
+    return role() instanceof Role.Leading(Leader leader)
+            && !leader.isImporting()
+            && !mustWaitFor(Need.FILES)
         ? leader.transactions().open()
         : List.of();
   }
@@ -121,9 +124,9 @@ public final class Partition {
   /// are committed.
   public void importBatches(ImportRequest request, Consumer<ImportAnswer> answer) {
     switch (role()) {
-      case Role.Leading _ when !hasFiles() ->
-          afterLoad(
-              true,
+      case Role.Leading _ when mustWaitFor(Need.FILES) ->
+          whenReady(
+              Need.FILES,
               () -> importBatches(request, answer),
               refusal -> answer.accept(ImportAnswer.refused(refusal)));
       case Role.Leading(Leader leader) -> leader.importBatches(request, answer);
@@ -141,9 +144,11 @@ public final class Partition {
     switch (role()) {
       // No record of this cluster's transactions is here, and a marker would take an offset.
       case Role.Leading(Leader leader) when leader.isImporting() -> answer.accept(ErrorCode.NONE);
-      case Role.Leading _ when !hasFiles() ->
-          afterLoad(
-              true, () -> appendMarker(marker, answer), refusal -> answer.accept(refusal.code()));
+      case Role.Leading _ when mustWaitFor(Need.FILES) ->
+          whenReady(
+              Need.FILES,
+              () -> appendMarker(marker, answer),
+              refusal -> answer.accept(refusal.code()));
       case Role.Leading(Leader leader) -> leader.transactions().appendMarker(marker, answer);
       case Role.NotLeading other ->
           other.defer(() -> appendMarker(marker, answer), refusal -> answer.accept(refusal.code()));
@@ -164,9 +169,10 @@ public final class Partition {
 
   /// Reads committed records. The result may arrive before this returns.
   public void read(ReadRequest request, Consumer<ReadAnswer> answer) {
-    if (!knowsEpoch(request.lastFetchedEpoch())) {
-      afterLoad(
-          false,
+    Need epoch = new Need.Epoch(request.lastFetchedEpoch());
+    if (mustWaitFor(epoch)) {
+      whenReady(
+          epoch,
           () -> read(request, answer),
           refusal -> answer.accept(ReadAnswer.refused(refusal.code())));
       return;
@@ -221,9 +227,9 @@ public final class Partition {
   /// Looks up the end offset of a leader epoch (KIP-320).
   public void epochEnd(int currentLeaderEpoch, int epoch, Consumer<EpochEndAnswer> answer) {
     switch (role()) {
-      case Role.Leading _ when !knowsEpoch(epoch) ->
-          afterLoad(
-              false,
+      case Role.Leading _ when mustWaitFor(new Need.Epoch(epoch)) ->
+          whenReady(
+              new Need.Epoch(epoch),
               () -> epochEnd(currentLeaderEpoch, epoch, answer),
               refusal -> answer.accept(EpochEndAnswer.refused(refusal.code())));
       case Role.Leading(Leader leader) -> answer.accept(leader.epochEnd(currentLeaderEpoch, epoch));
@@ -242,11 +248,11 @@ public final class Partition {
       other.defer(
           () -> producers(answer),
           refusal -> answer.accept(KnownProducers.refused(refusal.code())));
-    } else if (log != null && log.endOffset() == 0 && !log.isLoaded()) {
+    } else if (log != null && log.endOffset() == 0 && !log.isReady(Need.READ)) {
       answer.accept(new KnownProducers(ErrorCode.NONE, List.of()));
-    } else if (log != null && !log.isLoaded()) {
-      afterLoad(
-          false,
+    } else if (mustWaitFor(Need.READ)) {
+      whenReady(
+          Need.READ,
           () -> producers(answer),
           refusal -> answer.accept(KnownProducers.refused(refusal.code())));
     } else {
@@ -284,25 +290,17 @@ public final class Partition {
     replica.goOffline(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, reason));
   }
 
-  private boolean hasFiles() {
-    return log() instanceof PartitionLog log && log.residency().hasFiles();
-  }
-
-  private boolean knowsEpoch(int epoch) {
-    return !(log() instanceof PartitionLog log) || log.knowsEpoch(epoch);
+  private boolean mustWaitFor(Need need) {
+    return log() instanceof PartitionLog log && !log.isReady(need);
   }
 
   /// Repeats a call once the log is loaded. The role may have changed by then.
-  private void afterLoad(boolean withFiles, Runnable call, Consumer<Refusal> refused) {
+  private void whenReady(Need need, Runnable call, Consumer<Refusal> refused) {
     PartitionLog log = Objects.requireNonNull(log());
     Consumer<Refusal> failed =
         refusal ->
             refused.accept(role() instanceof Role.Offline offline ? offline.refusal() : refusal);
-    if (withFiles) {
-      log.afterLoadOfFiles(call, failed);
-    } else {
-      log.afterLoad(call, failed);
-    }
+    log.whenReady(need, call, failed);
     replica.requestHealthCheck();
   }
 

@@ -1,6 +1,7 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.readiness.Need;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
@@ -331,7 +332,7 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   }
 
   void residencyChanged() {
-    if (log != null && log.residency().hasFiles()) {
+    if (log != null && log.isReady(Need.FILES)) {
       context.loaded().add(this);
       return;
     }

@@ -187,23 +187,17 @@ final class ReplicaHealth implements IsrRequests.Resigner {
     return stalledTicks >= STALLED_TICKS_MAX ? "the disk makes no progress" : null;
   }
 
-  /// A log that is not open or loaded yet may be queued after thousands of others, whose progress
-  /// counts for it.
+  /// A log that is not open yet may be queued after thousands of others, whose progress counts.
   private void countStall() {
     PartitionLog log = replica.log();
-    long reached =
-        log == null
-            ? replicator.logsOpened()
-            : log.isLoading() ? log.residency().loadCount() : log.safeOffset();
+    long reached = log == null ? replicator.logsOpened() : log.diskProgress();
     stalledTicks = awaitsDisk() && reached == diskProgress ? stalledTicks + 1 : 0;
     diskProgress = awaitsDisk() ? reached : -1;
   }
 
   private boolean awaitsDisk() {
     PartitionLog log = replica.log();
-    return log == null
-        ? replica.isWanted()
-        : log.safeOffset() < log.endOffset() || !log.acceptsAppends() || log.isLoading();
+    return log == null ? replica.isWanted() : log.awaitsDisk();
   }
 
   private boolean isInSync() {

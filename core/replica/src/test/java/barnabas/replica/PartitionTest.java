@@ -102,7 +102,7 @@ class PartitionTest {
 
     led.on(
         () -> {
-          led.log.truncate(0, Outcome.of(_ -> replica.proceed(), _ -> {}));
+          led.log.truncate(0, () -> true, Outcome.of(_ -> replica.proceed(), _ -> {}));
           elect(1, 2);
           partition.append(request(10));
           assertThat(partition.isLeading()).isFalse();

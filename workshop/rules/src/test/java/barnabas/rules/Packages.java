@@ -22,6 +22,7 @@ final class Packages {
           "barnabas.log.journal",
           "barnabas.log.recovery",
           "barnabas.log.retention",
+          "barnabas.log.readiness",
           "barnabas.log",
           "barnabas.log.compaction",
           "barnabas.log.repair",

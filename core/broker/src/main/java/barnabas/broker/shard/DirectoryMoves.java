@@ -5,6 +5,7 @@ import barnabas.log.directory.FutureLog;
 import barnabas.log.directory.LogMove;
 import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
+import barnabas.log.readiness.Need;
 import barnabas.metadata.image.Topic;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Outcome;
@@ -179,7 +180,7 @@ public final class DirectoryMoves {
       PartitionLog log = home == null ? null : home.find(future.log());
       if (home == null || logs.isOffline(future.log())) {
         giveUp(future, "the log is offline or gone");
-      } else if (log != null && log.residency().hasFiles()) {
+      } else if (log != null && log.isReady(Need.FILES)) {
         begin(log, home, future);
         return;
       } else if (log != null) {
@@ -191,16 +192,15 @@ public final class DirectoryMoves {
 
   private void load(PartitionLog log, FutureLog future) {
     loading = true;
-    log.residency()
-        .load(
-            true,
-            failure -> {
-              loading = false;
-              if (failure != null && isWanted(future)) {
-                giveUp(future, failure.reason());
-              }
-              advance();
-            });
+    log.whenReady(
+        Need.FILES,
+        failure -> {
+          loading = false;
+          if (failure != null && isWanted(future)) {
+            giveUp(future, failure.reason());
+          }
+          advance();
+        });
   }
 
   private void begin(PartitionLog log, LogRegistry home, FutureLog future) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.broker.peer.SharePartitionsDescribed.PartitionActivity;
 import barnabas.coordinator.schema.ShareProgress;
 import barnabas.log.PartitionLog;
+import barnabas.log.readiness.Need;
 import barnabas.metadata.config.ShareConfigs;
 import barnabas.metadata.image.PartitionId;
 import barnabas.replica.Partition;
@@ -235,8 +236,9 @@ public final class SharePartition {
       scope.end();
       return;
     }
-    if (!log.isLoaded()) {
-      log.afterLoad(() -> scope.run(() -> restore(stored, storedOffset, pages)), _ -> scope.end());
+    if (!log.isReady(Need.READ)) {
+      log.whenReady(
+          Need.READ, () -> scope.run(() -> restore(stored, storedOffset, pages)), _ -> scope.end());
       return;
     }
     epochs = PositionEpochs.of(log, leaderEpoch);

@@ -3,6 +3,7 @@ package barnabas.log.compaction;
 import barnabas.log.LogEnvironment;
 import barnabas.log.PartitionLog;
 import barnabas.log.Segment;
+import barnabas.log.SegmentedLog;
 import barnabas.log.Segments;
 import barnabas.log.file.CompactedFile;
 import barnabas.log.file.Damage;
@@ -33,6 +34,7 @@ public final class CompactionPass {
   private static final long NANOS_PER_MS = 1_000_000;
 
   private final PartitionLog log;
+  private final SegmentedLog files;
   private final LogEnvironment environment;
   private final Segments segments;
   private final LogCompaction.Scope scope;
@@ -59,23 +61,23 @@ public final class CompactionPass {
   /// @param compactedTo the end of the range that earlier passes compacted
   CompactionPass(
       PartitionLog log,
-      LogEnvironment environment,
-      Segments segments,
+      SegmentedLog files,
       LogCompaction.Scope scope,
       CompactorSettings settings,
       long[] remembered,
       long compactedTo,
       Consumer<End> ended) {
     this.log = log;
-    this.environment = environment;
-    this.segments = segments;
+    this.files = files;
+    this.environment = files.environment();
+    this.segments = files.segments();
     this.scope = scope;
     this.settings = settings;
     this.remembered = remembered;
     this.compactedTo = compactedTo;
     this.aborted = new AbortedBatches(log.id(), log.producers().ended().aborted());
     this.ended = ended;
-    this.generation = log.segmented().metadata().generation();
+    this.generation = files.metadata().generation();
     this.beganNanos = environment.loop().nanos();
     this.tasks =
         new ThrottledTasks(
@@ -108,19 +110,18 @@ public final class CompactionPass {
   }
 
   void start() {
-    log.segmented()
-        .freeBefore(
-            scope.to(),
-            Outcome.of(
-                freed -> {
-                  if (freed) {
-                    tasks.rested(this::prepareSnapshots);
-                  } else {
-                    environment.directory().checkpointSoon();
-                    end(End.Kind.GIVEN_UP);
-                  }
-                },
-                this::failed));
+    files.freeBefore(
+        scope.to(),
+        Outcome.of(
+            freed -> {
+              if (freed) {
+                tasks.rested(this::prepareSnapshots);
+              } else {
+                environment.directory().checkpointSoon();
+                end(End.Kind.GIVEN_UP);
+              }
+            },
+            this::failed));
   }
 
   private void prepareSnapshots() {
@@ -151,7 +152,7 @@ public final class CompactionPass {
             deleteRetentionMs,
             remembered,
             compactedTo,
-            log.segmented().fullyReplicatedOffset());
+            files.fullyReplicatedOffset());
     superseded = found;
     compaction = made;
     copyNext(made);
@@ -216,7 +217,7 @@ public final class CompactionPass {
   }
 
   private void replace(List<Segment> group, SegmentCopy copy, BatchCompaction by) {
-    log.segmented()
+    files
         .replacement(group, copy.extent(), copy.times())
         .run(
             outcome -> {
@@ -228,7 +229,7 @@ public final class CompactionPass {
             },
             cause -> {
               copying = null;
-              log.segmented().diskFailed(cause);
+              files.diskFailed(cause);
               end(End.Kind.GIVEN_UP);
             });
   }
@@ -290,7 +291,7 @@ public final class CompactionPass {
 
   /// If so, its files may be missing without a disk failure.
   private boolean wasCut() {
-    return !log.acceptsAppends() || log.segmented().metadata().generation() != generation;
+    return !log.acceptsAppends() || files.metadata().generation() != generation;
   }
 
   private void failed(IOException cause) {
@@ -308,7 +309,7 @@ public final class CompactionPass {
     } else if (cause instanceof SegmentDamaged || cause instanceof AbortedPageDamaged) {
       LOG.warn("{} can't be compacted: {}", log.name(), cause.getMessage());
       if (cause instanceof SegmentDamaged damaged && damaged.offset >= 0) {
-        log.segmented()
+        files
             .repairAccess()
             .found(new Damage(damaged.offset, damaged.offset + 1, "compaction cannot read them"));
       }
@@ -317,7 +318,7 @@ public final class CompactionPass {
       LOG.info("{}: compaction postponed: {}", log.name(), cause.getMessage());
       giveUp(log.isClosed() ? End.Kind.GIVEN_UP : End.Kind.NO_ROOM);
     } else {
-      log.segmented().diskFailed(cause);
+      files.diskFailed(cause);
       end(End.Kind.GIVEN_UP);
     }
   }
@@ -346,7 +347,7 @@ public final class CompactionPass {
         Outcome.of(
             _ -> end(kind),
             cause -> {
-              log.segmented().diskFailed(cause);
+              files.diskFailed(cause);
               end(kind);
             }));
   }

@@ -6,6 +6,7 @@ import barnabas.log.CompactionConfig;
 import barnabas.log.LogEnvironment;
 import barnabas.log.PartitionLog;
 import barnabas.log.Segment;
+import barnabas.log.SegmentedLog;
 import barnabas.log.Segments;
 import barnabas.log.file.CompactedFile;
 import barnabas.world.Outcome;
@@ -31,6 +32,7 @@ public final class LogCompaction {
   private static final long NO_SPACE_BACKOFF_NANOS = 60_000_000_000L;
 
   private final PartitionLog log;
+  private final SegmentedLog files;
   private final LogEnvironment environment;
   private final Segments segments;
 
@@ -60,10 +62,11 @@ public final class LogCompaction {
   private boolean learning;
   private @Nullable CompactionPass underWay;
 
-  public LogCompaction(PartitionLog log, LogEnvironment environment) {
+  public LogCompaction(PartitionLog log, SegmentedLog files) {
     this.log = log;
-    this.environment = environment;
-    this.segments = log.segmented().segments();
+    this.files = files;
+    this.environment = files.environment();
+    this.segments = files.segments();
     this.pausedToNanos = environment.loop().nanos();
   }
 
@@ -86,9 +89,7 @@ public final class LogCompaction {
   /// How far the log is compacted; null while that is not known, as after each cut.
   private CompactedFile.@Nullable Content known() {
     CompactedFile.Content last = state;
-    return last == null || last.generation() != log.segmented().metadata().generation()
-        ? null
-        : last;
+    return last == null || last.generation() != files.metadata().generation() ? null : last;
   }
 
   /// The range that is due for compaction; null if there is none, or if its state must be loaded
@@ -98,7 +99,7 @@ public final class LogCompaction {
     CompactionConfig settings = log.settings().compaction();
     boolean able =
         settings.enabled()
-            && damagedGeneration != log.segmented().metadata().generation()
+            && damagedGeneration != files.metadata().generation()
             && !(log.isReplicated() && !log.damages().isEmpty())
             && underWay == null
             && !suspended
@@ -113,7 +114,7 @@ public final class LogCompaction {
       learnState();
       return null;
     }
-    if (remembered != null && remembered.generation() != log.segmented().metadata().generation()) {
+    if (remembered != null && remembered.generation() != files.metadata().generation()) {
       remembered = null;
     }
     Scope scope = scope(settings, known.compactedTo(), checkpointedBase());
@@ -130,7 +131,7 @@ public final class LogCompaction {
       return due ? scope : null;
     }
     if (remembered == null) {
-      remembered = ProducerBatches.of(log);
+      remembered = ProducerBatches.of(log, files);
     }
     return remembered.areCommitted(log) ? scope : null;
   }
@@ -200,12 +201,12 @@ public final class LogCompaction {
   }
 
   private long checkpointedBase() {
-    return log.segmented().snapshots().checkpointed().point().segmentBase();
+    return files.snapshots().checkpointed().point().segmentBase();
   }
 
   private boolean tombstonesMayGo(CompactedFile.Content known) {
     return known.tombstonesGoMs() <= environment.trustedWallMs()
-        || heldOffset < log.segmented().fullyReplicatedOffset();
+        || heldOffset < files.fullyReplicatedOffset();
   }
 
   /// How far records were compacted, -1 while that is not known.
@@ -241,7 +242,7 @@ public final class LogCompaction {
   /// Whether a segment is closed, stable, and known by the checkpoint to be synced.
   private boolean isSettled(Segment segment, long checkpointedBase) {
     return segment != segments.active()
-        && segment.nextOffset() <= log.segmented().sweptStableOffset()
+        && segment.nextOffset() <= files.sweptStableOffset()
         && (remembered == null || segment.nextOffset() <= remembered.logEnd())
         && segment.baseOffset() < checkpointedBase;
   }
@@ -270,14 +271,14 @@ public final class LogCompaction {
   private void learnState() {
     if (!learning) {
       learning = true;
-      int generation = log.segmented().metadata().generation();
+      int generation = files.metadata().generation();
       environment.run(
           log.id().lane(),
           folder -> CompactedFile.read(folder, log.id(), generation),
           Outcome.of(
               found -> {
                 learned();
-                if (log.segmented().metadata().generation() == generation) {
+                if (files.metadata().generation() == generation) {
                   state = found;
                 }
               },
@@ -295,7 +296,7 @@ public final class LogCompaction {
     if (ResourceExhaustion.causedBy(cause)) {
       pausedToNanos = environment.loop().nanos() + NO_SPACE_BACKOFF_NANOS;
     } else if (!log.isClosed()) {
-      damagedGeneration = log.segmented().metadata().generation();
+      damagedGeneration = files.metadata().generation();
       LOG.warn("{} can't be compacted", log.name(), cause);
     }
   }
@@ -307,17 +308,16 @@ public final class LogCompaction {
       ended.accept(CompactionPass.End.NOTHING);
       return;
     }
-    int generation = log.segmented().metadata().generation();
+    int generation = files.metadata().generation();
     long compactedTo = Math.min(compactedTo(), scope.from());
-    log.segmented().snapshots().forgetAbortedBefore(compactedTo);
-    ProducerBatches kept = remembered != null ? remembered : ProducerBatches.of(log);
+    files.snapshots().forgetAbortedBefore(compactedTo);
+    ProducerBatches kept = remembered != null ? remembered : ProducerBatches.of(log, files);
     remembered = null;
     checkpointRequested = false;
     underWay =
         new CompactionPass(
             log,
-            environment,
-            segments,
+            files,
             scope,
             settings,
             kept.toArray(),
@@ -363,7 +363,7 @@ public final class LogCompaction {
   private void note(CompactionPass.End end, int generation) {
     switch (end.kind()) {
       case DONE -> {
-        if (log.segmented().metadata().generation() == generation) {
+        if (files.metadata().generation() == generation) {
           state = end.state();
         }
       }

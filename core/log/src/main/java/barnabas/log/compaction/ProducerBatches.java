@@ -1,6 +1,7 @@
 package barnabas.log.compaction;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.SegmentedLog;
 import barnabas.log.producer.ProducerEntry;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +15,7 @@ import java.util.List;
 /// @param logEnd the log end offset at that time
 /// @param offsets the batches' base offsets, ascending
 record ProducerBatches(int generation, long logEnd, List<Long> offsets) {
-  static ProducerBatches of(PartitionLog log) {
+  static ProducerBatches of(PartitionLog log, SegmentedLog files) {
     List<Long> offsets = new ArrayList<>();
     for (ProducerEntry entry : log.producers().entries()) {
       entry.forEach((_, _, first, _, _) -> offsets.add(first));
@@ -23,7 +24,7 @@ record ProducerBatches(int generation, long logEnd, List<Long> offsets) {
       }
     }
     Collections.sort(offsets);
-    return new ProducerBatches(log.segmented().metadata().generation(), log.endOffset(), offsets);
+    return new ProducerBatches(files.metadata().generation(), log.endOffset(), offsets);
   }
 
   boolean areCommitted(PartitionLog log) {

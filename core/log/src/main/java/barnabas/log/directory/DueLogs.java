@@ -2,6 +2,7 @@ package barnabas.log.directory;
 
 import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
+import barnabas.log.readiness.Need;
 import barnabas.world.Countdown;
 import barnabas.world.Slice;
 import java.util.ArrayList;
@@ -72,7 +73,8 @@ final class DueLogs {
                         next == null ? intervalMs : due.isEmpty() ? 0 : PAUSE_MS,
                         () -> checkAfter(next)));
     for (PartitionLog log : due) {
-      log.afterLoadOfFiles(
+      log.whenReady(
+          Need.FILES,
           loaded::arrived,
           refusal -> {
             LOG.debug(

@@ -17,6 +17,7 @@ import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
 import barnabas.log.file.LogTasks;
 import barnabas.log.journal.JournalWriter;
+import barnabas.log.readiness.Need;
 import barnabas.log.recovery.LogCreation;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.wire.ErrorCode;
@@ -292,7 +293,7 @@ public final class LogRegistry {
       return;
     }
     logs.put(log.id(), log);
-    if (log.isLoaded()) {
+    if (log.isReady(Need.READ)) {
       loaded(log);
     } else {
       dueLogs.start();
@@ -307,10 +308,10 @@ public final class LogRegistry {
 
   void loaded(PartitionLog log) {
     unloader.add(log);
-    if (log.residency().hasFiles()) {
+    if (log.isReady(Need.FILES)) {
       withFiles.put(log.id(), log);
       if (compactions.find(log.id()) == null) {
-        compactions.add(log.id(), new LogCompaction(log, log.residency().environment()));
+        compactions.add(log.id(), new LogCompaction(log, log.segmented()));
       }
     }
   }

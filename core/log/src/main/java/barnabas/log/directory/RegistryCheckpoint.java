@@ -3,6 +3,7 @@ package barnabas.log.directory;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogId;
+import barnabas.log.readiness.Need;
 import barnabas.world.Outcome;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -41,7 +42,7 @@ final class RegistryCheckpoint {
     advancing = true;
     while (underWay < atOnce && !left.isEmpty()) {
       PartitionLog log = left.removeFirst();
-      if (registry.find(log.id()) == log && log.residency().hasFiles()) {
+      if (registry.find(log.id()) == log && log.isReady(Need.FILES)) {
         underWay++;
         log.segmented().snapshots().take(Outcome.of(_ -> took(log), registry::failed));
       }

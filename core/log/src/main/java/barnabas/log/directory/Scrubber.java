@@ -4,6 +4,7 @@ import barnabas.log.LogScrub;
 import barnabas.log.PartitionLog;
 import barnabas.log.compaction.DiskThrottle;
 import barnabas.log.file.LogId;
+import barnabas.log.readiness.Need;
 import barnabas.world.Meter;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
@@ -92,13 +93,14 @@ final class Scrubber {
     PartitionLog next = behind.next();
     last = next.id();
     Runnable goOn = () -> registry.loop().post(this::next);
-    if (!next.residency().hasFiles()
+    if (!next.isReady(Need.FILES)
         && next.segmentCount() == 1
         && next.sizeBytes() < BLOCK_BYTES_MIN) {
       verifyByLoad(next, goOn);
       return;
     }
-    next.afterLoadOfFiles(
+    next.whenReady(
+        Need.FILES,
         () -> {
           log = next.segmented().scrub();
           next();
@@ -113,14 +115,12 @@ final class Scrubber {
       return;
     }
     pace.begins();
-    unloaded
-        .residency()
-        .load(
-            false,
-            _ -> {
-              pace.moved(BLOCK_BYTES_MIN);
-              then.run();
-            });
+    unloaded.whenReady(
+        Need.READ,
+        _ -> {
+          pace.moved(BLOCK_BYTES_MIN);
+          then.run();
+        });
   }
 
   /// Whether a log must stay loaded for its scrub.

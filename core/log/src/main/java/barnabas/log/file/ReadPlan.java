@@ -107,7 +107,8 @@ public sealed interface ReadPlan {
         start, map.end(last) - start, segment.baseOffset() + map.nextDelta(last), hasRecords);
   }
 
-  private static Damaged damaged(SegmentIndex segment, int block, BatchMap map, int next, long offset) {
+  private static Damaged damaged(
+      SegmentIndex segment, int block, BatchMap map, int next, long offset) {
     BlockCheck.Found check = segment.check(block);
     for (Damage damage : check == null ? List.<Damage>of() : check.damages()) {
       if (offset >= damage.fromOffset() && offset < damage.toOffset()) {

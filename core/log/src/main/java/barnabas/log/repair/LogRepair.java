@@ -6,6 +6,7 @@ import barnabas.log.LogEnvironment;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.RepairAccess;
+import barnabas.log.SegmentedLog;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.Lanes;
@@ -42,6 +43,7 @@ public final class LogRepair {
   private static final String CHANGED = "the log changed during the repair";
 
   private final PartitionLog log;
+  private final SegmentedLog files;
   private final RepairAccess site;
   private final LogEnvironment environment;
   private final Damage damage;
@@ -58,7 +60,8 @@ public final class LogRepair {
   /// @param ended receives why the repair failed; null if it succeeded
   public LogRepair(PartitionLog log, List<Donor> donors, Consumer<@Nullable String> ended) {
     this.log = log;
-    this.site = log.segmented().repairAccess();
+    this.files = log.segmented();
+    this.site = files.repairAccess();
     this.environment = site.environment();
     this.damage = log.damages().getFirst();
     this.donors = new ArrayList<>(donors);
@@ -103,10 +106,7 @@ public final class LogRepair {
     helpers.clear();
     next(
         new RepairedSegments(
-            log.id(),
-            bounds,
-            log.startOffset(),
-            from < log.segmented().segments().first().baseOffset()));
+            log.id(), bounds, log.startOffset(), from < files.segments().first().baseOffset()));
   }
 
   private void next(RepairedSegments output) {
@@ -144,7 +144,7 @@ public final class LogRepair {
   }
 
   private void copyOwn(ByteBuffer batches, RepairedSegments output) {
-    EpochHistory epochs = log.segmented().segments().epochs();
+    EpochHistory epochs = files.segments().epochs();
     run(
         folder -> output.add(folder, batches, Long.MAX_VALUE, epochs),
         Outcome.of(
@@ -188,9 +188,7 @@ public final class LogRepair {
       long limit = log.committedHint();
       // Epochs that started in batches that recovery could not read are unknown here.
       EpochHistory epochs =
-          donor.isInSync() && wasMissed()
-              ? new EpochHistory(List.of())
-              : log.segmented().segments().epochs();
+          donor.isInSync() && wasMissed() ? new EpochHistory(List.of()) : files.segments().epochs();
       run(
           folder -> output.add(folder, copy.batches(), limit, epochs),
           Outcome.of(
@@ -229,7 +227,7 @@ public final class LogRepair {
   private boolean wasMissed() {
     Damage missed = log.producers().missed();
     return (missed != null && missed.toOffset() > bounds.getFirst())
-        || bounds.getFirst() < log.segmented().segments().first().baseOffset();
+        || bounds.getFirst() < files.segments().first().baseOffset();
   }
 
   /// A log that was copied from a compacted one has never seen some aborted records that a donor
@@ -264,7 +262,7 @@ public final class LogRepair {
 
   private void notePrefixChange() {
     if (beginning != null) {
-      log.residency().prefixChanges();
+      log.prefixChanges();
     }
   }
 
@@ -286,7 +284,7 @@ public final class LogRepair {
 
   private void failDisk(IOException cause) {
     if (!ResourceExhaustion.causedBy(cause)) {
-      log.segmented().diskFailed(cause);
+      files.diskFailed(cause);
     }
   }
 

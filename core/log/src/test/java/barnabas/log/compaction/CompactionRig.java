@@ -267,7 +267,7 @@ final class CompactionRig {
     } else if (kind < 80) {
       find();
     } else if (kind < 96) {
-      log.sweep(acknowledged);
+      log.sweep(acknowledged, Long.MAX_VALUE);
     } else if (kind < 98) {
       log.deleteRecordsBefore(
           Math.min(acknowledged, log.startOffset() + random.nextInt(20)),
@@ -303,7 +303,7 @@ final class CompactionRig {
   void truncate(long offset) {
     truncated = true;
     acknowledgedMax = acknowledged;
-    log.truncate(offset, Outcome.of(this::truncatedTo, CompactionRig::fail));
+    log.truncate(offset, () -> true, Outcome.of(this::truncatedTo, CompactionRig::fail));
   }
 
   /// Appends a batch with a few keys. On the log's loop.

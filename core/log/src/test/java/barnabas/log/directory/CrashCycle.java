@@ -134,7 +134,7 @@ final class CrashCycle {
     } else if (kind < 37) {
       rig.truncateSome(log);
     } else {
-      log.open().sweep(log.open().syncedOffset());
+      log.open().sweep(log.open().syncedOffset(), Long.MAX_VALUE);
     }
   }
 

@@ -53,9 +53,9 @@ record CrashReplica(CrashRig rig, CrashLog model) implements Donor {
             },
             rig::failed);
     if (back) {
-      log.truncate(offset, done);
+      log.truncate(offset, () -> true, done);
     } else {
-      log.restartAt(offset, done);
+      log.restartAt(offset, () -> true, done);
     }
   }
 

@@ -345,6 +345,7 @@ final class CrashRig {
         scenario.report(this, model, "truncate at " + offset);
         log.truncate(
             offset,
+            () -> true,
             Outcome.of(
                 end -> {
                   scenario.report(this, model, "truncated at " + end);

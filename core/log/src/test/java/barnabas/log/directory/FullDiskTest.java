@@ -41,7 +41,7 @@ class FullDiskTest {
     LogWorld w = filled(1);
     w.onLoop(() -> w.log.settings(changing(w.settings).retention(-1, 10_000).build()));
 
-    w.onLoop(() -> w.log.sweep(20));
+    w.onLoop(() -> w.log.sweep(20, Long.MAX_VALUE));
     w.until(() -> w.log.startOffset() > 0 && freed(w));
 
     assertThat(w.appendSynced("after")).isEqualTo(20);
@@ -63,7 +63,7 @@ class FullDiskTest {
                     ? Fault.full()
                     : Fault.NONE);
     List<Long> ends = new ArrayList<>();
-    w.onLoop(() -> w.log.truncate(2, Outcome.of(ends::add, LogWorld::fail)));
+    w.onLoop(() -> w.log.truncate(2, () -> true, Outcome.of(ends::add, LogWorld::fail)));
     w.until(() -> ends.equals(List.of(2L)));
 
     w.medium().faults(DiskFaults.NONE);

@@ -65,7 +65,9 @@ class ScrubTest {
       pass(INTERVAL_MS / 7);
       boolean[] cut = new boolean[1];
       w.onLoop(
-          () -> w.log.truncate(to, barnabas.world.Outcome.of(_ -> cut[0] = true, LogWorld::fail)));
+          () ->
+              w.log.truncate(
+                  to, () -> true, barnabas.world.Outcome.of(_ -> cut[0] = true, LogWorld::fail)));
       w.until(() -> cut[0]);
       w.appendSynced(LogWorld.value(end, 4_000));
     }

@@ -9,6 +9,7 @@ import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.SummaryFile;
+import barnabas.log.readiness.Need;
 import barnabas.log.recovery.LogInspection;
 import barnabas.world.Disk;
 import barnabas.world.Outcome;
@@ -36,8 +37,8 @@ class SummaryDamageTest extends UnloadFixture {
   @Test
   void withoutSummariesALogDoesNotReturnToAnEarlierBlock() throws IOException {
     crowdedWith();
-    w.onLoop(() -> w.log.load(_ -> {}));
-    w.until(w.log::isLoaded);
+    w.onLoop(() -> w.log.whenReady(Need.READ, _ -> {}));
+    w.until(() -> w.log.isReady(Need.READ));
     w.stopAndStart();
     delete();
     w.crowd();
@@ -69,7 +70,7 @@ class SummaryDamageTest extends UnloadFixture {
     w.scrub = new ScrubSettings(10_000, 1 << 20);
     w.restart();
 
-    w.until(() -> w.log.residency().hasFiles());
+    w.until(() -> w.log.isReady(Need.FILES));
 
     assertThat(w.read(0, 1 << 20, 2, true)).isInstanceOf(ReadResult.Refused.class);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
+import barnabas.log.readiness.Need;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
@@ -163,9 +164,9 @@ class UnloadCrashTest {
       PartitionLog log = model.log;
       long offset = log.endOffset();
       ByteBuffer batch = LogWorld.batch(offset, epoch, w.node.wallMs(), value).bytes();
-      if (!log.takes(batch)) {
-        log.loadFor(
-            batch,
+      if (!log.isReady(new Need.Append(batch))) {
+        log.whenReady(
+            new Need.Append(batch),
             failure -> {
               if (failure == null) {
                 append(model, epoch, value);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.file.LogId;
 import barnabas.log.file.SummaryFile;
+import barnabas.log.readiness.Need;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.SimTuning;
 import barnabas.world.Outcome;
@@ -39,8 +40,8 @@ abstract class UnloadFixture {
 
   /// Loads the log, appends and commits.
   long append(RecordBatch batch) {
-    w.onLoop(() -> w.log.loadFor(batch.bytes(), _ -> {}));
-    w.until(() -> w.log.takes(batch.bytes()));
+    w.onLoop(() -> w.log.whenReady(new Need.Append(batch.bytes()), _ -> {}));
+    w.until(() -> w.log.isReady(new Need.Append(batch.bytes())));
     long offset = LogWorld.appended(w.result(batch));
     w.until(() -> w.log.safeOffset() > offset);
     w.onLoop(() -> w.log.noteCommitted(offset + 1));
@@ -50,10 +51,10 @@ abstract class UnloadFixture {
   void unload() {
     w.onLoop(() -> w.log.noteCommitted(w.log.endOffset()));
     w.world.runFor(3_000);
-    if (w.log.isLoaded()) {
+    if (w.log.isReady(Need.READ)) {
       w.world.runFor(w.unload.idleMs());
     }
-    assertThat(w.log.isLoaded()).isFalse();
+    assertThat(w.log.isReady(Need.READ)).isFalse();
   }
 
   void delete() {

@@ -9,6 +9,7 @@ import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.journal.JournalFormat;
+import barnabas.log.readiness.Need;
 import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.DiskFaults;
@@ -71,9 +72,9 @@ class UnloadTest extends UnloadFixture {
     crowdedWith(LARGE);
     unload();
     w.world.runFor(90_000);
-    assertThat(w.log.isLoaded()).isFalse();
+    assertThat(w.log.isReady(Need.READ)).isFalse();
 
-    w.until(w.log::isLoaded);
+    w.until(() -> w.log.isReady(Need.READ));
     sweepUntilEmpty();
   }
 
@@ -86,7 +87,7 @@ class UnloadTest extends UnloadFixture {
       w.world.runFor(300);
     }
 
-    assertThat(w.log.residency().hasFiles()).isTrue();
+    assertThat(w.log.isReady(Need.FILES)).isTrue();
     sweepUntilEmpty();
   }
 
@@ -97,9 +98,9 @@ class UnloadTest extends UnloadFixture {
     crowdedWith("a");
     unload();
     w.world.runFor(90_000);
-    assertThat(w.log.isLoaded()).isFalse();
+    assertThat(w.log.isReady(Need.READ)).isFalse();
 
-    w.until(w.log::isLoaded);
+    w.until(() -> w.log.isReady(Need.READ));
   }
 
   @Test
@@ -108,7 +109,7 @@ class UnloadTest extends UnloadFixture {
     unload();
     w.onLoop(() -> w.log.settings(changing(w.settings).compaction(CompactionConfig.ON).build()));
 
-    w.until(() -> w.log.residency().hasFiles());
+    w.until(() -> w.log.isReady(Need.FILES));
   }
 
   @Test
@@ -119,7 +120,7 @@ class UnloadTest extends UnloadFixture {
 
     w.onLoop(
         () -> {
-          assertThat(w.log.takes(batch)).isTrue();
+          assertThat(w.log.isReady(new Need.Append(batch))).isTrue();
           w.node.jumpWall(10_000);
           LogWorld.appended(w.log.append(batch));
         });
@@ -139,7 +140,7 @@ class UnloadTest extends UnloadFixture {
         batch.append(w.node.wallMs(), null, ByteBuffer.allocate(1));
         append(batch.build());
       }
-      w.onLoop(() -> w.log.sweep(w.log.endOffset()));
+      w.onLoop(() -> w.log.sweep(w.log.endOffset(), Long.MAX_VALUE));
       w.checkpoint();
       w.world.runFor(600_000);
     }
@@ -198,7 +199,7 @@ class UnloadTest extends UnloadFixture {
         .faults(
             operation -> is(operation, Kind.OPEN, SummaryFile.NAME) ? Fault.full() : Fault.NONE);
     List<Boolean> refused = new ArrayList<>();
-    w.onLoop(() -> w.log.load(failure -> refused.add(failure != null)));
+    w.onLoop(() -> w.log.whenReady(Need.READ, failure -> refused.add(failure != null)));
     w.until(() -> refused.equals(List.of(true)));
 
     assertEmptyAfterRestart();
@@ -237,7 +238,7 @@ class UnloadTest extends UnloadFixture {
                     ? new DiskFaults.Fails("Too many open files")
                     : Fault.NONE);
     List<Object> refusals = new ArrayList<>();
-    w.onLoop(() -> w.log.afterLoadOfFiles(() -> {}, refusals::add));
+    w.onLoop(() -> w.log.whenReady(Need.FILES, () -> {}, refusals::add));
     w.until(() -> !refusals.isEmpty());
     w.medium().faults(DiskFaults.NONE);
 
@@ -251,7 +252,7 @@ class UnloadTest extends UnloadFixture {
     for (int steps = 0; steps < 30; steps++) {
       crowdedWith("old");
       unload();
-      w.onLoop(() -> w.log.afterLoadOfFiles(() -> {}, _ -> {}));
+      w.onLoop(() -> w.log.whenReady(Need.FILES, () -> {}, _ -> {}));
       for (int i = 0; i < steps; i++) {
         w.world.step();
       }
@@ -290,7 +291,7 @@ class UnloadTest extends UnloadFixture {
         .faults(
             operation -> {
               if (is(operation, Kind.DURABLE_WRITE, JournalFormat.FILE)) {
-                w.loop().post(() -> w.log.load(_ -> {}));
+                w.loop().post(() -> w.log.whenReady(Need.READ, _ -> {}));
                 return new DiskFaults.Slow(100_000_000);
               }
               return is(operation, Kind.SYNC, SummaryFile.NAME)
@@ -356,7 +357,7 @@ class UnloadTest extends UnloadFixture {
 
   private void sweepUntilEmpty() {
     for (int i = 0; i < 3; i++) {
-      w.onLoop(() -> w.log.sweep(w.log.endOffset()));
+      w.onLoop(() -> w.log.sweep(w.log.endOffset(), Long.MAX_VALUE));
       w.world.runFor(5_000);
     }
     assertThat(w.log.startOffset()).isEqualTo(w.log.endOffset());

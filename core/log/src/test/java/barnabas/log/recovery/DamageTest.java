@@ -143,7 +143,8 @@ class DamageTest {
     int before = damaged(w);
     List<Long> ends = new ArrayList<>();
 
-    w.onLoop(() -> w.log.truncate(50, barnabas.world.Outcome.of(ends::add, LogWorld::fail)));
+    w.onLoop(
+        () -> w.log.truncate(50, () -> true, barnabas.world.Outcome.of(ends::add, LogWorld::fail)));
     w.until(() -> !ends.isEmpty());
 
     assertThat(ends).containsExactly(50L);

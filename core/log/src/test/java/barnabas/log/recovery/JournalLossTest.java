@@ -63,7 +63,7 @@ final class JournalLossTest {
       w.appendSynced("a" + i);
     }
     List<Long> ends = new ArrayList<>();
-    w.onLoop(() -> w.log.truncate(5, Outcome.of(ends::add, LogWorld::fail)));
+    w.onLoop(() -> w.log.truncate(5, () -> true, Outcome.of(ends::add, LogWorld::fail)));
     w.until(() -> !ends.isEmpty());
     w.node.kill();
     deleteRing(w);

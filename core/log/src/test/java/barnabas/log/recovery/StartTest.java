@@ -97,7 +97,7 @@ class StartTest {
     for (int end = BATCHES - 1; end > BATCHES - 4; end--) {
       List<Long> ends = new ArrayList<>();
       long offset = end;
-      w.onLoop(() -> w.log.truncate(offset, Outcome.of(ends::add, LogWorld::fail)));
+      w.onLoop(() -> w.log.truncate(offset, () -> true, Outcome.of(ends::add, LogWorld::fail)));
       w.until(() -> !ends.isEmpty());
     }
     w.node.kill();

@@ -2,6 +2,8 @@ package barnabas.replica.follower;
 
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
+import barnabas.log.readiness.Need;
+import barnabas.log.readiness.Readiness;
 import barnabas.record.RecordBatches;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.LogComparison;
@@ -241,22 +243,20 @@ public final class Follower {
       held.add(new HeldPart(part, memory, memory.hold(log.directory())));
       return;
     }
-    if (part.purgedOffset() > log.purgedOffset() && !log.residency().hasFiles()) {
-      log.residency().load(true, suspendForLoad());
-      return;
-    }
-    if (part.records() instanceof Payload.Memory records
-        && records.size() > 0
-        && !log.takes(records.bytes())) {
-      boolean quick = log.residency().staysSmallWith(records.bytes());
-      log.loadFor(records.bytes(), quick ? holdForLoad(part, memory) : suspendForLoad());
+    boolean purges = part.purgedOffset() > log.purgedOffset();
+    ByteBuffer batches =
+        part.records() instanceof Payload.Memory some && some.size() > 0 ? some.bytes() : null;
+    Need need = purges ? Need.FILES : batches != null ? new Need.Append(batches) : null;
+    if (need != null && !log.isReady(need)) {
+      boolean quick = log.readiness(need) == Readiness.SHORT_WAIT;
+      log.whenReady(need, quick ? holdForLoad(part, memory) : suspendForLoad());
       return;
     }
     Objects.requireNonNull(flowControl).arrived(part);
     served = !isOvertakenByPurge(part);
     prefixVersion = part.prefixVersion();
     awaitsRepeat &= part.records().size() == 0 && part.endOffset() > log.endOffset();
- leader = LeaderOffsets.of(part);
+    leader = LeaderOffsets.of(part);
     leaderEndOffset = part.endOffset();
     log.notePurged(part.purgedOffset());
     if (!served) {
@@ -264,22 +264,21 @@ public final class Follower {
       resume();
       return;
     }
-    if (part.records() instanceof Payload.Memory records && records.size() > 0) {
-      if (LogComparison.areOfEpoch(records.bytes(), part.batchEpoch())) {
-        append(records.bytes(), memory);
-      } else {
-        refuse("a batch is not of leader epoch " + part.batchEpoch());
-      }
+    if (batches != null && LogComparison.areOfEpoch(batches, part.batchEpoch())) {
+      append(batches, memory);
+    } else if (batches != null) {
+      refuse("a batch is not of leader epoch " + part.batchEpoch());
     }
     adoptOffsets();
   }
 
-  /// Truncates or resets the log as the leader demands, and reopens the stream.
+  /// Truncates or resets the log as the leader demands, and reopens the stream. After a load the
+  /// leader compares the logs again, since its demand may be outdated by then.
   void correct(Delivery.Correction correction) {
     suspend();
     boolean changesLog = correction.restartOffset() >= 0 || correction.divergingEpoch() >= 0;
-    if (changesLog && !log.residency().hasFiles()) {
-      log.residency().load(true, suspendForLoad());
+    if (changesLog && !log.isReady(Need.FILES)) {
+      log.whenReady(Need.FILES, suspendForLoad());
     } else if (correction.restartOffset() >= 0) {
       LOG.info(
           "{}: log reset to offset {}: leader {} can't continue it from offsets {} to {}",
@@ -288,7 +287,7 @@ public final class Follower {
           leadership.leaderId(),
           log.startOffset(),
           log.endOffset());
-      log.restartAt(correction.restartOffset(), afterTruncation(() -> {}));
+      log.restartAt(correction.restartOffset(), () -> !stopped, afterTruncation(() -> {}));
     } else if (correction.divergingEpoch() >= 0) {
       truncate(LogComparison.commonEnd(log.epochs(), log.endOffset(), correction));
     } else {
@@ -374,8 +373,8 @@ public final class Follower {
 
   /// Resets the log to a batch that contains the leader's start offset. The start moves up later.
   private void beginWith(ByteBuffer batches, ReceiveMemory.Lease memory) {
-    if (!log.residency().hasFiles()) {
-      log.residency().load(true, suspendForLoad());
+    if (!log.isReady(Need.FILES)) {
+      log.whenReady(Need.FILES, suspendForLoad());
       return;
     }
     suspend();
@@ -387,6 +386,7 @@ public final class Follower {
     Runnable release = memory.hold(log.directory());
     log.restartAt(
         baseOffset,
+        () -> !stopped,
         afterTruncation(
             () -> {
               if (!stopped) {
@@ -440,9 +440,9 @@ public final class Follower {
       LOG.warn(
           "{}: copying the whole log again, since its compaction may rest on lost records",
           log.name());
-      log.restartAt(0, afterTruncation(() -> {}));
+      log.restartAt(0, () -> !stopped, afterTruncation(() -> {}));
     } else {
-      log.truncate(offset, afterTruncation(() -> {}));
+      log.truncate(offset, () -> !stopped, afterTruncation(() -> {}));
     }
   }
 

@@ -4,6 +4,7 @@ import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
 import barnabas.log.producer.ProducerDecision;
 import barnabas.log.producer.ProducerEntry;
+import barnabas.log.readiness.Need;
 import barnabas.record.BatchRules;
 import barnabas.record.BatchVerdict;
 import barnabas.record.RecordBatch;
@@ -156,7 +157,7 @@ final class Appender {
 
   /// Admits a valid batch, after verification by its coordinator if it begins a transaction.
   private void verify(AppendRequest request, RecordBatch batch) {
-    if (!log.takes(batch.bytes())) {
+    if (!log.isReady(new Need.Append(batch.bytes()))) {
       holdForLoad(request, batch);
       return;
     }
@@ -187,7 +188,7 @@ final class Appender {
   private void holdForLoad(AppendRequest request, RecordBatch batch) {
     held.addLast(new Held(request, batch));
     replica.requestHealthCheck();
-    log.loadFor(batch.bytes(), this::loadEnded);
+    log.whenReady(new Need.Append(batch.bytes()), this::loadEnded);
   }
 
   private void loadEnded(@Nullable Refusal failure) {

@@ -1,6 +1,7 @@
 package barnabas.replica.leader;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.readiness.Need;
 import barnabas.replica.common.IsrRequests;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.LogComparison;
@@ -175,10 +176,11 @@ public final class Followers implements FollowerView, StreamAcceptor {
       offerLater();
       return false;
     }
-    if (log.knowsEpoch(stream.position().lastEpoch())) {
+    Need epoch = new Need.Epoch(stream.position().lastEpoch());
+    if (log.isReady(epoch)) {
       return true;
     }
-    log.afterLoad(() -> senders.offer(replica.id()), _ -> offerLater());
+    log.whenReady(epoch, () -> senders.offer(replica.id()), _ -> offerLater());
     return false;
   }
 
@@ -409,7 +411,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
           batchEpoch,
           records,
           !follower.isAwaited() && context.isBusy(),
-          log.residency().prefixVersion());
+          log.prefixVersion());
     }
 
     @Override

@@ -2,6 +2,7 @@ package barnabas.replica.leader;
 
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
+import barnabas.log.readiness.Need;
 import barnabas.record.RecordBatch;
 import barnabas.replica.common.CommittedLog;
 import barnabas.replica.common.IsrRequests;
@@ -104,7 +105,7 @@ public final class Leader {
 
   /// Frees the memory for appends, unless the log's files are loaded: a small log gets few appends.
   public void trim() {
-    if (!log.residency().hasFiles() && isIdle()) {
+    if (!log.isReady(Need.FILES) && isIdle()) {
       writers = null;
       commits.trim();
     }

@@ -3,6 +3,7 @@ package barnabas.replica.sender;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.file.EpochHistory;
+import barnabas.log.readiness.Need;
 import barnabas.metadata.image.PartitionId;
 import barnabas.replica.schema.Delivery;
 import barnabas.replica.schema.Poll;
@@ -177,7 +178,7 @@ public final class SenderStream {
       return;
     }
     PartitionLog log = source.log();
-    if (!log.isLoaded() && hasBacklog(source)) {
+    if (!log.isReady(Need.READ) && hasBacklog(source)) {
       load(log);
       done.run();
       return;
@@ -208,7 +209,8 @@ public final class SenderStream {
 
   private void load(PartitionLog log) {
     reading = true;
-    log.load(
+    log.whenReady(
+        Need.READ,
         refusal -> {
           reading = false;
           failed = refusal != null;

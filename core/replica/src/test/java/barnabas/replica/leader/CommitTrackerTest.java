@@ -98,7 +98,7 @@ class CommitTrackerTest {
   void whatIsCommittedIsNeverCutAway() {
     append();
     led.until(() -> led.log.safeOffset() == 1);
-    led.on(() -> led.log.truncate(0, Outcome.of(_ -> {}, _ -> {})));
+    led.on(() -> led.log.truncate(0, () -> true, Outcome.of(_ -> {}, _ -> {})));
     led.until(() -> led.log.endOffset() == 0);
 
     led.on(

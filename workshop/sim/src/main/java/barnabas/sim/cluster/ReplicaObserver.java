@@ -5,6 +5,7 @@ import barnabas.broker.shard.Shard;
 import barnabas.client.TopicPartition;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.EpochHistory;
+import barnabas.log.readiness.Need;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Features;
@@ -177,7 +178,7 @@ public final class ReplicaObserver {
   private static int epochBefore(PartitionLog log, long end) {
     boolean known = end > log.startOffset() && !log.settings().compaction().enabled();
     int epoch = known ? log.epochs().epochAt(end - 1) : EpochHistory.NONE;
-    return log.knowsEpoch(epoch) ? epoch : EpochHistory.NONE;
+    return log.isReady(new Need.Epoch(epoch)) ? epoch : EpochHistory.NONE;
   }
 
   private SortedMap<Integer, Replica> of(PartitionId id) {

@@ -4,6 +4,7 @@ import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.producer.AbortedTransaction;
 import barnabas.log.producer.ProducerSummary;
+import barnabas.log.readiness.Need;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
@@ -43,9 +44,9 @@ final class ReplicaReader {
 
   /// The copy, or null if some of it can't be read now.
   ReplicasAgree.@Nullable Copy read(BrokerMachine node) {
-    if (!log.isLoaded()) {
-      loop.post(() -> log.load(_ -> {}));
-      if (!world.runUntil(() -> log.isLoaded() || log.isClosed(), READ_MS_MAX)) {
+    if (!log.isReady(Need.READ)) {
+      loop.post(() -> log.whenReady(Need.READ, _ -> {}));
+      if (!world.runUntil(() -> log.isReady(Need.READ) || log.isClosed(), READ_MS_MAX)) {
         return null;
       }
     }

@@ -5,6 +5,7 @@ import barnabas.broker.shard.Shard;
 import barnabas.client.TopicPartition;
 import barnabas.log.PartitionLog;
 import barnabas.log.producer.ProducerSummary;
+import barnabas.log.readiness.Need;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
@@ -63,7 +64,7 @@ record HangingTransactions(
     List<ProducerSummary> found = new ArrayList<>();
     if (partition.isLeading()
         && partition.log() instanceof PartitionLog log
-        && log.residency().hasFiles()) {
+        && log.isReady(Need.FILES)) {
       for (var open : log.producers().open()) {
         if (world.nanos() - open.openedNanos() >= HANGING_MS * 1_000_000) {
           log.producers().summaries().stream()

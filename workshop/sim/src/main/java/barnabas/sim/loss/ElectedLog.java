@@ -2,6 +2,7 @@ package barnabas.sim.loss;
 
 import barnabas.log.PartitionLog;
 import barnabas.log.file.EpochHistory;
+import barnabas.log.readiness.Need;
 
 /// The log of a leader from an unclean election or a recovery.
 ///
@@ -26,7 +27,13 @@ record ElectedLog(
             .findFirst()
             .orElse(log.endOffset());
     return new ElectedLog(
-        epoch, epochs, log.isLoaded(), log.startOffset(), log.lastStableOffset(end), end, nanos);
+        epoch,
+        epochs,
+        log.isReady(Need.READ),
+        log.startOffset(),
+        log.lastStableOffset(end),
+        end,
+        nanos);
   }
 
   /// Whether a record of an earlier leader is missing.

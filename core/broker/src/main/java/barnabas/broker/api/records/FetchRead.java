@@ -2,6 +2,7 @@ package barnabas.broker.api.records;
 
 import barnabas.broker.shard.Shard;
 import barnabas.log.PartitionLog;
+import barnabas.log.readiness.Need;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
 import barnabas.replica.model.ReadAnswer;
@@ -82,7 +83,7 @@ final class FetchRead {
   private static @Nullable ReadAnswer answerWithoutLoad(Partition partition, ReadRequest request) {
     PartitionLog log = partition.log();
     if (log == null
-        || log.isLoaded()
+        || log.isReady(Need.READ)
         || request.offset() < log.startOffset()
         || request.offset() >= partition.highWatermark()
         || (request.leaderEpoch() >= 0

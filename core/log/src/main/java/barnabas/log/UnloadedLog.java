@@ -1,0 +1,41 @@
+package barnabas.log;
+
+import barnabas.log.file.EpochHistory;
+import barnabas.log.file.LogSummary;
+import barnabas.log.retention.SegmentRetentionInfo;
+
+/// A log of which only the summary and the offsets are in memory. Owned by the log's loop.
+final class UnloadedLog extends LogContent {
+  final LogSummary summary;
+
+  UnloadedLog(LogSummary summary, LogOffsets offsets) {
+    super(offsets);
+    this.summary = summary;
+  }
+
+  @Override
+  long sizeBytes() {
+    return summary.sizeBytes();
+  }
+
+  @Override
+  int segmentCount() {
+    return summary.segmentCount();
+  }
+
+  @Override
+  EpochHistory epochs() {
+    return summary.epochs();
+  }
+
+  @Override
+  long purgedOffset() {
+    return summary.purgedOffset();
+  }
+
+  @Override
+  SegmentRetentionInfo retentionInfoOf(long offset) {
+    long newestMs = segmentCount() == 1 ? summary.firstSegmentMs() : -1;
+    return new SegmentRetentionInfo(newestMs, offsets.end(), 0, true);
+  }
+}

@@ -1,0 +1,10 @@
+package barnabas.log.readiness;
+
+/// How long a log takes to meet a [Need].
+public enum Readiness {
+  READY,
+  /// One block must be read or reserved.
+  SHORT_WAIT,
+  /// The log's files must be created or opened, possibly after those of thousands of other logs.
+  LONG_WAIT
+}
