@@ -251,7 +251,7 @@ final class LogChanges {
 
   private LogRebuild truncation(long offset, long floor) {
     LOG.debug("log {}: truncating to offset {}", state.id(), offset);
-    if (offset < state.offsets().start()) {
+    if (offset < state.offsets().localStart()) {
       return new LogRestart(state.id(), state.metadata(), offset, floor);
     }
     return within(Math.min(offset, state.offsets().end()), floor);

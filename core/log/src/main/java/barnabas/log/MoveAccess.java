@@ -278,7 +278,7 @@ public final class MoveAccess {
     Map<String, Integer> shorter = new TreeMap<>();
     for (SegmentExtent own : segments.extents()) {
       int bytes = copied.getOrDefault(own.baseOffset(), 0);
-      if (bytes < own.size() && own.nextOffset() > state.offsets().start()) {
+      if (bytes < own.size() && own.nextOffset() > state.offsets().localStart()) {
         shorter.put(LogFiles.segment(state.id(), own.baseOffset()), bytes);
       }
     }

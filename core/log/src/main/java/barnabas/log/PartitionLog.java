@@ -73,6 +73,11 @@ public final class PartitionLog {
     return residency.offsets().start();
   }
 
+  /// The first offset that this broker's disk holds.
+  public long localStartOffset() {
+    return residency.offsets().localStart();
+  }
+
   /// The offset that the next record gets.
   public long endOffset() {
     return residency.offsets().end();

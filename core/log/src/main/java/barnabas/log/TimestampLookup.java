@@ -58,7 +58,7 @@ record TimestampLookup(
         () -> {
           long limit = Math.min(readable, log.writtenOffset());
           return TimestampSearch.of(
-                  log.id(), segments.list(), kind, timestampMs, log.startOffset(), limit)
+                  log.id(), segments.list(), kind, timestampMs, log.localStartOffset(), limit)
               ::run;
         },
         Outcome.of(hit -> found(hit, files.state().epochs()), outcome::failed));

@@ -285,7 +285,7 @@ public final class Follower {
           log.name(),
           correction.restartOffset(),
           leadership.leaderId(),
-          log.startOffset(),
+          log.localStartOffset(),
           log.endOffset());
       log.restartAt(correction.restartOffset(), () -> !stopped, afterTruncation(() -> {}));
     } else if (correction.divergingEpoch() >= 0) {
@@ -345,7 +345,7 @@ public final class Follower {
   /// A repair of the leader's log can remove tombstones and markers that were yet to be copied.
   private boolean isOvertakenByPurge(Delivery.Part part) {
     boolean hasRisen =
-        part.purgedOffset() > log.purgedOffset() && log.startOffset() < log.endOffset();
+        part.purgedOffset() > log.purgedOffset() && log.localStartOffset() < log.endOffset();
     return part.purgedOffset() > log.endOffset()
         && (hasRisen || part.prefixVersion() != prefixVersion);
   }
@@ -367,7 +367,7 @@ public final class Follower {
 
   private boolean isEmptyAtLeadersStart() {
     return leader != null
-        && log.startOffset() == log.endOffset()
+        && log.localStartOffset() == log.endOffset()
         && log.endOffset() <= leader.start();
   }
 

@@ -232,7 +232,8 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   private LogComparison comparison() {
-    return new LogComparison(log.epochs(), log.startOffset(), log.writtenOffset(), purgedOffset());
+    return new LogComparison(
+        log.epochs(), log.localStartOffset(), log.writtenOffset(), purgedOffset());
   }
 
   private void offerLater() {
