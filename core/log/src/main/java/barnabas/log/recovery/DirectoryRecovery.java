@@ -19,6 +19,7 @@ import barnabas.log.journal.JournalSettings;
 import barnabas.log.journal.JournalStart;
 import barnabas.log.recovery.LogRecovery.Evidence;
 import barnabas.world.Folder;
+import barnabas.world.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -141,6 +142,7 @@ public final class DirectoryRecovery {
 
   private Map<LogId, RecoveredLog> recover(boolean stopped, boolean pointsLost, boolean slotsLost)
       throws IOException {
+    Invariant.check(writes.isFinished(), "the replay must be written before a scan", folder);
     Map<LogId, RecoveredLog> logs = new TreeMap<>();
     try (SyncBatch syncs = new SyncBatch(folder)) {
       for (Map.Entry<LogId, Known> each : known.entrySet()) {

@@ -26,6 +26,7 @@ import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -129,6 +130,7 @@ public final class LogRecovery {
       Checkpoint.@Nullable Entry known,
       Evidence evidence)
       throws IOException {
+    Invariant.check(segments.isEmpty(), "a repeated recovery must use a new instance", log);
     sortFiles(names);
     LogMetadata facts = found != null ? found.facts().upTo(known) : guessMetadata(known);
     boolean proven = evidence.clean() || known != null && known.agreesWith(facts);
@@ -156,6 +158,7 @@ public final class LogRecovery {
     sought = evidence.pointsLost() ? Long.MAX_VALUE : committed;
     ProducerReplay replay = new ProducerReplay(folder, log, producers, point.offset());
     RecoveryPoint end = scan(point, epochs, replay);
+    Invariant.ordered(committed, end.offset(), "acknowledged offsets must not be reused", log);
     replay.reach(end.offset());
     long first = segments.getFirst().baseOffset();
     if (first > facts.startOffset()) {

@@ -17,6 +17,7 @@ import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchHeader;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.Invariant;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,8 @@ public final class LogTruncation implements LogRebuild {
     this.blankOffset = blankOffset;
     this.log = whole.log();
     this.offset = whole.point().offset();
+    Invariant.ordered(
+        whole.facts().startOffset(), offset, "a truncation must not precede the log's start", log);
   }
 
   @Override

@@ -7,6 +7,7 @@ import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.producer.ProducerStates;
+import barnabas.world.Invariant;
 import java.util.List;
 
 /// The state of a log as recovered from its files, at startup or after a truncation. Passed from
@@ -27,6 +28,18 @@ public record RecoveredLog(
     ProducerStates producers,
     List<Damage> damages,
     long purgedOffset) {
+
+  public RecoveredLog {
+    Invariant.check(!segments.isEmpty(), "a recovered log must have an active segment", log);
+    Invariant.equal(
+        segments.getLast().nextOffset(), endOffset, "a log must end with its active segment", log);
+    Invariant.ordered(facts.startOffset(), endOffset, "start offset must be <= end offset", log);
+    Invariant.equal(
+        checkpoint.startOffset(),
+        facts.startOffset(),
+        "a checkpoint must have its log's start offset",
+        log);
+  }
 
   /// Whether records that were synced are missing at its end.
   public boolean isShortened() {

@@ -9,6 +9,7 @@ import barnabas.log.file.SummaryFile.Change;
 import barnabas.log.file.SummaryFile.Slot;
 import barnabas.log.journal.JournalFrame;
 import barnabas.world.Folder;
+import barnabas.world.Invariant;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -223,6 +224,8 @@ final class SummaryRecovery {
       }
       store();
     }
+    Invariant.check(
+        changes.isEmpty(), "all slots must be stored before the journal is reset", folder);
     if (outdated) {
       SummaryFile.markCurrent(folder);
     }
