@@ -4,6 +4,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.LogResidency;
+import barnabas.log.SegmentedLog;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import java.nio.file.Path;
@@ -81,6 +83,17 @@ class PackageOrderTest {
   @Test
   void everyPackageIsNullChecked() {
     assertThat(FILES.keySet()).filteredOn(name -> !info(name).contains("NullMarked")).isEmpty();
+  }
+
+  @Test
+  void onlyTheLogModuleKnowsHowALogIsStored() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("barnabas.log..")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(SegmentedLog.class, LogResidency.class)
+        .check(Packages.classes());
   }
 
   @Test
