@@ -55,6 +55,7 @@ public final class BrokerMachine {
   private boolean serves;
   private boolean stopping;
   private Consumer<Node> onStart = _ -> {};
+  private Runnable onStop = () -> {};
   private boolean stopped;
   private boolean held;
   private long servesSinceNanos;
@@ -136,6 +137,11 @@ public final class BrokerMachine {
   /// Passes each new node to an observer, before it starts.
   void onStart(Consumer<Node> observer) {
     onStart = observer;
+  }
+
+  /// Calls an observer before each clean stop.
+  void onStop(Runnable observer) {
+    onStop = observer;
   }
 
   /// Calls an observer in the midst of each disk operation that cuts a segment while it serves.
@@ -325,6 +331,7 @@ public final class BrokerMachine {
       return;
     }
     int processRun = machine.processRuns();
+    onStop.run();
     stopping = true;
     serves = false;
     running.stop(

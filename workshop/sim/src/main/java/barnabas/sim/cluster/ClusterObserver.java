@@ -73,6 +73,7 @@ public final class ClusterObserver {
     watchPace(world.events());
     for (BrokerMachine machine : nodes) {
       machine.onCut(() -> moments.accept(Event.Moment.TRUNCATING, machine.id()));
+      machine.onStop(replicas::pollAll);
       machine.onStart(
           node -> {
             String process = machine.process();

@@ -82,8 +82,14 @@ public final class ReplicaObserver {
 
   /// By partition, the offset before which some replica has deleted its records.
   public Map<TopicPartition, Long> highestStarts() {
-    replicas.values().forEach(each -> each.values().forEach(Replica::poll));
+    pollAll();
     return Map.copyOf(highestStarts);
+  }
+
+  /// Remembers the logs. A node that stops releases them, perhaps before an elected one has
+  /// committed anything.
+  void pollAll() {
+    replicas.values().forEach(each -> each.values().forEach(Replica::poll));
   }
 
   /// By partition and node, the end of the committed records that these nodes are known to have.
