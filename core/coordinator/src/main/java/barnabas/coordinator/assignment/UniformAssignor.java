@@ -87,8 +87,10 @@ final class UniformAssignor implements Assignor {
               });
     }
 
+    /// After an upgrade, a previous target has whatever a classic leader has assigned.
     private boolean exists(PartitionId partition) {
-      return partition.index() < task.partitions().getOrDefault(partition.topicId(), 0);
+      return partition.index() >= 0
+          && partition.index() < task.partitions().getOrDefault(partition.topicId(), 0);
     }
 
     /// The topics, grouped by their list of subscribers.

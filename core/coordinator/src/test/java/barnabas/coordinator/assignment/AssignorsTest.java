@@ -40,6 +40,21 @@ class AssignorsTest {
   }
 
   @Test
+  void aNegativePartitionOfAPreviousTargetIsDropped() {
+    Assignor.Input task = new Story(1, 50).next();
+    task.readers()
+        .replaceAll(
+            (_, reader) -> {
+              SortedSet<PartitionId> before = new TreeSet<>();
+              reader.topics().forEach(topic -> before.add(new PartitionId(topic, -1)));
+              return new Assignor.Subscriber(null, reader.topics(), before);
+            });
+
+    checkWhole(task, uniform.assign(task));
+    checkWhole(task, range.assign(task));
+  }
+
+  @Test
   void uniformLeavesNobodyWithTwoMoreThanAnotherThatCouldTakeOne() {
     for (int seed = 0; seed < GROUPS; seed++) {
       Story scenario = new Story(seed, 50);
