@@ -6,6 +6,7 @@ import barnabas.coordinator.state.ClassicGroupMember;
 import barnabas.coordinator.state.GroupCommand;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.StoredGroups;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,9 +92,7 @@ sealed interface GenerationCommand extends GroupCommand<ClassicGroup> {
         before == null
             || group.generation() >= before.generation()
             || group.generation() == ClassicGroup.next(before.generation());
-    if (!rises) {
-      throw new IllegalStateException("the group's generation would decrease");
-    }
+    Invariant.check(rises, "the generation must not decrease", "a classic group");
     return Decision.of(List.of(new GroupEvent.GroupStored(groupId, group)), group);
   }
 }

@@ -7,6 +7,7 @@ import barnabas.coordinator.state.ClassicProtocol;
 import barnabas.coordinator.state.GroupMemory;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.SyncGroupResponse;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import java.util.Collection;
 import java.util.Collections;
@@ -99,9 +100,8 @@ public final class LiveGroup {
   }
 
   void add(LiveMember member) {
-    if (members.put(member.id, member) != null) {
-      throw new IllegalStateException("the member is already in the group");
-    }
+    LiveMember replaced = members.put(member.id, member);
+    Invariant.check(replaced == null, "a member id must be unique", "a classic group");
     if (member.instanceId != null) {
       instances.put(member.instanceId, member.id);
     }
@@ -111,9 +111,8 @@ public final class LiveGroup {
   }
 
   void remove(LiveMember member) {
-    if (!members.remove(member.id, member)) {
-      throw new IllegalStateException("the member is not in the group");
-    }
+    boolean removed = members.remove(member.id, member);
+    Invariant.check(removed, "a removed member must be in its group", "a classic group");
     if (member.instanceId != null) {
       instances.remove(member.instanceId, member.id);
     }
@@ -121,6 +120,10 @@ public final class LiveGroup {
     occupy(-member.memoryBytes());
     member.protocols.forEach(
         protocol -> speakers.computeIfPresent(protocol.name(), (name, n) -> n == 1 ? null : n - 1));
+    Invariant.check(
+        !members.isEmpty() || (instances.isEmpty() && speakers.isEmpty()),
+        "instance ids and protocols must leave with their members",
+        "a classic group");
   }
 
   /// Bytes of the assignments in force.

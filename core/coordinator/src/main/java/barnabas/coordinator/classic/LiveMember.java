@@ -7,6 +7,7 @@ import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ClassicGroupMember;
 import barnabas.coordinator.state.ClassicProtocol;
 import barnabas.wire.SyncGroupResponse;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -91,6 +92,7 @@ public final class LiveMember {
 
   /// Keeps a JoinGroup until the others have joined too.
   void park(DelayedJoin join) {
+    Invariant.check(parkedJoin == null, "an earlier JoinGroup must be answered", "a member");
     parkedJoin = join;
   }
 
@@ -108,6 +110,7 @@ public final class LiveMember {
 
   /// Keeps a SyncGroup until the leader has assigned.
   void park(Consumer<SyncGroupResponse> sync) {
+    Invariant.check(parkedSync == null, "an earlier SyncGroup must be answered", "a member");
     parkedSync = sync;
   }
 

@@ -8,6 +8,7 @@ import barnabas.coordinator.state.GroupDraft;
 import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
+import barnabas.world.Invariant;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -245,7 +246,22 @@ public final class ConsumerGroupRules {
             group.target(id),
             partition -> isFree(group, partition, id),
             owned);
+    checkExclusive(group, id, next);
     store(draft, id, next);
+  }
+
+  /// Only a change is checked: a classic leader may have given a partition to two members before
+  /// the group was upgraded.
+  private static void checkExclusive(ConsumerGroup group, String id, CurrentAssignment next) {
+    CurrentAssignment before = group.currentAssignment(id);
+    if (!next.equals(before)) {
+      for (PartitionId each : next.assigned().keySet()) {
+        Invariant.check(
+            before.assigned().containsKey(each) || group.owners().getOrDefault(each, id).equals(id),
+            "a partition must be revoked before it is assigned again",
+            each);
+      }
+    }
   }
 
   private static boolean isFree(ConsumerGroup group, PartitionId partition, String id) {

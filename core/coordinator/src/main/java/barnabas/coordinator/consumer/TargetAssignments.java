@@ -8,6 +8,7 @@ import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.GroupDraft;
 import barnabas.wire.Uuid;
+import barnabas.world.Invariant;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -139,14 +140,19 @@ public final class TargetAssignments {
     if (hash != group.metadataHash()) {
       draft.add(new ConsumerEvent.GroupStored(group.epoch(), hash, group.emptySinceMs()));
     }
-    preferred(group)
-        .assign(task(group))
-        .forEach(
-            (id, partitions) -> {
-              if (!partitions.equals(group.targets().get(id))) {
-                draft.add(new ConsumerEvent.TargetOfMemberStored(id, partitions));
-              }
-            });
+    Assignor.Input input = task(group);
+    var targets = preferred(group).assign(input);
+    Invariant.equal(
+        targets.values().stream().mapToLong(SortedSet::size).sum(),
+        input.partitions().values().stream().mapToLong(count -> count).sum(),
+        "each subscribed partition must be in one target",
+        "a consumer group");
+    targets.forEach(
+        (id, partitions) -> {
+          if (!partitions.equals(group.targets().get(id))) {
+            draft.add(new ConsumerEvent.TargetOfMemberStored(id, partitions));
+          }
+        });
     draft.add(new ConsumerEvent.TargetStored(group.epoch(), nowMs));
   }
 

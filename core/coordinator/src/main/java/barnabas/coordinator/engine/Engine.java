@@ -3,6 +3,7 @@ package barnabas.coordinator.engine;
 import barnabas.log.AppendResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
+import barnabas.world.Invariant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -150,10 +151,7 @@ public final class Engine<M extends Machine<E>, E> {
     if (closed != null) {
       return;
     }
-    if (offset < committedOffset) {
-      throw new IllegalStateException(
-          "the committed offset went back to " + offset + " from " + committedOffset);
-    }
+    Invariant.ordered(committedOffset, offset, "the committed offset must not decrease", machine);
     committedOffset = offset;
     while (!held.isEmpty() && held.getFirst().dependsOn() <= committedOffset) {
       held.removeFirst().release();
@@ -194,6 +192,7 @@ public final class Engine<M extends Machine<E>, E> {
   }
 
   private @Nullable Refusal append(List<E> events, @Nullable ProducerIdentity producer) {
+    events.forEach(machine::checkTransition);
     long before = term;
     return switch (log.append(events, producer)) {
       case AppendResult.Refused(Refusal refusal) -> refusal;
@@ -201,13 +200,8 @@ public final class Engine<M extends Machine<E>, E> {
         if (term != before) {
           yield closed == null ? LOST : closed;
         }
-        if (endOffset <= appendedOffset) {
-          throw new IllegalStateException(
-              "an append ended at offset "
-                  + endOffset
-                  + ", not after the previous end offset "
-                  + appendedOffset);
-        }
+        Invariant.ordered(
+            appendedOffset + 1, endOffset, "an append must raise the end offset", machine);
         appendedOffset = endOffset;
         events.forEach(
             producer == null

@@ -6,6 +6,10 @@ package barnabas.coordinator.engine;
 /// @param <E> its events, from which the state can be rebuilt
 public interface Machine<E> {
 
+  /// Asserts that a command's event may follow the present state, before the event is appended. A
+  /// replay is not checked, since compaction and losses leave events out.
+  default void checkTransition(E event) {}
+
   /// Changes the state by one event, live and at replay alike. Never refuses: an event happened.
   void apply(E event);
 

@@ -1,5 +1,6 @@
 package barnabas.coordinator.membership;
 
+import barnabas.world.Invariant;
 import java.util.function.Consumer;
 
 /// Counts the responses to a group's members that are waiting for a commit. While there are any, no
@@ -11,6 +12,7 @@ public final class PendingResponses {
   public <T> Consumer<T> owe(Consumer<? super T> answer) {
     count++;
     return value -> {
+      Invariant.check(count > 0, "a response must be sent once", "a group");
       count--;
       answer.accept(value);
     };

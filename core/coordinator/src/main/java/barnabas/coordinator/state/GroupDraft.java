@@ -1,5 +1,6 @@
 package barnabas.coordinator.state;
 
+import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,9 +56,7 @@ public final class GroupDraft {
           case ConsumerEvent.TargetOfMemberRemoved _ -> true;
           case ConsumerEvent.CurrentAssignmentRemoved _ -> true;
         };
-    if (!rises) {
-      throw new IllegalStateException("an epoch would decrease: " + event);
-    }
+    Invariant.check(rises, "an epoch must not decrease", event);
   }
 
   /// The group with all events applied.

@@ -14,6 +14,7 @@ import barnabas.coordinator.state.StreamsGroup;
 import barnabas.wire.StreamsGroupHeartbeatRequest;
 import barnabas.wire.StreamsGroupHeartbeatRequest.TaskOffset;
 import barnabas.wire.StreamsGroupHeartbeatRequest.Topology;
+import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +35,9 @@ final class HeartbeatChange {
   final StreamsGroupSettings settings;
   final long nowNanos;
   final boolean joins;
+
+  /// The tasks that the request reports; null if it reports none.
+  final @Nullable Set<Task> reported;
 
   /// Whether this join initializes the group with the member's topology.
   final boolean initializes;
@@ -68,6 +72,7 @@ final class HeartbeatChange {
     settings = context.settings().streams().apply(request.groupId());
     nowNanos = context.loop().nanos();
     joins = request.memberEpoch() == StreamsRequests.JOINS;
+    reported = Tasks.owned(request);
     initializes = joins && StreamsRequests.isAlone(request, group);
     topology = initializes ? requireNonNull(request.topology()) : group.topology();
     layout = live.layout(topology, context.topics());
@@ -105,6 +110,8 @@ final class HeartbeatChange {
     if (request.shutdownApplication() && value.shutdownMemberId() == null) {
       value = value.withShutdownMemberId(request.memberId());
     }
+    Invariant.ordered(
+        group.value().epoch(), value.epoch(), "the epoch must not decrease", "a streams group");
     return events();
   }
 
@@ -185,7 +192,6 @@ final class HeartbeatChange {
   /// The tasks that the member is known to have. Its last report is trusted only after a heartbeat
   /// interval: it may have started a new task and not reported that yet.
   private @Nullable Set<Task> owned() {
-    Set<Task> reported = Tasks.owned(request);
     LiveStreamsGroup.Member known = live.members.get(request.memberId());
     if (reported != null || known == null) {
       return reported;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.coordinator.schema.StreamsMemberValue;
 import barnabas.coordinator.schema.StreamsMemberValue.Task;
+import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -73,6 +74,7 @@ final class StickyTaskAssignor {
     SortedMap<String, List<Task>> targets = new TreeMap<>();
     if (!members.isEmpty()) {
       assignActive(tasks);
+      Invariant.equal(copies.size(), tasks.size(), "each task must be active", "a streams group");
       assignStandby(
           tasks.stream().filter(stateful).toList(), Math.min(standbys, processes.size() - 1));
     }

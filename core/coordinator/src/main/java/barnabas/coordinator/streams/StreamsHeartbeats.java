@@ -109,7 +109,7 @@ public final class StreamsHeartbeats {
   private void stay(
       HeartbeatChange change, short version, Consumer<StreamsGroupHeartbeatResponse> answer) {
     String groupId = change.request.groupId();
-    Set<Task> owned = Tasks.owned(change.request);
+    Set<Task> owned = change.reported;
     if (owned != null
         && !owned.stream().allMatch(task -> change.layout.hasSubtopology(task.subtopologyId()))) {
       refuse(new Refusal(ErrorCode.INVALID_REQUEST, "A task is not of this topology."), answer);

@@ -4,6 +4,7 @@ import barnabas.coordinator.engine.Decision;
 import barnabas.coordinator.engine.MachineCommand;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.wire.ErrorCode;
+import barnabas.world.Invariant;
 import java.util.List;
 
 /// The command for InitProducerId: bumps the epoch of a transactional id, which fences all earlier
@@ -57,9 +58,7 @@ record InitProducer(
   }
 
   private ProducerIdentity fresh() {
-    if (spareId == Transaction.NO_ID) {
-      throw new IllegalStateException("no producer id for " + this);
-    }
+    Invariant.check(spareId != Transaction.NO_ID, "a new producer must have an id", this);
     return new ProducerIdentity(spareId, (short) 0);
   }
 

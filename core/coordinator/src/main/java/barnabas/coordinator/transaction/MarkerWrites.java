@@ -4,6 +4,7 @@ import barnabas.coordinator.engine.Decision;
 import barnabas.replica.model.Marker;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Backoff;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -147,6 +148,7 @@ final class MarkerWrites {
     private boolean done;
 
     Write(String id, Transaction prepared) {
+      Invariant.check(prepared.state().isPrepared(), "markers must follow the outcome", prepared);
       this.id = id;
       this.prepared = prepared;
       this.marker =
@@ -253,9 +255,10 @@ final class MarkerWrites {
     }
 
     void complete() {
-      if (!prepared.equals(context.stored().find(id))) {
-        throw new IllegalStateException(prepared + " has changed before it was complete");
-      }
+      Invariant.check(
+          prepared.equals(context.stored().find(id)),
+          "a prepared transaction must not change",
+          prepared);
       if (context.store(
           List.of(new TransactionEvent(id, prepared.completed(context.loop().wallMs()))))) {
         timer.cancel();

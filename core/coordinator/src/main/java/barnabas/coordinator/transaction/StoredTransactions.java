@@ -1,6 +1,7 @@
 package barnabas.coordinator.transaction;
 
 import barnabas.coordinator.engine.Machine;
+import barnabas.world.Invariant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -51,24 +52,38 @@ final class StoredTransactions implements Machine<TransactionEvent> {
   }
 
   @Override
+  public void checkTransition(TransactionEvent event) {
+    Transaction before = find(event.transactionalId());
+    Transaction next = event.transaction();
+    Invariant.check(
+        stateOf(before).mayBecome(stateOf(next)),
+        "a transaction must be prepared, and then completed with that outcome",
+        stateOf(before));
+    if (before != null && next != null && before.producer().id() == next.producer().id()) {
+      Invariant.ordered(
+          before.producer().epoch(),
+          next.producer().epoch(),
+          "a producer's epoch must not decrease",
+          before);
+    }
+  }
+
+  @Override
   public void apply(TransactionEvent event) {
     String id = event.transactionalId();
     Transaction next = event.transaction();
     Transaction before = next == null ? transactions.remove(id) : transactions.putLast(id, next);
     count(size(id, next) - size(id, before));
-    if (before != null
-        && next != null
-        && before.producer().id() == next.producer().id()
-        && before.producer().epoch() > next.producer().epoch()) {
-      throw new IllegalStateException(
-          "the producer epoch would decrease from " + before + " to " + next);
-    }
   }
 
   @Override
   public void reset() {
     transactions.clear();
     count(-storedBytes);
+  }
+
+  private static TransactionState stateOf(@Nullable Transaction transaction) {
+    return transaction == null ? TransactionState.EMPTY : transaction.state();
   }
 
   private void count(long more) {

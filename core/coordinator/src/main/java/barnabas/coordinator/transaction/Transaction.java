@@ -2,6 +2,7 @@ package barnabas.coordinator.transaction;
 
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.wire.ErrorCode;
+import barnabas.world.Invariant;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -47,7 +48,7 @@ record Transaction(
 
   /// The producer with its next epoch.
   ProducerIdentity raised() {
-    require(producer.epoch() <= CLIENT_EPOCH_MAX);
+    Invariant.ordered(producer.epoch(), CLIENT_EPOCH_MAX, "an epoch must be left", this);
     return new ProducerIdentity(producer.id(), (short) (producer.epoch() + 1));
   }
 
@@ -83,7 +84,6 @@ record Transaction(
 
   /// With more partitions. Begins a transaction if none is ongoing.
   Transaction with(List<PartitionName> added, boolean raising, long nowMs) {
-    require(!state.isPrepared());
     SortedSet<PartitionName> all = new TreeSet<>(partitions);
     all.addAll(added);
     long beganMs = state == TransactionState.ONGOING ? startMs : nowMs;
@@ -101,7 +101,6 @@ record Transaction(
 
   /// With its outcome decided.
   Transaction prepared(boolean committed, boolean raising, long nowMs) {
-    require(!state.isPrepared());
     TransactionState decided =
         committed ? TransactionState.PREPARE_COMMIT : TransactionState.PREPARE_ABORT;
     long beganMs = state == TransactionState.ONGOING ? startMs : nowMs;
@@ -122,7 +121,8 @@ record Transaction(
   /// @param client the client that may continue with the new epoch, or NONE
   /// @param spareId an unused producer id, needed if the epochs are exhausted
   Transaction withRaisedEpoch(ProducerIdentity client, long spareId) {
-    require(state.isPrepared() && (spareId != NO_ID || !isExhausted()));
+    Invariant.check(state.isPrepared(), "the outcome must be decided", this);
+    Invariant.check(spareId != NO_ID || !isExhausted(), "the last epoch must have a next id", this);
     return new Transaction(
         raised(),
         client,
@@ -142,16 +142,9 @@ record Transaction(
 
   /// With all markers written.
   Transaction completed(long nowMs) {
-    require(state.isPrepared());
     TransactionState complete =
         state.isDecided(true) ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT;
     return new Transaction(
         successor(), previous, NO_ID, timeoutMs, complete, List.of(), startMs, nowMs, raisesEpoch);
-  }
-
-  private void require(boolean holds) {
-    if (!holds) {
-      throw new IllegalStateException("invalid state transition from " + this);
-    }
   }
 }

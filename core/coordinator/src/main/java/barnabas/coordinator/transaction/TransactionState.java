@@ -34,6 +34,17 @@ enum TransactionState {
     throw new MalformedMessageException("unknown transaction state " + code);
   }
 
+  /// Without an ongoing transaction, an abort fences a first batch that is still in flight.
+  boolean mayBecome(TransactionState next) {
+    return switch (this) {
+      case EMPTY, COMPLETE_COMMIT, COMPLETE_ABORT ->
+          next == EMPTY || next == ONGOING || next == PREPARE_ABORT;
+      case ONGOING -> next.isOpen();
+      case PREPARE_COMMIT -> next == COMPLETE_COMMIT;
+      case PREPARE_ABORT -> next == COMPLETE_ABORT;
+    };
+  }
+
   boolean isPrepared() {
     return this == PREPARE_COMMIT || this == PREPARE_ABORT;
   }

@@ -175,7 +175,8 @@ public final class Safeguards {
               leavesOut("coordinator.CommitOffsets", "refusal", "mayCommit", 1)),
           soon(
               "assign no partition that another member owns",
-              gives("coordinator.consumer.ConsumerGroupRules", "isFree", 1)),
+              gives("coordinator.consumer.ConsumerGroupRules", "isFree", 1),
+              gives("coordinator.consumer.ConsumerGroupRules", "checkExclusive", null)),
           late(
               "wait until a member confirms a revocation",
               leavesOut("coordinator.consumer.Reconciliation", "step", "disjoint", 1)),
