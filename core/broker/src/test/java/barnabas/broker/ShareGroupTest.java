@@ -43,6 +43,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Share groups on one node: locks, retries, schedules, the order of keys, and dead letters.
 class ShareGroupTest extends ShareFixture {
   @Test
+  void aNewGroupStoresTheEndOfAnUnloadedLogAsItsStart() {
+    configure("share.auto.offset.reset", "latest");
+    produce("old");
+    node.stop();
+    node.start();
+    assertThat(member().fetch(10, 500)).isEmpty();
+
+    restart();
+    produce("new");
+
+    assertThat(member().fetch(10, 500)).containsExactly("1x1");
+  }
+
+  @Test
   void membersShareAPartitionAndAcknowledgeOnlyTheirOwnRecords() {
     produce("a", "b", "c");
     ShareCaller one = member();

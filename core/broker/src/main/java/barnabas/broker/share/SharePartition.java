@@ -11,6 +11,7 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.replica.Partition;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -225,7 +226,6 @@ public final class SharePartition {
                     stored,
                     listed.offset() < 0 ? scope.partition.lastStableOffset() : listed.offset(),
                     pages);
-                scope.run(state::changed);
               }
             }));
   }
@@ -277,6 +277,9 @@ public final class SharePartition {
     }
     check();
     releaseDeferred(ErrorCode.NONE);
+    if (stored.nextOffset() < 0) {
+      scope.run(state::changed);
+    }
   }
 
   /// @param request gets NONE, or the error with which the share partition has ended
@@ -400,6 +403,7 @@ public final class SharePartition {
   }
 
   private ShareProgress present(ShareProgress before) {
+    Invariant.check(loaded, "a state must be loaded before it is stored", scope);
     long first = pending.first();
     long dueMs = pending.nextDueMs();
     return new ShareProgress(
