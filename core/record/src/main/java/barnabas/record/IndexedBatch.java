@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It may cover only a part of a batch with very many records.
 public final class IndexedBatch {
+  /// A larger batch is not kept decompressed: it is served whole, and its dead letters have no
+  /// copy. So this limit does not follow the heap.
+  public static final int DECOMPRESSED_BYTES_MAX = 8 << 20;
+
   /// The header that says when a record is due: see [DueTime].
   private static final byte[] DUE_HEADER = DueTime.HEADER.getBytes(UTF_8);
 
@@ -40,17 +44,10 @@ public final class IndexedBatch {
   /// @param fromOffset the first offset that it must cover
   /// @param hashKeys whether [#keyHash] is needed
   /// @param readsTimes whether [#dueMs] is needed
-  /// @param decompressedBytesMax a larger batch is not kept decompressed, and so is only served
-  ///   whole
   /// @throws MalformedBatchException if the batch is damaged
-  public IndexedBatch(
-      RecordBatch batch,
-      long fromOffset,
-      boolean hashKeys,
-      boolean readsTimes,
-      int decompressedBytesMax) {
+  public IndexedBatch(RecordBatch batch, long fromOffset, boolean hashKeys, boolean readsTimes) {
     this.batch = batch;
-    plain = decompressed(batch, decompressedBytesMax);
+    plain = decompressed(batch);
     int capacity = Math.clamp(batch.recordCount(), 0, RECORDS_MAX);
     offsetDeltas = new int[capacity];
     starts = new int[capacity + 1];
@@ -135,8 +132,7 @@ public final class IndexedBatch {
   public @Nullable IndexedBatch only(BitSet indexes) {
     return plain == null
         ? null
-        : new IndexedBatch(
-            RecordBatch.at(copy(plain, indexes, sizeOf(indexes))), 0, false, false, 0);
+        : new IndexedBatch(RecordBatch.at(copy(plain, indexes, sizeOf(indexes))), 0, false, false);
   }
 
   /// One record; null if the batch is too large to be kept decompressed, or the record has too many
@@ -180,9 +176,9 @@ public final class IndexedBatch {
     return copy;
   }
 
-  private static @Nullable ByteBuffer decompressed(RecordBatch batch, int bytesMax) {
+  private static @Nullable ByteBuffer decompressed(RecordBatch batch) {
     try {
-      return batch.compression().decompress(batch.recordBytes(), bytesMax).slice();
+      return batch.compression().decompress(batch.recordBytes(), DECOMPRESSED_BYTES_MAX).slice();
     } catch (OversizedBatchException _) {
       return null;
     }

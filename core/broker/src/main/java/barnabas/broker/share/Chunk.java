@@ -49,8 +49,7 @@ record Chunk(
       List<AbortedTransaction> aborted,
       Kind kind,
       boolean committed,
-      boolean keyed,
-      int decompressedBytesMax) {
+      boolean keyed) {
     List<IndexedBatch> batches = new ArrayList<>();
     long firstOffset = offset;
     long endOffset = offset;
@@ -64,8 +63,7 @@ record Chunk(
         }
         long batchEnd = batch.nextOffset();
         if (!batch.isControl() && !isAborted(batch, aborted)) {
-          var indexed =
-              new IndexedBatch(batch, offset, keyed, kind == Kind.AHEAD, decompressedBytesMax);
+          var indexed = new IndexedBatch(batch, offset, keyed, kind == Kind.AHEAD);
           batches.add(indexed);
           heapBytes += indexed.heapBytes() - batch.sizeInBytes();
           firstOffset = Math.min(firstOffset, indexed.firstOffset());

@@ -1,5 +1,6 @@
 package barnabas.broker.share;
 
+import barnabas.record.IndexedBatch;
 import barnabas.replica.model.ReadRequest;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
@@ -150,7 +151,6 @@ final class ChunkCache {
     boolean ahead = kind == Chunk.Kind.AHEAD;
     boolean committed = ahead && scope.settings.readsCommitted();
     boolean keyed = ahead && scope.settings.ordersKeys();
-    int plainBytesMax = DeliveryMemory.DECOMPRESSED_BYTES_MAX;
     Consumer<Chunk.Indexed> indexed =
         result -> {
           if (result.chunk() instanceof Chunk chunk) {
@@ -173,8 +173,7 @@ final class ChunkCache {
           index(
               offset,
               answer.records(),
-              bytes ->
-                  Chunk.of(bytes, offset, answer.aborted(), kind, committed, keyed, plainBytesMax),
+              bytes -> Chunk.of(bytes, offset, answer.aborted(), kind, committed, keyed),
               indexed,
               failed);
         });
@@ -224,7 +223,7 @@ final class ChunkCache {
   }
 
   private void decompress(Supplier<Chunk.Indexed> indexing, Consumer<Chunk.Indexed> done) {
-    int bytes = DeliveryMemory.DECOMPRESSED_BYTES_MAX;
+    int bytes = IndexedBatch.DECOMPRESSED_BYTES_MAX;
     Consumer<Chunk.Indexed> end =
         result -> {
           done.accept(result);

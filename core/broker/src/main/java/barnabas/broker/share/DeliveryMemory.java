@@ -15,14 +15,10 @@ import java.util.SequencedSet;
 final class DeliveryMemory {
   private static final int FREE_BYTES_PER_RESPONSE_BYTE = 4;
 
-  /// A larger batch is not kept decompressed: it is served whole, and its dead letters have no
-  /// copy. So this limit does not follow the heap.
-  static final int DECOMPRESSED_BYTES_MAX = 8 << 20;
-
   /// The reads whose batches are not yet in a cache.
   final MemoryQueue reads;
 
-  /// The reads that are being decompressed, each with [#DECOMPRESSED_BYTES_MAX].
+  /// The reads that are being decompressed, each with the limit of a decompressed batch.
   final MemoryQueue decompressions;
 
   /// The batches of dead letters, from their first record until they are written.

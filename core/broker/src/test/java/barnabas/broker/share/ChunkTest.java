@@ -12,13 +12,12 @@ class ChunkTest {
   @Test
   void aBatchWithAFlippedBitInAValueIsNotIndexed() {
     ByteBuffer bytes = new BatchBuilder().append(0, null, UTF_8.encode("value")).build().bytes();
-    assertThat(Chunk.of(bytes, 0, List.of(), Chunk.Kind.AHEAD, false, false, 1 << 20).fault())
-        .isNull();
+    assertThat(Chunk.of(bytes, 0, List.of(), Chunk.Kind.AHEAD, false, false).fault()).isNull();
 
     int at = bytes.limit() - 2;
     bytes.put(at, (byte) (bytes.get(at) ^ 1));
 
-    assertThat(Chunk.of(bytes, 0, List.of(), Chunk.Kind.AHEAD, false, false, 1 << 20).fault())
+    assertThat(Chunk.of(bytes, 0, List.of(), Chunk.Kind.AHEAD, false, false).fault())
         .contains("checksum");
   }
 }
