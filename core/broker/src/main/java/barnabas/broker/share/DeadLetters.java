@@ -10,6 +10,7 @@ import barnabas.record.IndexedBatch;
 import barnabas.record.Record;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Backoff;
+import barnabas.world.Invariant;
 import barnabas.world.MemoryQueue;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -179,6 +180,7 @@ final class DeadLetters {
       boolean all,
       DeadLetterBatch batch,
       Consumer<DeadLetterBatch> done) {
+    Invariant.equal(heldBytes, 0, "the previous batch must be released", scope);
     MemoryQueue memory = scope.all.deliveryMemory().deadLetters;
     long reservedBytes = scope.all.deliveryMemory().newLettersBytes();
     Consumer<DeadLetterBatch> collected =
@@ -239,6 +241,8 @@ final class DeadLetters {
   }
 
   private void send(DeadLetterProducer planned, DeadLetterBatch batch) {
+    Invariant.equal(
+        batch.letters().size(), planned.batch().size(), "a batch must match its plan", scope);
     scope
         .all
         .link()

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
 import barnabas.wire.ShareFetchResponse.AcquiredRecords;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,6 +116,7 @@ public final class Delivery {
   }
 
   void add(long offset, int deliveries) {
+    Invariant.check(records == 0 || offset > rangeLast, "offsets must rise", "a delivery");
     if (rangeFirst < 0 || offset != rangeLast + 1 || deliveries != rangeDeliveries) {
       endRange();
       rangeFirst = offset;

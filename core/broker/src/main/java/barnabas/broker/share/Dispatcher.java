@@ -171,6 +171,7 @@ final class Dispatcher {
 
   /// @param waiting null if it only reads ahead
   private void read(long offset, Chunk.Kind kind, @Nullable Delivery waiting) {
+    Invariant.check(!reading, "reads must not overlap", scope);
     reading = true;
     cache.read(
         offset,

@@ -1,5 +1,6 @@
 package barnabas.broker.share;
 
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import java.util.Arrays;
 
@@ -29,6 +30,7 @@ final class Lock {
   }
 
   void add(long offset) {
+    Invariant.equal(held, size, "a lock must not grow after it has given up a record", "a lock");
     if (size == offsets.length) {
       offsets = Arrays.copyOf(offsets, 4 * size);
     }

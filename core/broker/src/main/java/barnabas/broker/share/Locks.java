@@ -58,6 +58,7 @@ final class Locks {
     Invariant.check(
         Entry.is(entry, RecordState.READY), "only a ready record may be acquired", scope);
     int deliveries = Entry.deliveries(entry) + 1;
+    Invariant.ordered(deliveries, scope.settings.deliveriesMax(), "an attempt must be left", scope);
     hold(offset, deliveries, Entry.failure(entry), lock);
     return deliveries;
   }
@@ -254,6 +255,10 @@ final class Locks {
     if (--lock.held == 0) {
       lock.timer.cancel();
       open.remove(lock);
+      Invariant.check(
+          open.isEmpty() == (pending.count(RecordState.ACQUIRED) == 0),
+          "the open locks must hold the acquired records",
+          scope);
     }
   }
 }

@@ -130,6 +130,14 @@ final class PendingRecords {
         before != Entry.NONE && !Entry.is(before, RecordState.BLOCKED),
         "only a key's first record may change",
         "a page");
+    Invariant.check(
+        (lock != null) == Entry.is(entry, RecordState.ACQUIRED),
+        "exactly the acquired records must have a lock",
+        "a page");
+    Invariant.check(
+        entry == Entry.NONE || !Entry.is(before, RecordState.ARCHIVING),
+        "an archiving record must not be delivered again",
+        "a page");
     put(page, index, entry);
     page.lock(index, lock);
     changedSlots.set(page.slot);
@@ -308,6 +316,8 @@ final class PendingRecords {
       int at = locate(successor);
       Page its = requireNonNull(recent);
       long entry = its.entries[at];
+      Invariant.check(
+          Entry.is(entry, RecordState.BLOCKED), "a key's later records must be blocked", "a page");
       put(
           its,
           at,
@@ -369,6 +379,7 @@ final class PendingRecords {
   private Page newPage(int slot, long base) {
     Invariant.check(
         last == null || last.offset(last.size - 1) < base, "pages must not overlap", "a page");
+    Invariant.check(!usedSlots.get(slot), "a slot must have one page", "a page");
     var page = new Page(slot, base);
     while (bySlot.size() <= slot) {
       bySlot.add(null);

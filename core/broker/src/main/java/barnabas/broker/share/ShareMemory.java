@@ -1,6 +1,7 @@
 package barnabas.broker.share;
 
 import barnabas.world.HeapAccount;
+import barnabas.world.Invariant;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
@@ -45,6 +46,7 @@ final class ShareMemory {
   /// @param more negative if it is freed
   void copied(long more) {
     copyBytes += more;
+    Invariant.ordered(0, copyBytes, "a freed copy must have been counted", "the share cache");
     cacheBytes += more;
     heap.add(more);
     evict();
@@ -56,6 +58,7 @@ final class ShareMemory {
 
   void dropped(ChunkCache cache, long bytes) {
     cacheBytes -= bytes;
+    Invariant.ordered(copyBytes, cacheBytes, "a chunk must have been counted", "the share cache");
     heap.add(-bytes);
     if (cache.size() == 0) {
       caches.remove(cache);

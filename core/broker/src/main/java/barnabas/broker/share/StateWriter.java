@@ -8,6 +8,7 @@ import barnabas.coordinator.schema.ShareProgress;
 import barnabas.coordinator.share.ShareStates;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Backoff;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -133,6 +134,7 @@ final class StateWriter {
   /// Pages that don't fit into one write go first, with the old progress. A record is stored as
   /// finished only if it is, so any part of them may be lost.
   private void flush() {
+    Invariant.check(writes.isEmpty() && covered.isEmpty(), "earlier writes must be stored", scope);
     changed = false;
     covered.addAll(waiting);
     waiting.clear();
@@ -154,6 +156,11 @@ final class StateWriter {
       bytes += pageBytes;
     }
     progress = present.apply(progress);
+    Invariant.ordered(
+        ShareStates.unfinished(progress),
+        progress.nextOffset() - progress.startOffset(),
+        "unfinished records must lie between the start and the next offset",
+        scope);
     enqueue(pages);
     sendNext();
   }
