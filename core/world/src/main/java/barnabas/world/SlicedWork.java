@@ -10,13 +10,20 @@ import java.util.function.Consumer;
 public final class SlicedWork {
   private final Loop loop;
   private final int itemsPerSlice;
+  private final Consumer<Runnable> post;
   private final ArrayDeque<Job<?>> jobs = new ArrayDeque<>();
   private boolean running;
   private boolean due;
 
   public SlicedWork(Loop loop, int itemsPerSlice) {
+    this(loop, itemsPerSlice, loop::post);
+  }
+
+  /// @param post runs each slice but the first in a later iteration of the loop
+  public SlicedWork(Loop loop, int itemsPerSlice, Consumer<Runnable> post) {
     this.loop = loop;
     this.itemsPerSlice = itemsPerSlice;
+    this.post = post;
   }
 
   public <T> void add(Iterator<T> items, Consumer<T> task) {
@@ -66,7 +73,7 @@ public final class SlicedWork {
     running = false;
     due = !jobs.isEmpty();
     if (due) {
-      loop.post(this::runSlice);
+      post.accept(this::runSlice);
     }
   }
 

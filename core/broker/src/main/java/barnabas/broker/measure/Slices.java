@@ -2,7 +2,7 @@ package barnabas.broker.measure;
 
 import barnabas.broker.shard.Shard;
 import barnabas.replica.Partition;
-import barnabas.world.Slice;
+import barnabas.world.SlicedWork;
 import java.util.Iterator;
 import java.util.function.Consumer;
 
@@ -20,14 +20,10 @@ public final class Slices {
 
   /// Visits the items and then runs `done`, at once if they are few. On the shard's loop.
   public static <T> void visit(Shard shard, Iterator<T> items, Consumer<T> visitor, Runnable done) {
-    for (Slice slice = new Slice(shard.loop(), ITEMS_PER_TURN);
-        items.hasNext() && slice.admitItem(); ) {
-      visitor.accept(items.next());
-    }
-    if (items.hasNext()) {
-      shard.loop().post(() -> shard.query(shard, () -> visit(shard, items, visitor, done)));
-    } else {
-      done.run();
-    }
+    Consumer<Runnable> guarded = slice -> shard.loop().post(() -> shard.query(shard, slice));
+    var work = new SlicedWork(shard.loop(), ITEMS_PER_TURN, guarded);
+    work.add(items, visitor);
+    work.add(done);
+    work.start();
   }
 }
