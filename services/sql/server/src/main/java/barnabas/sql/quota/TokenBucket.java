@@ -1,5 +1,6 @@
 package barnabas.sql.quota;
 
+import barnabas.world.LeakyBucket;
 import java.util.concurrent.atomic.LongAdder;
 
 /// One user's usage of one quota. Work is charged after it is done, so the balance can be a debt.
@@ -8,13 +9,14 @@ final class TokenBucket {
   private final int burstSeconds;
   private final LongAdder charged = new LongAdder();
 
-  /// The tokens that were consumed and have not been refilled yet.
-  private double used;
+  private LeakyBucket used;
 
+  /// The latest time that a thread has given. Threads read the clock before they get the lock.
   private long settledNanos;
 
   TokenBucket(int burstSeconds, long nowNanos) {
     this.burstSeconds = burstSeconds;
+    used = new LeakyBucket(nowNanos);
     settledNanos = nowNanos;
   }
 
@@ -28,18 +30,17 @@ final class TokenBucket {
   /// @param rate units per second; infinite without a quota
   synchronized long delayNanos(double rate, long nowNanos) {
     long more = charged.sumThenReset();
-    double seconds = Math.max(0, nowNanos - settledNanos) / 1e9;
     settledNanos += Math.max(0, nowNanos - settledNanos);
     if (Double.isInfinite(rate)) {
-      used = 0;
+      used = new LeakyBucket(settledNanos);
       return 0;
     }
-    used = Math.max(0, used - seconds * rate) + more;
-    return (long) (Math.max(0, used / rate - burstSeconds) * 1e9);
+    used.add(settledNanos, rate, Double.POSITIVE_INFINITY, more);
+    return (long) (Math.max(0, used.waitMs(settledNanos, rate, burstSeconds, 0)) * 1e6);
   }
 
   /// Whether a new bucket would behave the same.
   synchronized boolean isUnused(double rate, long nowNanos) {
-    return delayNanos(rate, nowNanos) == 0 && used == 0;
+    return delayNanos(rate, nowNanos) == 0 && used.isEmpty(settledNanos);
   }
 }
