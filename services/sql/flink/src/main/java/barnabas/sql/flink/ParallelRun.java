@@ -2,6 +2,7 @@ package barnabas.sql.flink;
 
 import barnabas.sql.engine.JobThreads;
 import barnabas.sql.engine.Packet;
+import barnabas.sql.type.Cancellation;
 import barnabas.sql.type.Evaluation;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -180,9 +181,7 @@ final class ParallelRun implements AutoCloseable {
     @SuppressWarnings("UnusedVariable")
     private long prefetched;
 
-    // Guarded by this object.
-    private @Nullable Thread thread;
-    private boolean cancelled;
+    private final Cancellation cancellation = new Cancellation();
 
     @Override
     public void moveTo(long next) {
@@ -206,14 +205,14 @@ final class ParallelRun implements AutoCloseable {
     }
 
     void fill(Part part) {
-      attach(Thread.currentThread());
+      cancellation.attach();
       try {
         part.run(this);
       } catch (RuntimeException | Error e) {
         failure = e;
       }
       ended = true;
-      attach(null);
+      cancellation.detach();
       paused.release();
     }
 
@@ -227,33 +226,14 @@ final class ParallelRun implements AutoCloseable {
 
     /// Waits for the part's end, because the owner may close the state that the part uses.
     void cancel() {
-      synchronized (this) {
-        if (cancelled) {
-          return;
-        }
-        cancelled = true;
-        if (thread != null) {
-          thread.interrupt();
-        }
+      if (!cancellation.cancel()) {
+        return;
       }
       // A user-defined function may ignore the interrupt.
       resumed.release(Integer.MAX_VALUE - 1);
-      while (running || isAttached()) {
+      while (running || cancellation.isAttached()) {
         paused.acquireUninterruptibly();
         running = false;
-      }
-    }
-
-    private synchronized boolean isAttached() {
-      return thread != null;
-    }
-
-    private synchronized void attach(@Nullable Thread current) {
-      thread = current;
-      if (current == null) {
-        Thread.interrupted();
-      } else if (cancelled) {
-        current.interrupt();
       }
     }
 

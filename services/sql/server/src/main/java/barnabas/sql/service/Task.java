@@ -1,5 +1,6 @@
 package barnabas.sql.service;
 
+import barnabas.sql.type.Cancellation;
 import barnabas.sql.type.SqlRefusal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +11,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Runs work that evaluates expressions on a platform thread. Virtual threads are not preempted, so
 /// a few long expressions on them would block all connections. Thread-safe.
@@ -28,8 +28,7 @@ public final class Task<T> {
 
   private final CompletableFuture<T> result = new CompletableFuture<>();
   private final long startNanos = System.nanoTime();
-  private @Nullable Thread thread;
-  private boolean cancelled;
+  private final Cancellation cancellation = new Cancellation();
 
   /// @throws SqlRefusal LIMIT if too many run
   Task(Supplier<T> work) {
@@ -105,22 +104,18 @@ public final class Task<T> {
     return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
-  /// Interrupts the work, which [barnabas.sql.type.Evaluation] notices.
-  synchronized void cancel() {
-    cancelled = true;
-    if (thread != null) {
-      thread.interrupt();
-    }
+  void cancel() {
+    cancellation.cancel();
   }
 
   private void run(Supplier<T> work, Semaphore running) {
     T value;
     try {
-      attach(Thread.currentThread());
+      cancellation.attach();
       try {
         value = work.get();
       } finally {
-        attach(null);
+        cancellation.detach();
         running.release();
       }
     } catch (RuntimeException | Error e) {
@@ -128,14 +123,5 @@ public final class Task<T> {
       return;
     }
     result.complete(value);
-  }
-
-  private synchronized void attach(@Nullable Thread current) {
-    thread = current;
-    if (current == null) {
-      Thread.interrupted();
-    } else if (cancelled) {
-      current.interrupt();
-    }
   }
 }
