@@ -21,12 +21,6 @@ public record SourceDefaults(
   public Format wrapping(Format value, long columnCount) {
     return wrapsSingleValue || columnCount != 1 || !value.hasOptionalWrapper()
         ? value
-        : new Format(
-            value.name(),
-            value.delimiter(),
-            false,
-            value.schemaId(),
-            value.fullName(),
-            value.nullables());
+        : value.unwrapped();
   }
 }

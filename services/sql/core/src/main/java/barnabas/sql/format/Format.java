@@ -49,6 +49,10 @@ public record Format(
     return isDebezium() ? new Format(isAvro() ? "AVRO" : "CONNECT_JSON", ',', wrapped) : this;
   }
 
+  public Format unwrapped() {
+    return new Format(name, delimiter, false, schemaId, fullName, nullables);
+  }
+
   public void requireWritable() {
     if (isDebezium()) {
       throw SqlRefusal.invalid(
