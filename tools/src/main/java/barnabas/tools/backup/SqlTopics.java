@@ -3,7 +3,6 @@ package barnabas.tools.backup;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.ToolFailure;
-import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.Features;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.GroupOffsets;
@@ -11,6 +10,7 @@ import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.tools.transfer.TopicSelection;
 import barnabas.wire.ApiVersionsResponse;
+import barnabas.wire.SqlNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,24 +20,25 @@ import java.util.regex.Pattern;
 
 /// The rules for SQL's own topics in backups and restores (docs/format/sql.md).
 final class SqlTopics {
-  static final String CATALOG = "_barnabas_sql";
-  static final String PROGRESS = "_barnabas_sql_progress";
+  static final String CATALOG = SqlNames.CATALOG;
+  static final String PROGRESS = SqlNames.PROGRESS;
 
   /// Follows the name of a checkpoint topic in a manifest. Release 0.3 must not find restored
   /// checkpoints, since its queries would read their sources again.
   private static final String STORED_SUFFIX = ".saved";
 
-  private static final Pattern WRITER_GROUP = Pattern.compile("_barnabas_sql_(\\w+)\\.writer-.*");
+  private static final Pattern WRITER_GROUP =
+      Pattern.compile(SqlNames.GROUP_PREFIX + "(\\w+)\\.writer-.*");
 
   private SqlTopics() {}
 
   static boolean hasCheckpoints(String topic) {
-    return topic.startsWith(InternalTopic.SQL_CHECKPOINTS);
+    return topic.startsWith(SqlNames.CHECKPOINTS_PREFIX);
   }
 
   /// The servers' election names brokers, which a restore does not keep.
   static boolean isLeftOut(String topic) {
-    return topic.equals("_barnabas_sql_servers")
+    return topic.equals(SqlNames.SERVERS)
         || (hasCheckpoints(topic) && topic.endsWith(STORED_SUFFIX));
   }
 
@@ -78,7 +79,7 @@ final class SqlTopics {
             && !point.isChosen()
             && canResumeIn(target);
     for (String name : List.copyOf(wanted.keySet())) {
-      if (name.contains(InternalTopic.SQL_CHECKPOINTS) && name.endsWith(STORED_SUFFIX)) {
+      if (name.contains(SqlNames.CHECKPOINTS_PREFIX) && name.endsWith(STORED_SUFFIX)) {
         Manifest.StoredTopic topic = requireNonNull(wanted.remove(name));
         String own = name.substring(0, name.length() - STORED_SUFFIX.length());
         if (resumes) {
@@ -114,7 +115,7 @@ final class SqlTopics {
             .map(each -> WRITER_GROUP.matcher(each.group()))
             .filter(Matcher::matches)
             .map(each -> each.group(1))
-            .filter(id -> !topics.contains(InternalTopic.SQL_CHECKPOINTS + id))
+            .filter(id -> !topics.contains(SqlNames.CHECKPOINTS_PREFIX + id))
             .distinct()
             .toList();
     if (topics.contains(CATALOG) && !ids.isEmpty()) {

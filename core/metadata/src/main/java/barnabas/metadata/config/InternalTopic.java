@@ -46,9 +46,6 @@ public enum InternalTopic {
   /// The schema registry's topic, which clients see as an ordinary one.
   public static final String SCHEMAS = "_schemas";
 
-  /// The start of the name of each topic with the checkpoints of a SQL query.
-  public static final String SQL_CHECKPOINTS = "_barnabas_sql_checkpoints_";
-
   private static final InternalTopic[] ALL = values();
 
   private final String topicName;

@@ -8,7 +8,6 @@ import barnabas.broker.api.common.PartitionCalls;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.TopicSettings;
-import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.model.DeletedRecords;
 import barnabas.wire.DeleteRecordsRequest;
@@ -20,6 +19,7 @@ import barnabas.wire.DeleteRecordsResponse.DeleteRecordsTopicResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import barnabas.wire.SqlNames;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -80,7 +80,7 @@ record DeleteRecordsHandler(ApiContext apis) implements Handler {
   private ErrorCode refusal(Topic topic) {
     if (topic.internal()) {
       return ErrorCode.INVALID_TOPIC_EXCEPTION;
-    } else if (topic.name().startsWith(InternalTopic.SQL_CHECKPOINTS)
+    } else if (topic.name().startsWith(SqlNames.CHECKPOINTS_PREFIX)
         && apis.shard().isPausedForBackup()) {
       return ErrorCode.POLICY_VIOLATION;
     }

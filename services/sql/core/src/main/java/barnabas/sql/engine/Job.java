@@ -2,6 +2,7 @@ package barnabas.sql.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.wire.SqlNames;
 import java.io.Serializable;
 import java.util.List;
 import java.util.UUID;
@@ -22,9 +23,6 @@ public record Job(
     List<String> starts,
     List<String> upstream)
     implements Serializable {
-  /// The start of the name of each [#checkpointTopic].
-  public static final String CHECKPOINT_TOPICS = "_barnabas_sql_checkpoints_";
-
   /// The folder in Flink's directory that has a checkpoint folder for each query.
   public static final String CHECKPOINT_FOLDER = "checkpoints";
 
@@ -41,12 +39,12 @@ public record Job(
 
   /// The group whose offsets say how far a persistent query has read and written.
   public static String group(String id) {
-    return "_barnabas_sql_" + id;
+    return SqlNames.GROUP_PREFIX + id;
   }
 
   /// The topic with the replicated checkpoints of a persistent query.
   public static String checkpointTopic(String id) {
-    return CHECKPOINT_TOPICS
+    return SqlNames.CHECKPOINTS_PREFIX
         + (id.length() <= ID_IN_TOPIC_MAX
             ? id
             : id.substring(0, ID_IN_TOPIC_MAX) + "-" + UUID.nameUUIDFromBytes(id.getBytes(UTF_8)));

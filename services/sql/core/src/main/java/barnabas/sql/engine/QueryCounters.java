@@ -2,6 +2,7 @@ package barnabas.sql.engine;
 
 import barnabas.sql.type.Packed;
 import barnabas.sql.type.Values;
+import barnabas.wire.SqlNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ public record QueryCounters(
     long rows, long unreadable, long failed, long dropped, List<Result.Problem> latest) {
   /// A compacted topic. A persistent query writes its counters there with each of its transactions,
   /// under the key `ID/WRITER`.
-  public static final String TOPIC = "_barnabas_sql_progress";
+  public static final String TOPIC = SqlNames.PROGRESS;
 
   /// Counters are in partition 0. The other stays empty, so that groups with an offset there have
   /// no lag.

@@ -13,6 +13,7 @@ import barnabas.sql.topic.TopicConfigs;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.Values;
+import barnabas.wire.SqlNames;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// topic. One thread writes this server's heartbeats, and another reads all of them. This object
 /// guards the state.
 public final class ServerGroup implements Peers {
-  public static final String TOPIC = "_barnabas_sql_servers";
+  public static final String TOPIC = SqlNames.SERVERS;
 
   private static final Logger LOG = LoggerFactory.getLogger(ServerGroup.class);
   private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);

@@ -20,6 +20,7 @@ import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.SqlNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
 /// compacted topic (see docs/format/sql.md). An unreadable record affects only its own entry. Any
 /// thread may read; the caller serializes changes.
 final class Catalog implements AutoCloseable {
-  static final String TOPIC = "_barnabas_sql";
+  static final String TOPIC = SqlNames.CATALOG;
 
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
   private static final String SEQUENCE = "sequence";

@@ -6,7 +6,6 @@ import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.sql.engine.Engine;
-import barnabas.sql.engine.Job;
 import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.engine.Result;
 import barnabas.sql.expression.Source;
@@ -19,6 +18,7 @@ import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Packed;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.Values;
+import barnabas.wire.SqlNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -233,8 +233,8 @@ final class PersistentQueries implements AutoCloseable {
   private Set<String> idsWithState() {
     Set<String> ids = new TreeSet<>();
     for (String topic : Topics.await(topics.describe(null)).keySet()) {
-      if (topic.startsWith(Job.CHECKPOINT_TOPICS)) {
-        ids.add(topic.substring(Job.CHECKPOINT_TOPICS.length()));
+      if (topic.startsWith(SqlNames.CHECKPOINTS_PREFIX)) {
+        ids.add(topic.substring(SqlNames.CHECKPOINTS_PREFIX.length()));
       }
     }
     if (topics.find(QueryCounters.TOPIC) != null) {
