@@ -57,6 +57,7 @@
     <module>tools</module>
     <module>services/backup/s3</module>
     <module>console</module>
+    <module>workshop/harness</module>
     <module>workshop/releases</module>
     <module>workshop/rules</module>
     <module>workshop/fuzz</module>
@@ -126,6 +127,7 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>harness</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>sockets</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>process</artifactId><version>${project.version}</version></dependency>

@@ -12,6 +12,7 @@
   <artifactId>bench</artifactId>
   <description>Benchmarks of Barnabas and Apache Kafka in the same run</description>
   <dependencies>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>harness</artifactId></dependency>
     <!-- For TestStart, which runs with this jar instead of the modules that it contains. -->
     <dependency><groupId>dev.barnabas</groupId><artifactId>testkit</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId></dependency>

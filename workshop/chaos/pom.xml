@@ -12,6 +12,7 @@
   <artifactId>ruin</artifactId>
   <description>Chaos tests: real brokers under faults, with standard clients and the simulator's checkers</description>
   <dependencies>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>harness</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>sim</artifactId></dependency>

@@ -16,6 +16,7 @@
     <excludedGroups>connectors,serializers,sql,postgres,heap</excludedGroups>
   </properties>
   <dependencies>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>harness</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version><scope>test</scope></dependency>

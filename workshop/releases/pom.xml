@@ -12,6 +12,7 @@
   <artifactId>releases</artifactId>
   <description>Tests that open the data folders of earlier releases</description>
   <dependencies>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>harness</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
   </dependencies>

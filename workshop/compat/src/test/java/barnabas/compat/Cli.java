@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Program;
+import barnabas.harness.Program;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

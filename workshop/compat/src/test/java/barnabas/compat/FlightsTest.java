@@ -5,8 +5,8 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.ThreeNodes;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

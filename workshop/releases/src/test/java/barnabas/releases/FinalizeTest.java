@@ -4,6 +4,7 @@ import static barnabas.releases.StoredClusterWorkload.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.harness.Folders;
 import barnabas.host.Server;
 import barnabas.wire.ErrorCode;
 import java.io.IOException;

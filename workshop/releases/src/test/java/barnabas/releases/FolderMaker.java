@@ -1,5 +1,6 @@
 package barnabas.releases;
 
+import barnabas.harness.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package barnabas.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.harness.Folders;
 import barnabas.host.Server;
 import barnabas.host.disk.HostDisk;
 import barnabas.host.os.HostMeter;

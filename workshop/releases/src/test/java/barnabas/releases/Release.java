@@ -1,5 +1,6 @@
 package barnabas.releases;
 
+import barnabas.harness.Folders;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

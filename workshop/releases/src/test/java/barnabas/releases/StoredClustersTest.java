@@ -3,6 +3,7 @@ package barnabas.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.harness.Folders;
 import barnabas.host.Server;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import static barnabas.releases.StoredQueueWorkload.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import barnabas.harness.Folders;
 import barnabas.host.Server;
 import barnabas.wire.DescribeQueueResponse.QueuePartition;
 import barnabas.wire.DescribeQueueResponse.QueueRecord;

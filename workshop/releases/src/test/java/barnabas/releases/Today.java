@@ -1,5 +1,6 @@
 package barnabas.releases;
 
+import barnabas.harness.Folders;
 import barnabas.host.Server;
 import barnabas.host.config.StartRefused;
 import java.io.IOException;

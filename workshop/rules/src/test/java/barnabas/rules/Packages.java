@@ -187,6 +187,7 @@ final class Packages {
           "barnabas.prelink",
           "barnabas.lint",
           "barnabas.fuzz",
+          "barnabas.harness",
           "barnabas.compat.harness",
           "barnabas.compat.java",
           "barnabas.compat.tools",

@@ -35,7 +35,7 @@ class UnfinishedTest {
           "ChaosTest", "reports the faults that it skips on a machine without root",
           "Release", "skips in a clone without history, which ./check counts as a failure in CI");
 
-  /// A test that has to wait for another process uses `Scenarios.poll`, which has a timeout.
+  /// A test that has to wait for another process uses `Wait.poll`, which has a timeout.
   @Test
   void testsNeitherSleepNorSkipThemselves() {
     List<String> found =

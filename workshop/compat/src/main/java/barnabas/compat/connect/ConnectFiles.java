@@ -1,7 +1,7 @@
 package barnabas.compat.connect;
 
-import barnabas.compat.harness.JavaProcess;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.JavaProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static barnabas.compat.harness.Scenarios.equal;
 
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.JavaCluster;
-import barnabas.compat.harness.JavaProcess;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.JavaProcess;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package barnabas.compat.connect;
 
-import barnabas.compat.harness.JavaProcess;
-import barnabas.compat.harness.Ports;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.JavaProcess;
+import barnabas.harness.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -3,7 +3,7 @@ package barnabas.compat.flink;
 import static barnabas.compat.harness.JavaCluster.bytes;
 
 import barnabas.compat.harness.ClusterView;
-import barnabas.compat.harness.JavaProcess;
+import barnabas.harness.JavaProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

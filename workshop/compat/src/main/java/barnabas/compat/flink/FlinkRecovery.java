@@ -5,7 +5,7 @@ import static barnabas.compat.harness.Scenarios.equal;
 
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.JavaCluster;
-import barnabas.compat.harness.JavaProcess;
+import barnabas.harness.JavaProcess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

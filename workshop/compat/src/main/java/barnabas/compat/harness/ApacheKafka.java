@@ -2,6 +2,8 @@ package barnabas.compat.harness;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.harness.Ports;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package barnabas.compat.harness;
 
+import barnabas.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

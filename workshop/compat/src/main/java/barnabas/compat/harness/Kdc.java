@@ -1,5 +1,8 @@
 package barnabas.compat.harness;
 
+import barnabas.harness.JavaProcess;
+import barnabas.harness.Ports;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package barnabas.compat.harness;
 
+import barnabas.harness.Wait;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +17,6 @@ public final class Scenarios {
   /// The timeout for steps that start new processes, or wait for the sessions of killed ones to
   /// expire.
   public static final long RECOVERY_S = 180;
-
-  private static final Duration PAUSE = Duration.ofMillis(20);
 
   /// One use case.
   public interface Scenario {
@@ -103,18 +101,7 @@ public final class Scenarios {
   }
 
   public static void await(String what, long deadlineS, BooleanSupplier holds) {
-    check(poll(Duration.ofSeconds(deadlineS), PAUSE, holds), "timed out waiting for " + what);
+    Wait.until(what, Duration.ofSeconds(deadlineS), holds::getAsBoolean);
   }
 
-  /// Polls until a condition holds or the timeout has passed, and returns whether it holds.
-  public static boolean poll(Duration timeout, Duration pause, BooleanSupplier holds) {
-    long startNanos = System.nanoTime();
-    while (!holds.getAsBoolean()) {
-      if (System.nanoTime() - startNanos > timeout.toNanos()) {
-        return false;
-      }
-      LockSupport.parkNanos(pause.toNanos());
-    }
-    return true;
-  }
 }

@@ -1,5 +1,7 @@
 package barnabas.compat.harness;
 
+import barnabas.harness.Certificates;
+import barnabas.harness.JavaProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package barnabas.compat.harness;
 
+import barnabas.harness.Ports;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -2,6 +2,7 @@ package barnabas.compat.harness;
 
 import barnabas.compat.harness.Suite.Pace;
 import barnabas.compat.harness.Suite.Preparation;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -416,11 +417,14 @@ public final class Suites {
     return command;
   }
 
-  /// Where this module's classes are.
+  /// The class path of this module and the harness.
   static String classes() {
+    return location(Suites.class) + ":" + location(Program.class);
+  }
+
+  private static Path location(Class<?> type) {
     try {
-      return Path.of(Suites.class.getProtectionDomain().getCodeSource().getLocation().toURI())
-          .toString();
+      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }

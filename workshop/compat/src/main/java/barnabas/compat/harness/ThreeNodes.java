@@ -2,6 +2,7 @@ package barnabas.compat.harness;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.harness.JavaProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -5,8 +5,8 @@ import static barnabas.compat.harness.Scenarios.check;
 import static barnabas.compat.harness.Scenarios.equal;
 
 import barnabas.compat.harness.ClusterView;
-import barnabas.compat.harness.JavaProcess;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.JavaProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

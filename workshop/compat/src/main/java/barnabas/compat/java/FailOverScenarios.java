@@ -3,12 +3,12 @@ package barnabas.compat.java;
 import static barnabas.compat.harness.Scenarios.check;
 
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.JavaProcess;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Suite;
 import barnabas.compat.harness.Suites;
 import barnabas.compat.harness.ThreeNodes;
+import barnabas.harness.JavaProcess;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

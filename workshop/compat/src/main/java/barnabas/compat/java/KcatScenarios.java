@@ -3,8 +3,8 @@ package barnabas.compat.java;
 import static barnabas.compat.harness.Scenarios.check;
 import static barnabas.compat.harness.Scenarios.equal;
 
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;

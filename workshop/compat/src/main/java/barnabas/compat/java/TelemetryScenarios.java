@@ -5,10 +5,10 @@ import static barnabas.compat.harness.Scenarios.equal;
 import static barnabas.compat.harness.Scenarios.failsWith;
 
 import barnabas.compat.harness.Broker;
-import barnabas.compat.harness.JavaProcess;
-import barnabas.compat.harness.Ports;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Setup;
+import barnabas.harness.JavaProcess;
+import barnabas.harness.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

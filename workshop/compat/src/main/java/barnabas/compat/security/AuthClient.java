@@ -3,9 +3,9 @@ package barnabas.compat.security;
 import static barnabas.compat.harness.Scenarios.check;
 
 import barnabas.compat.harness.Login;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Suite;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.Program;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

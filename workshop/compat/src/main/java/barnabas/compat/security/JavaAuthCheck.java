@@ -6,8 +6,8 @@ import static barnabas.compat.harness.Scenarios.check;
 import static barnabas.compat.harness.Scenarios.equal;
 
 import barnabas.compat.harness.JavaCluster;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Program;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,13 +4,13 @@ import static barnabas.compat.harness.JavaCluster.bytes;
 import static barnabas.compat.harness.SecuredBroker.SASL_LISTENERS;
 import static java.util.Objects.requireNonNull;
 
-import barnabas.compat.harness.Certificates;
 import barnabas.compat.harness.JavaCluster;
-import barnabas.compat.harness.JavaProcess;
 import barnabas.compat.harness.Kdc;
 import barnabas.compat.harness.Login;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.SecuredBroker;
+import barnabas.harness.Certificates;
+import barnabas.harness.JavaProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package barnabas.compat.security;
 
 import barnabas.compat.harness.JavaCluster;
-import barnabas.compat.harness.Ports;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.Ports;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,14 +5,14 @@ import static barnabas.compat.harness.Scenarios.equal;
 import static barnabas.compat.harness.Scenarios.failsWith;
 import static java.util.Objects.requireNonNull;
 
-import barnabas.compat.harness.Certificates;
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.JavaCluster;
 import barnabas.compat.harness.Login;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.SecuredBroker;
 import barnabas.compat.tools.KafkaTools;
+import barnabas.harness.Certificates;
+import barnabas.harness.Program;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

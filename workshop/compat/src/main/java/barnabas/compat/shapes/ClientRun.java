@@ -2,8 +2,9 @@ package barnabas.compat.shapes;
 
 import static barnabas.compat.harness.Scenarios.check;
 
-import barnabas.compat.harness.JavaProcess;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.JavaProcess;
+import barnabas.harness.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class ClientRun implements AutoCloseable {
         "the first record",
         Scenarios.RECOVERY_S,
         () -> !process.isAlive() || logs.stream().anyMatch(log -> !records(log).isEmpty()));
-    Scenarios.poll(
+    Wait.poll(
         Duration.ofSeconds(Scenarios.DEADLINE_S),
         Duration.ofMillis(50),
         () ->

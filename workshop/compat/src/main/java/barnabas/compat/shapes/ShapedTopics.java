@@ -8,9 +8,10 @@ import static java.util.Objects.requireNonNull;
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.BuiltBroker;
 import barnabas.compat.harness.JavaCluster;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.ThreeNodes;
+import barnabas.harness.Program;
+import barnabas.harness.Wait;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -181,7 +182,7 @@ final class ShapedTopics {
     try (var consumer = cluster().consumer("model", Map.of("fetch.max.wait.ms", 1))) {
       for (ShapedLog log : awaited) {
         List<String> expected = log.expected(IsolationLevel.READ_UNCOMMITTED);
-        if (!Scenarios.poll(
+        if (!Wait.poll(
             Duration.ofSeconds(RECOVERY_S),
             Duration.ofMillis(200),
             () -> read(consumer, log.partition()).equals(expected))) {

@@ -13,6 +13,7 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.RENEW;
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +128,7 @@ record ShareAcknowledgementScenarios(ClusterView cluster) {
       queue.write(0, 8);
       ShareWorker worker = queue.worker();
       var accepted = new TreeSet<String>();
-      Scenarios.poll(
+      Wait.poll(
           Duration.ofSeconds(10),
           Duration.ZERO,
           () -> {

@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.JavaCluster;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -77,7 +78,7 @@ public final class ShareQueue implements AutoCloseable {
 
   /// Waits until the group has this many unfinished records (KIP-1226).
   public void awaitLag(long lag) {
-    Scenarios.poll(JavaCluster.DEADLINE, Duration.ofMillis(50), () -> lag() == lag);
+    Wait.poll(JavaCluster.DEADLINE, Duration.ofMillis(50), () -> lag() == lag);
     equal(lag(), lag);
   }
 

@@ -2,9 +2,9 @@ package barnabas.compat.share;
 
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ClusterView;
-import barnabas.compat.harness.JavaProcess;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Setup;
+import barnabas.harness.JavaProcess;
 import java.util.List;
 
 /// Tests `KafkaShareConsumer` and the Admin API for share groups, on a broker of its own that

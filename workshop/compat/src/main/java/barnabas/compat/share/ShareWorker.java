@@ -5,6 +5,7 @@ import static barnabas.compat.harness.Scenarios.equal;
 
 import barnabas.compat.harness.JavaCluster;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,7 @@ final class ShareWorker {
 
   /// Checks that no record arrives for a while.
   void staysIdle(Duration time) {
-    Scenarios.poll(time, Duration.ZERO, () -> !poll().isEmpty());
+    Wait.poll(time, Duration.ZERO, () -> !poll().isEmpty());
     equal(deliveries(), "");
   }
 

@@ -2,10 +2,10 @@ package barnabas.compat.streams;
 
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ClusterView;
-import barnabas.compat.harness.JavaProcess;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Setup;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.JavaProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

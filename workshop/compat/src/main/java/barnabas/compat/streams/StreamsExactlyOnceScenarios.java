@@ -6,9 +6,9 @@ import static barnabas.compat.harness.Scenarios.equal;
 
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ClusterView;
-import barnabas.compat.harness.JavaProcess;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.streams.StreamsApplication.Kind;
+import barnabas.harness.JavaProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

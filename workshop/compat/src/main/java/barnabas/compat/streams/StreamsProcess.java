@@ -1,8 +1,8 @@
 package barnabas.compat.streams;
 
 import barnabas.compat.harness.ClusterView;
-import barnabas.compat.harness.JavaProcess;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.JavaProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package barnabas.compat.tools;
 
 import static barnabas.compat.harness.Scenarios.check;
 
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.Program;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;

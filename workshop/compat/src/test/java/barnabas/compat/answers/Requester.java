@@ -1,6 +1,7 @@
 package barnabas.compat.answers;
 
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Wait;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsRequest;
 import barnabas.wire.ApiVersionsResponse;
@@ -357,7 +358,7 @@ final class Requester implements AutoCloseable {
           last.set(type.cast(call(version, request)));
           return settled.test(last.get());
         };
-    if (!Scenarios.poll(SETTLING, PAUSE, isSettled)) {
+    if (!Wait.poll(SETTLING, PAUSE, isSettled::getAsBoolean)) {
       throw new NoAnswerException("timed out; the last answer was " + last.get());
     }
     return last.get();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.compat.Cli;
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.JavaProcess;
+import barnabas.harness.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

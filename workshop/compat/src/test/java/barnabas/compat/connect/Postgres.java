@@ -1,9 +1,9 @@
 package barnabas.compat.connect;
 
-import barnabas.compat.harness.JavaProcess;
-import barnabas.compat.harness.Ports;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.JavaProcess;
+import barnabas.harness.Ports;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

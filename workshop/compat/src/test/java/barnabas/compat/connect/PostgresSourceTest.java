@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Program;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;

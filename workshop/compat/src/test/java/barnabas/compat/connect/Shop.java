@@ -2,7 +2,7 @@ package barnabas.compat.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.JavaProcess;
+import barnabas.harness.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.answers.Link;
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Certificates;
-import barnabas.compat.harness.Ports;
 import barnabas.compat.harness.Setup;
+import barnabas.harness.Certificates;
+import barnabas.harness.Ports;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;

@@ -5,9 +5,9 @@ import static barnabas.compat.heap.LoadedBroker.together;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.heap.LoadedBroker.Load;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Program;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;

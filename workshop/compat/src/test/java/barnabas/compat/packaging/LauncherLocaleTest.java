@@ -3,7 +3,7 @@ package barnabas.compat.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Program;
+import barnabas.harness.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package barnabas.compat.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Ports;
-import barnabas.compat.harness.Program;
+import barnabas.harness.Ports;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Ports;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Suite.Preparation;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.Ports;
+import barnabas.harness.Program;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;

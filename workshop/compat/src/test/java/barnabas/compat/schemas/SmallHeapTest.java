@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Ports;
 import barnabas.compat.harness.Setup;
+import barnabas.harness.Ports;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.JavaProcess;
-import barnabas.compat.harness.Ports;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.JavaProcess;
+import barnabas.harness.Ports;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package barnabas.compat.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Suite.Preparation;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

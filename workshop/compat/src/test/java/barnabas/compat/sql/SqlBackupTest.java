@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Ports;
 import barnabas.compat.harness.ThreeNodes;
+import barnabas.harness.Ports;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

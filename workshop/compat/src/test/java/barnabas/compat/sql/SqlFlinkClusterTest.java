@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Ports;
 import barnabas.compat.harness.Setup;
+import barnabas.harness.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

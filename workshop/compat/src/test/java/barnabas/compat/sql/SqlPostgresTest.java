@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Ports;
-import barnabas.compat.harness.Program;
+import barnabas.harness.Ports;
+import barnabas.harness.Program;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.math.BigDecimal;
 import java.net.URI;

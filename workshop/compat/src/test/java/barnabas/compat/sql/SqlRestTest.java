@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.BuiltBroker;
-import barnabas.compat.harness.Ports;
-import barnabas.compat.harness.Program;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.Ports;
+import barnabas.harness.Program;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,8 +2,8 @@ package barnabas.compat.sql;
 
 import static java.util.stream.Collectors.joining;
 
-import barnabas.compat.harness.Ports;
 import barnabas.compat.harness.Setup;
+import barnabas.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.compat.Cli;
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Wait;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -118,7 +119,7 @@ final class SqlUser implements AutoCloseable {
 
   /// Repeats assertions until they hold, and else fails with their error.
   void eventually(Runnable assertions) {
-    if (!Scenarios.poll(PATIENCE, PAUSE, () -> hold(assertions))) {
+    if (!Wait.poll(PATIENCE, PAUSE, () -> hold(assertions))) {
       assertions.run();
     }
   }

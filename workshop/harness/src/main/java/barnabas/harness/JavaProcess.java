@@ -1,4 +1,4 @@
-package barnabas.compat.harness;
+package barnabas.harness;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,7 +46,7 @@ public final class JavaProcess {
     Runtime.getRuntime().addShutdownHook(new Thread(action));
   }
 
-  static void delete(Path folder) {
+  public static void delete(Path folder) {
     try (Stream<Path> files = Files.walk(folder)) {
       files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
     } catch (IOException e) {

@@ -1,10 +1,11 @@
-package barnabas.compat.harness;
+package barnabas.harness;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -61,8 +62,13 @@ public final class Program {
     Process server =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     JavaProcess.atTheEnd(server::destroyForcibly);
-    Scenarios.await(command + " to listen", () -> !server.isAlive() || Ports.listens(port));
-    Scenarios.check(server.isAlive(), command + " failed: " + Files.readString(log));
+    Wait.until(
+        command + " to listen",
+        Duration.ofSeconds(30),
+        () -> !server.isAlive() || Ports.listens(port));
+    if (!server.isAlive()) {
+      throw new AssertionError(command + " failed: " + Files.readString(log));
+    }
     return server;
   }
 

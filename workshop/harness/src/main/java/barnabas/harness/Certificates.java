@@ -1,4 +1,4 @@
-package barnabas.compat.harness;
+package barnabas.harness;
 
 import java.io.IOException;
 import java.nio.file.Files;

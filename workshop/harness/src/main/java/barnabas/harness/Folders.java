@@ -1,4 +1,4 @@
-package barnabas.releases;
+package barnabas.harness;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,12 +18,12 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /// Whole folders: packed, unpacked, copied, compared.
-final class Folders {
+public final class Folders {
 
   private Folders() {}
 
   /// Packs all files below a folder.
-  static void pack(Path folder, Path archive) throws IOException {
+  public static void pack(Path folder, Path archive) throws IOException {
     try (OutputStream file = Files.newOutputStream(archive);
         ZipOutputStream zip = new ZipOutputStream(file)) {
       zip.setLevel(Deflater.BEST_COMPRESSION);
@@ -36,7 +36,7 @@ final class Folders {
   }
 
   /// Unpacks what [#pack] or git packed.
-  static void unpack(Path archive, Path folder) throws IOException {
+  public static void unpack(Path archive, Path folder) throws IOException {
     try (ZipFile zip = new ZipFile(archive.toFile())) {
       for (ZipEntry entry : zip.stream().filter(each -> !each.isDirectory()).toList()) {
         Path file = folder.resolve(entry.getName());
@@ -47,7 +47,7 @@ final class Folders {
   }
 
   /// Copies all files below a folder into another one.
-  static void copy(Path from, Path to) throws IOException {
+  public static void copy(Path from, Path to) throws IOException {
     for (Path file : files(from)) {
       Path copy = to.resolve(from.relativize(file).toString());
       Files.createDirectories(copy.getParent());
@@ -56,7 +56,7 @@ final class Folders {
   }
 
   /// Deletes a folder with all that is in it, if it is there.
-  static void delete(Path folder) throws IOException {
+  public static void delete(Path folder) throws IOException {
     if (Files.exists(folder)) {
       try (Stream<Path> all = Files.walk(folder)) {
         for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
@@ -68,7 +68,7 @@ final class Folders {
 
   /// Length and checksum of every file below a folder, by its path. Locks are left out: they come
   /// and go with processes.
-  static SortedMap<String, String> content(Path folder) throws IOException {
+  public static SortedMap<String, String> content(Path folder) throws IOException {
     SortedMap<String, String> content = new TreeMap<>();
     for (Path file : files(folder)) {
       if (file.endsWith(".lock")) {
@@ -85,7 +85,7 @@ final class Folders {
   }
 
   /// The paths of files that came, went or changed between two contents.
-  static List<String> changes(SortedMap<String, String> before, SortedMap<String, String> after) {
+  public static List<String> changes(SortedMap<String, String> before, SortedMap<String, String> after) {
     TreeSet<String> all = new TreeSet<>(before.keySet());
     all.addAll(after.keySet());
     return all.stream().filter(path -> !Objects.equals(before.get(path), after.get(path))).toList();
