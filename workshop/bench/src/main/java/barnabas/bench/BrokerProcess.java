@@ -1,14 +1,14 @@
 package barnabas.bench;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import barnabas.bench.load.CpuClock;
 import barnabas.bench.load.Profile;
+import barnabas.harness.JavaProcess;
+import barnabas.harness.Node;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,41 +16,15 @@ import org.jspecify.annotations.Nullable;
 final class BrokerProcess implements AutoCloseable {
   private static final int STOP_SECONDS_MAX = 120;
 
-  private final Process process;
+  private final Node node;
   private final CpuClock clock;
   private @Nullable Profile profile;
-  private final long startedNanos;
   private double cpuSecondsBefore;
 
-  private BrokerProcess(Process process, long startedNanos) {
-    this.process = process;
-    this.clock = new CpuClock(process.pid());
-
-    this.startedNanos = startedNanos;
-  }
-
-  static BrokerProcess start(Contender contender, Path folder)
-      throws IOException, InterruptedException {
-    for (List<String> command : contender.prepare()) {
-      int code = launch(command, folder.resolve("prepare.log")).waitFor();
-      if (code != 0) {
-        throw new IOException(command + " ended with " + code);
-      }
-    }
-    return startAgain(contender, folder);
-  }
-
-  /// In a folder that it has used before.
-  static BrokerProcess startAgain(Contender contender, Path folder) throws IOException {
-    long started = System.nanoTime();
-    return new BrokerProcess(launch(contender.start(), folder.resolve("broker.log")), started);
-  }
-
-  private static Process launch(List<String> command, Path log) throws IOException {
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(log.toFile())
-        .start();
+  /// Starts the node.
+  BrokerProcess(Node node) throws IOException {
+    this.node = node.start();
+    this.clock = new CpuClock(node.pid());
   }
 
   /// Records what [#beginMeasuring] and [#endMeasuring] enclose from now on; null for nothing.
@@ -59,7 +33,7 @@ final class BrokerProcess implements AutoCloseable {
   }
 
   double secondsSinceStart() {
-    return (System.nanoTime() - startedNanos) / 1e9;
+    return node.sinceStart().toNanos() / 1e9;
   }
 
   /// CPU seconds, user and system, since the process began.
@@ -70,7 +44,7 @@ final class BrokerProcess implements AutoCloseable {
   /// The warm-up is over: the load's cost is measured from now on.
   void beginMeasuring() throws IOException, InterruptedException {
     if (profile != null) {
-      profile.begin(process.pid());
+      profile.begin(node.pid());
     }
     cpuSecondsBefore = cpuSeconds();
   }
@@ -79,7 +53,7 @@ final class BrokerProcess implements AutoCloseable {
   double endMeasuring() throws IOException, InterruptedException {
     double used = cpuSeconds() - cpuSecondsBefore;
     if (profile != null) {
-      profile.end(process.pid());
+      profile.end(node.pid());
     }
     return used;
   }
@@ -91,15 +65,8 @@ final class BrokerProcess implements AutoCloseable {
 
   /// The objects on its heap after a full garbage collection, in MiB.
   double liveHeapMiB() throws IOException, InterruptedException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    Process asked =
-        new ProcessBuilder(jcmd, String.valueOf(process.pid()), "GC.class_histogram")
-            .redirectErrorStream(true)
-            .start();
-    String histogram = new String(asked.getInputStream().readAllBytes(), UTF_8).strip();
-    if (asked.waitFor() != 0) {
-      throw new IOException("jcmd failed: " + histogram);
-    }
+    String histogram =
+        Program.output(JavaProcess.tool("jcmd"), "" + node.pid(), "GC.class_histogram").strip();
     // The last line has the totals, and the bytes last.
     return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) / (double) (1 << 20);
   }
@@ -111,7 +78,7 @@ final class BrokerProcess implements AutoCloseable {
 
   /// Open files and sockets.
   long openFiles() throws IOException {
-    try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + process.pid(), "fd"))) {
+    try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + node.pid(), "fd"))) {
       return descriptors.count();
     }
   }
@@ -119,7 +86,7 @@ final class BrokerProcess implements AutoCloseable {
   /// Whether it still has a deleted segment open, as Barnabas does while it frees one little by
   /// little.
   boolean holdsDeletedSegment() throws IOException {
-    try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + process.pid(), "fd"))) {
+    try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + node.pid(), "fd"))) {
       return descriptors.anyMatch(BrokerProcess::isDeletedSegment);
     }
   }
@@ -134,16 +101,16 @@ final class BrokerProcess implements AutoCloseable {
   }
 
   private long counter(String file, String name) throws IOException {
-    for (String line : Files.readAllLines(Path.of("/proc/" + process.pid(), file))) {
+    for (String line : Files.readAllLines(Path.of("/proc/" + node.pid(), file))) {
       if (line.startsWith(name)) {
         return Long.parseLong(line.replaceAll("\\D", ""));
       }
     }
-    throw new IOException("no " + name + " of process " + process.pid());
+    throw new IOException("no " + name + " of process " + node.pid());
   }
 
   boolean isAlive() {
-    return process.isAlive();
+    return node.isAlive();
   }
 
   /// Asks it to stop, and waits until it has.
@@ -152,8 +119,7 @@ final class BrokerProcess implements AutoCloseable {
   /// @throws IOException if it had to be killed
   double stop() throws IOException, InterruptedException {
     long asked = System.nanoTime();
-    process.destroy();
-    if (!process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+    if (node.stop(Duration.ofSeconds(STOP_SECONDS_MAX)) == Node.RUNNING) {
       throw new IOException("the broker did not stop within " + STOP_SECONDS_MAX + " s");
     }
     return (System.nanoTime() - asked) / 1e9;
@@ -162,6 +128,6 @@ final class BrokerProcess implements AutoCloseable {
   /// Kills it: its files are deleted anyway.
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    node.kill();
   }
 }

@@ -2,6 +2,8 @@ package barnabas.bench;
 
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
+import barnabas.harness.LocalCluster;
+import barnabas.harness.Wait;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -15,8 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.function.IntFunction;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -33,14 +34,14 @@ final class Cluster implements AutoCloseable {
   /// The id of the broker that may be added.
   static final int FOURTH = 4;
 
-  private static final double AWAIT_SECONDS_MAX = 180;
-  private static final double RETRY_SECONDS = 0.2;
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
   private final String contender;
   private final Options options;
   private final Path folder;
   private final List<String> moreSettings;
-  private final List<Contender> contenders = new ArrayList<>();
+  private final LocalCluster nodes;
   private final List<BrokerProcess> processes = new ArrayList<>();
   private final Admin admin;
 
@@ -53,6 +54,7 @@ final class Cluster implements AutoCloseable {
     this.options = options;
     this.folder = folder;
     this.moreSettings = moreSettings;
+    this.nodes = new LocalCluster(addresses(FOURTH, 0), addresses(NODES, 1));
     for (int id = 1; id <= NODES; id++) {
       launch(id);
     }
@@ -60,10 +62,10 @@ final class Cluster implements AutoCloseable {
   }
 
   private void launch(int id) throws IOException, InterruptedException {
-    Path own = Files.createDirectory(folder(id));
+    Path log = Files.createDirectory(folder(id)).resolve("broker.log");
     List<String> settings = Stream.concat(settings(id).stream(), moreSettings.stream()).toList();
-    contenders.add(Contender.node(contender, options, own, settings));
-    processes.add(BrokerProcess.start(contenders.getLast(), own));
+    Contender own = Contender.node(contender, options, settings);
+    processes.add(new BrokerProcess(nodes.add(own.distribution(), log, "", own.settings())));
   }
 
   /// Adds a broker without a vote. It stays, so no other row can follow.
@@ -74,17 +76,7 @@ final class Cluster implements AutoCloseable {
 
   /// The same for all contenders. No timeout that bears on a fail-over is among them.
   private List<String> settings(int id) {
-    int port = address(id).getPort();
-    boolean votes = id <= NODES;
     return List.of(
-        "process.roles=broker" + (votes ? ",controller" : ""),
-        "node.id=" + id,
-        "controller.quorum.voters="
-            + joined(voter -> voter + "@127.0.0.1:" + (address(voter).getPort() + 1)),
-        "controller.listener.names=CONTROLLER",
-        "listeners=PLAINTEXT://127.0.0.1:"
-            + port
-            + (votes ? ",CONTROLLER://127.0.0.1:" + (port + 1) : ""),
         "log.dirs=" + folder(id).resolve("data"),
         "log.segment.delete.delay.ms=1000",
         "group.initial.rebalance.delay.ms=0",
@@ -92,8 +84,10 @@ final class Cluster implements AutoCloseable {
         "min.insync.replicas=2");
   }
 
-  private static String joined(IntFunction<String> ofNode) {
-    return IntStream.rangeClosed(1, NODES).mapToObj(ofNode).collect(Collectors.joining(","));
+  private List<String> addresses(int count, int portOffset) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(id -> "127.0.0.1:" + (address(id).getPort() + portOffset))
+        .toList();
   }
 
   Path folder(int id) {
@@ -105,7 +99,7 @@ final class Cluster implements AutoCloseable {
   }
 
   String bootstrapServers() {
-    return joined(id -> "127.0.0.1:" + address(id).getPort());
+    return nodes.bootstrapServers();
   }
 
   /// For a client with its defaults; more may be added.
@@ -114,7 +108,7 @@ final class Cluster implements AutoCloseable {
   }
 
   String name() {
-    return contenders.getFirst().name();
+    return Contender.node(contender, options, moreSettings).name();
   }
 
   Admin admin() {
@@ -198,7 +192,7 @@ final class Cluster implements AutoCloseable {
   void bringInSync() throws IOException, InterruptedException {
     for (int id = 1; id <= NODES; id++) {
       if (!processes.get(id - 1).isAlive()) {
-        processes.set(id - 1, BrokerProcess.startAgain(contenders.get(id - 1), folder(id)));
+        processes.set(id - 1, new BrokerProcess(nodes.node(id)));
       }
     }
     await("all brokers", () -> admin.describeCluster().nodes().get().size() == NODES);
@@ -224,25 +218,25 @@ final class Cluster implements AutoCloseable {
 
   /// Asks until the answer is yes. A refusal counts as no.
   static void await(String what, Condition condition) throws IOException, InterruptedException {
-    long began = System.nanoTime();
-    String last = "";
-    while (System.nanoTime() - began < AWAIT_SECONDS_MAX * 1e9) {
-      try {
-        if (condition.holds()) {
-          return;
-        }
-      } catch (IOException | ExecutionException | IllegalStateException notYet) {
-        last = ": " + notYet;
-      }
-      MeasurementContext.pause(RETRY_SECONDS);
+    var last = new AtomicReference<>("");
+    Wait.Condition<InterruptedException> holds =
+        () -> {
+          try {
+            return condition.holds();
+          } catch (IOException | ExecutionException | IllegalStateException notYet) {
+            last.set(": " + notYet);
+            return false;
+          }
+        };
+    if (!Wait.poll(AWAIT_TIMEOUT, RETRY_PAUSE, holds)) {
+      throw new IOException("timed out waiting for " + what + last);
     }
-    throw new IOException("timed out waiting for " + what + last);
   }
 
   @Override
   public void close() {
     admin.close(Duration.ZERO);
-    processes.forEach(BrokerProcess::close);
+    nodes.close();
   }
 
   /// A condition to wait for.

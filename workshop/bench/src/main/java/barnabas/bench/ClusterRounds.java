@@ -1,6 +1,7 @@
 package barnabas.bench;
 
 import barnabas.bench.load.MachineBaseline;
+import barnabas.harness.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ record ClusterRounds(Options options, Path scratch, Results results) {
         fail(cluster, row.name(), failed);
       }
     }
-    Rounds.wipe(folder);
+    Folders.delete(folder);
     MeasurementContext.settle();
   }
 

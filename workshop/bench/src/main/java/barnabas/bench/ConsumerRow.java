@@ -2,6 +2,7 @@ package barnabas.bench;
 
 import barnabas.bench.load.LeanConsumer;
 import barnabas.bench.load.LeanProducer;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,10 +146,7 @@ record ConsumerRow(Position position) implements Row {
     }
     for (Path segment : segments) {
       // With these options, GNU dd only calls posix_fadvise(DONTNEED) for the whole file.
-      var dd = new ProcessBuilder("dd", "if=" + segment, "iflag=nocache", "count=0", "status=none");
-      if (dd.inheritIO().start().waitFor() != 0) {
-        throw new IOException("dd could not drop " + segment + " from the page cache");
-      }
+      Program.output("dd", "if=" + segment, "iflag=nocache", "count=0", "status=none");
     }
   }
 

@@ -1,20 +1,22 @@
 package barnabas.bench;
 
+import static barnabas.harness.Program.with;
+
 import barnabas.bench.bare.BareServer;
+import barnabas.harness.ApacheKafka;
+import barnabas.harness.Distribution;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A broker under comparison: its name in the results table and the command that starts it.
+/// A broker under comparison: its name in the results table and what its node runs.
 ///
 /// @param isSynced whether an acknowledged record is on the disk
-/// @param prepare commands to run before a first start in an empty folder
-record Contender(String name, boolean isSynced, List<List<String>> prepare, List<String> start) {
-  static final String KAFKA = "Apache Kafka";
+record Contender(String name, boolean isSynced, Distribution distribution, List<String> settings) {
+  static final String KAFKA = ApacheKafka.NAME;
   static final String KAFKA_SYNCED = "Apache Kafka, synced";
   static final String BARNABAS = "Barnabas";
   static final String BEFORE = "Barnabas before";
@@ -70,16 +72,14 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
                 "listeners=PLAINTEXT://127.0.0.1:" + port, "log.dirs=" + folder.resolve("data"));
     var settings = new ArrayList<>(tls == null ? plain : tls.addListener(plain, port));
     settings.addAll(moreSettings);
-    return node(name, options, folder, settings);
+    return node(name, options, settings);
   }
 
   /// The same with given settings, each as `key=value`.
-  static Contender node(String name, Options options, Path folder, List<String> settings)
-      throws IOException {
+  static Contender node(String name, Options options, List<String> settings) {
     return switch (name) {
-      case "kafka" -> kafka(false, options, folder, settings);
-      case "kafka-synced" ->
-          kafka(true, options, folder, with(settings, "log.flush.interval.messages=1"));
+      case "kafka" -> kafka(false, options, settings);
+      case "kafka-synced" -> kafka(true, options, with(settings, "log.flush.interval.messages=1"));
       case "barnabas" -> barnabas(BARNABAS, true, options.launcher(), settings);
       case "before" -> barnabas(BEFORE, true, options.before(), settings);
       case "relaxed" ->
@@ -90,14 +90,6 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
               with(settings, "log.flush.interval.messages=" + Long.MAX_VALUE));
       default -> throw new IllegalArgumentException("unknown contender: " + name);
     };
-  }
-
-  /// Barnabas as its launcher starts it.
-  private static Contender barnabas(
-      String name, boolean isSynced, String launcher, List<String> settings) {
-    var start = new ArrayList<>(List.of(launcher, "start"));
-    settings.forEach(setting -> start.addAll(List.of("--override", setting)));
-    return new Contender(name, isSynced, List.of(), start);
   }
 
   private static Contender bare(boolean cached, Options options, int port, Path folder)
@@ -113,51 +105,29 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
             folder.resolve("data").toString(),
             String.valueOf(Retention.ofThisMachine().bytes()),
             String.valueOf(cached));
-    return new Contender(cached ? BARE_CACHED : BARE, true, List.of(), start);
+    return new Contender(cached ? BARE_CACHED : BARE, true, Distribution.of(start), List.of());
   }
 
   /// Apache Kafka with its defaults: acknowledged records are in the page cache. Only deleted files
   /// are removed sooner, so that this happens between two rounds.
   private static List<String> loneKafka(int port, Path folder) {
-    return """
-        process.roles=broker,controller
-        node.id=1
-        controller.quorum.voters=1@127.0.0.1:%2$d
-        controller.listener.names=CONTROLLER
-        listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
-        advertised.listeners=PLAINTEXT://127.0.0.1:%1$d
-        listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
-        log.dirs=%3$s
-        log.segment.delete.delay.ms=1000
-        offsets.topic.replication.factor=1
-        transaction.state.log.replication.factor=1
-        transaction.state.log.min.isr=1
-        share.coordinator.state.topic.replication.factor=1
-        share.coordinator.state.topic.min.isr=1
-        """
-        .formatted(port, port + 1, folder.resolve("data"))
-        .lines()
-        .toList();
+    return with(
+        ApacheKafka.singleNode("PLAINTEXT://127.0.0.1:" + port, port + 1),
+        "log.dirs=" + folder.resolve("data"),
+        "log.segment.delete.delay.ms=1000");
   }
 
-  private static Contender kafka(
-      boolean isSynced, Options options, Path folder, List<String> settings) throws IOException {
-    Path properties = Files.write(folder.resolve("server.properties"), settings);
+  private static Contender barnabas(
+      String name, boolean isSynced, String launcher, List<String> settings) {
+    return new Contender(
+        name, isSynced, Distribution.withOverrides(List.of(launcher, "start")), settings);
+  }
+
+  private static Contender kafka(boolean isSynced, Options options, List<String> settings) {
     var java = new ArrayList<>(List.of(options.jdk().resolve("bin/java").toString()));
     java.addAll(KAFKA_FLAGS);
     java.addAll(List.of("-cp", options.kafka().resolve("*").toString()));
-    String file = properties.toString();
-    String id = "rNLusdCaRleBHwG95vwUGA";
     return new Contender(
-        isSynced ? KAFKA_SYNCED : KAFKA,
-        isSynced,
-        List.of(with(java, "kafka.tools.StorageTool", "format", "-t", id, "-c", file)),
-        with(java, "kafka.Kafka", file));
-  }
-
-  private static List<String> with(List<String> head, String... tail) {
-    var all = new ArrayList<>(head);
-    all.addAll(List.of(tail));
-    return List.copyOf(all);
+        isSynced ? KAFKA_SYNCED : KAFKA, isSynced, new ApacheKafka(java), settings);
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.bench;
 
+import barnabas.harness.Folders;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -70,7 +71,7 @@ public final class Main {
     for (int i = 0; i < WIPES_MAX && Files.exists(scratch); i++) {
       ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly);
       try {
-        Rounds.wipe(scratch);
+        Folders.delete(scratch);
       } catch (IOException | UncheckedIOException changing) {
         reason = changing.toString();
       }

@@ -3,6 +3,7 @@ package barnabas.bench;
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
 import barnabas.bench.load.Turns;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -89,9 +90,7 @@ record MeasurementContext(
 
   /// Waits until the page cache is flushed, so that earlier writes do not affect the measurement.
   static void settle() throws IOException, InterruptedException {
-    if (new ProcessBuilder("sync").inheritIO().start().waitFor() != 0) {
-      throw new IOException("sync failed");
-    }
+    Program.output("sync");
   }
 
   /// Asks again and again: the broker may be starting, or have no leader for the topic yet.

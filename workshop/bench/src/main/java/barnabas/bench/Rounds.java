@@ -4,13 +4,15 @@ import barnabas.bench.load.MachineBaseline;
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
 import barnabas.bench.load.Turns;
+import barnabas.harness.Certificates;
+import barnabas.harness.Folders;
+import barnabas.harness.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// After each measurement its topic is deleted and the page cache is synced, so that no contender
 /// leaves work for the disk to the next.
-public final class Rounds {
+final class Rounds {
 
   private static final double DELETION_POLL_SECONDS = 0.5;
 
@@ -82,10 +84,7 @@ public final class Rounds {
   }
 
   private void startAll(Row first) throws IOException, InterruptedException {
-    Tls tls =
-        first instanceof TlsRow
-            ? Tls.create(options.jdk(), Files.createTempDirectory(scratch, "tls"))
-            : null;
+    Tls tls = first instanceof TlsRow ? Tls.trusting(new Certificates().store("broker")) : null;
     for (String name : tls == null ? options.only() : options.brokers()) {
       Running started = start(name, tls, Retention.BROKER_SETTINGS);
       stage(started, first, 0, Map.of()).create("up", 1, Map.of());
@@ -140,14 +139,16 @@ public final class Rounds {
       throws IOException, InterruptedException {
     Path folder = Files.createDirectory(scratch.resolve(name));
     Contender contender = Contender.named(name, options, folder, tls, moreSettings);
-    running.add(new Running(name, contender, BrokerProcess.start(contender, folder), folder, tls));
+    var node =
+        new Node(contender.distribution(), folder.resolve("broker.log"), contender.settings());
+    running.add(new Running(name, contender, new BrokerProcess(node), folder, tls));
     return running.getLast();
   }
 
   private void endAll() throws IOException, InterruptedException {
     for (Running each : running) {
       each.broker.close();
-      wipe(each.folder);
+      Folders.delete(each.folder);
       MeasurementContext.settle();
     }
     running.clear();
@@ -207,14 +208,6 @@ public final class Rounds {
     try (Stream<Path> folders = Files.list(brokerFolder.resolve("data"))) {
       return folders.anyMatch(folder -> folder.toString().matches(".*[-.]deleted?"))
           || broker.holdsDeletedSegment();
-    }
-  }
-
-  public static void wipe(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.bench.load.Latencies;
 import barnabas.bench.load.SaturatingProducer;
+import barnabas.harness.Distribution;
+import barnabas.harness.Folders;
+import barnabas.harness.Node;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -44,31 +47,25 @@ public final class SchemaBench {
   public static void main(String[] args) throws Exception {
     Path folder = Files.createTempDirectory("barnabas-bench");
     var barnabas =
-        new Contender(
-            Contender.BARNABAS,
-            true,
-            List.of(),
+        new Node(
+            Distribution.withOverrides(List.of(args[0], "start")),
+            folder.resolve("broker.log"),
             List.of(
-                args[0],
-                "start",
-                "--override",
                 "listeners=PLAINTEXT://" + BROKER,
-                "--override",
                 "schema.registry.listener=" + REGISTRY_PORT,
-                "--override",
                 "log.dirs=" + folder.resolve("data")));
     try {
-      try (BrokerProcess broker = BrokerProcess.start(barnabas, folder)) {
+      try (BrokerProcess broker = new BrokerProcess(barnabas)) {
         createTopics();
         storeVersions();
         broker.stop();
       }
-      try (BrokerProcess broker = BrokerProcess.startAgain(barnabas, folder)) {
+      try (BrokerProcess broker = new BrokerProcess(barnabas)) {
         measureRegistry(broker);
         measureValidation();
       }
     } finally {
-      Rounds.wipe(folder);
+      Folders.delete(folder);
     }
   }
 

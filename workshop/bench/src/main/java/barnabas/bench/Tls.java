@@ -1,5 +1,6 @@
 package barnabas.bench;
 
+import barnabas.harness.Certificates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -7,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -20,27 +20,14 @@ import javax.net.ssl.TrustManagerFactory;
 /// A certificate for the brokers, and a client context that trusts it. Both ends use their default
 /// versions and cipher suites.
 record Tls(Path keyStore, SSLContext client) {
-  private static final String PASSWORD = "bench-only";
   private static final int TIMEOUT_MS = 60_000;
-
-  static Tls create(Path jdk, Path folder) throws IOException, InterruptedException {
-    Path file = folder.resolve("broker.p12");
-    var command = new ArrayList<>(List.of(jdk.resolve("bin/keytool").toString(), "-genkeypair"));
-    command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=bench"));
-    command.addAll(List.of("-keystore", file.toString(), "-storepass", PASSWORD));
-    Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (keytool.waitFor() != 0) {
-      throw new IOException(said);
-    }
-    return trusting(file);
-  }
 
   /// A client with no session to resume.
   static Tls trusting(Path keyStore) throws IOException {
     try {
       var trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(KeyStore.getInstance(keyStore.toFile(), PASSWORD.toCharArray()));
+      trust.init(
+          KeyStore.getInstance(keyStore.toFile(), Certificates.STORE_PASSWORD.toCharArray()));
       var client = SSLContext.getInstance("TLS");
       client.init(null, trust.getTrustManagers(), null);
       return new Tls(keyStore, client);
@@ -63,7 +50,7 @@ record Tls(Path keyStore, SSLContext client) {
     }
     all.add("ssl.keystore.type=PKCS12");
     all.add("ssl.keystore.location=" + keyStore);
-    all.add("ssl.keystore.password=" + PASSWORD);
+    all.add("ssl.keystore.password=" + Certificates.STORE_PASSWORD);
     all.add("max.connections.per.ip=" + 2 * HandshakesRow.CROWD);
     all.add("socket.listen.backlog.size=1024");
     return all;

@@ -13,7 +13,6 @@ import barnabas.chaos.fault.Target;
 import barnabas.chaos.fault.WeightedFault;
 import barnabas.chaos.process.BrokerProcess;
 import barnabas.chaos.process.ClientProcess;
-import barnabas.chaos.process.Command;
 import barnabas.chaos.process.HistoryRecorder;
 import barnabas.chaos.process.Machines;
 import barnabas.chaos.process.Plan;
@@ -36,6 +35,8 @@ import barnabas.chaos.scenario.Securing;
 import barnabas.chaos.scenario.StoredFolder;
 import barnabas.chaos.scenario.TransactionScenario;
 import barnabas.chaos.scenario.Upgrade;
+import barnabas.harness.Ports;
+import barnabas.harness.Program;
 import barnabas.sim.check.Checker;
 import barnabas.sim.check.Violation;
 import barnabas.sim.history.Checkers;
@@ -45,7 +46,6 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -284,7 +284,7 @@ public final class Campaign {
               : setting.scenario(context, killer, faults, finalState);
       Violation violation = outcome(setting, killer, scenario);
       if (violation != null) {
-        broker.kill();
+        broker.node().kill();
         ground.keep(plan.folder());
       }
       return violation;
@@ -295,7 +295,7 @@ public final class Campaign {
     boolean growsOld = List.of(Kind.KILLS, Kind.TRANSACTIONS, Kind.QUEUES).contains(setting.kind);
     List<String> settings =
         new ArrayList<>(growsOld ? lasting : overrides(setting.outcome.split()));
-    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
     settings.add("listeners=PLAINTEXT://127.0.0.1:" + address.getPort());
     settings.add("advertised.listeners=PLAINTEXT://" + setting.wiretap.tap(address));
     settings.add("log.dirs=" + ground.data());
@@ -459,12 +459,6 @@ public final class Campaign {
         witness.recordsRead());
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0)) {
-      return free.getLocalPort();
-    }
-  }
-
   /// The shutdown hook: kills the brokers and clients, and unmounts the disks.
   void leaveNothing() {
     ProcessHandle.current()
@@ -480,6 +474,6 @@ public final class Campaign {
   /// Deletes all of its files.
   void clean() throws IOException, InterruptedException {
     schedule.close();
-    Command.run("rm", "-r", "--", plan.folder().toString());
+    Program.output("rm", "-r", "--", plan.folder().toString());
   }
 }

@@ -1,8 +1,8 @@
 package barnabas.chaos;
 
 import barnabas.chaos.process.ClientProcess;
-import barnabas.chaos.process.Command;
 import barnabas.chaos.process.Plan;
+import barnabas.harness.Program;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +93,7 @@ public final class Main {
   }
 
   private static String librdkafka() throws IOException, InterruptedException {
-    return Command.run(
+    return Program.output(
             ClientProcess.PYTHON,
             "-c",
             "import confluent_kafka as c; "

@@ -1,6 +1,6 @@
 package barnabas.compat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// reason per line.
 final class Differences {
 
-  static final Path FILE = BuiltBroker.ROOT.resolve("workshop/compat/differences.txt");
+  static final Path FILE = Checkout.ROOT.resolve("workshop/compat/differences.txt");
 
   /// One listed reason.
   ///

@@ -2,10 +2,10 @@ package barnabas.compat;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.compat.harness.ApacheKafka;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Suite;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.ApacheKafka;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -31,14 +31,14 @@ public final class Main {
     var kafka = System.getProperty("compat.kafka", "");
     Map<String, Suite.Results> atKafka;
     if (kafka.isEmpty()) {
-      try (ApacheKafka broker = ApacheKafka.start()) {
+      try (Broker broker = Broker.startKafka()) {
         atKafka = play(suites, ApacheKafka.NAME, broker.address());
       }
     } else {
       atKafka = play(suites, ApacheKafka.NAME, kafka);
     }
     Map<String, Suite.Results> atBarnabas;
-    try (BuiltBroker broker = BuiltBroker.start()) {
+    try (Broker broker = Broker.start()) {
       atBarnabas = play(suites, BARNABAS, broker.address());
     }
     var page = Page.read(Differences.read());

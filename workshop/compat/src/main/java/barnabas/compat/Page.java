@@ -1,9 +1,9 @@
 package barnabas.compat;
 
-import barnabas.compat.harness.ApacheKafka;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Suite;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.ApacheKafka;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +17,10 @@ import java.util.Set;
 /// Generates `scenarios.md`, which lists each client's scenarios and their results.
 final class Page {
 
-  static final Path FILE = BuiltBroker.ROOT.resolve("workshop/compat/scenarios.md");
+  static final Path FILE = Checkout.ROOT.resolve("workshop/compat/scenarios.md");
 
   /// The manual's page. It is written by hand, and ends with a copy of the table of results.
-  static final Path MANUAL = BuiltBroker.ROOT.resolve("docs/reference/compatibility.md");
+  static final Path MANUAL = Checkout.ROOT.resolve("docs/reference/compatibility.md");
 
   private static final String TABLE = "| client | version | scenarios |";
 

@@ -3,7 +3,7 @@ package barnabas.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.harness.Broker;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.harness.Program;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -31,7 +31,7 @@ public record Cli(List<String> options) {
 
   public Program.Ended feed(String input, String message, String... more) {
     List<String> command = new ArrayList<>();
-    command.add(BuiltBroker.ROOT.resolve("barnabas").toAbsolutePath().toString());
+    command.add(Checkout.LAUNCHER.toAbsolutePath().toString());
     Stream.of(message.strip().split("\\s+")).forEach(command::add);
     command.addAll(List.of(more));
     command.addAll(options);

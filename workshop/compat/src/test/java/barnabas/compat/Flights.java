@@ -1,6 +1,6 @@
 package barnabas.compat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Suite;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -13,7 +13,7 @@ public final class Flights {
   private Flights() {}
 
   public static List<JsonNode> all() throws IOException {
-    Path folder = BuiltBroker.TARGET.toAbsolutePath().resolve("flights");
+    Path folder = Checkout.TARGET.toAbsolutePath().resolve("flights");
     Path file = folder.resolve("node_modules/vega-datasets/data/flights-20k.json");
     new Suite.Preparation(
             file,

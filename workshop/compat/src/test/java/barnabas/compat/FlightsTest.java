@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ThreeNodes;
 import barnabas.harness.Program;
 import java.io.IOException;
@@ -53,7 +53,7 @@ class FlightsTest {
       cli.run("backup", backup.toString());
     }
 
-    try (BuiltBroker empty = BuiltBroker.start()) {
+    try (Broker empty = Broker.start()) {
       Cli.of(empty).run("restore", backup.toString());
 
       assertSame(read(Cli.of(empty)), written);
@@ -85,14 +85,14 @@ class FlightsTest {
 
   /// Only nodes 1 and 2 are in sync at the crash, and node 1 has a quorum before node 2 returns.
   private static void damageTheLeader(ThreeNodes nodes, List<Stored> written) throws Exception {
-    nodes.kill(3);
+    nodes.node(3).kill();
     nodes.await("a smaller ISR", () -> partitions(nodes).allMatch(each -> each.isr().size() == 2));
-    nodes.kill(1);
-    nodes.kill(2);
+    nodes.node(1).kill();
+    nodes.node(2).kill();
     flipBit(nodes, ".log", written.getFirst());
     flipBit(nodes, "journal.ring", written.getLast());
-    nodes.launch(1);
-    nodes.launch(3);
+    nodes.node(1).start();
+    nodes.node(3).start();
     nodes.await(
         "a cluster of nodes 1 and 3",
         () ->

@@ -2,7 +2,7 @@ package barnabas.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +14,7 @@ final class LostOffsetsTest {
 
   @Test
   void theLogAndTheStatusNameTheOffsets() throws Exception {
-    try (BuiltBroker broker = BuiltBroker.start()) {
+    try (Broker broker = Broker.start()) {
       Cli.of(broker).run("topics create t --partitions 3");
       for (int partition = 0; partition < 2; partition++) {
         assertThat(Cli.of(broker).feed("a\nb\n", "produce t --partition " + partition).code())
@@ -32,16 +32,14 @@ final class LostOffsetsTest {
       assertThat(status.code()).isOne();
       assertThat(status.output())
           .contains("t-1 can't be read on node 1: offsets 0 to 1 are damaged");
-      assertThat(
-              BuiltBroker.TARGET.resolve(
-                  "broker-" + broker.address().replaceFirst(".*:", "") + ".log"))
+      assertThat(broker.node().log())
           .content()
           .containsPattern("t-0: its folder .* is gone. The records before offset 2")
           .containsPattern("from these offsets on are lost.*t-2 at 0");
     }
   }
 
-  private static Path folder(BuiltBroker broker, int partition) throws IOException {
+  private static Path folder(Broker broker, int partition) throws IOException {
     try (var folders = Files.newDirectoryStream(broker.data(), "*." + partition)) {
       return folders.iterator().next();
     }

@@ -2,7 +2,8 @@ package barnabas.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Checkout;
 import barnabas.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +30,8 @@ class PagesTest {
   @ParameterizedTest
   @ValueSource(strings = {"start/quickstart", "start/tutorial", "reference/commands"})
   void thePageIsTrue(String name) throws Exception {
-    String page = Files.readString(BuiltBroker.ROOT.resolve("docs/" + name + ".md"));
-    try (BuiltBroker broker = BuiltBroker.start()) {
+    String page = Files.readString(Checkout.ROOT.resolve("docs/" + name + ".md"));
+    try (Broker broker = Broker.start()) {
       List<MatchResult> blocks = BLOCK.matcher(page).results().toList();
 
       var wrong = new ArrayList<String>();
@@ -60,7 +61,7 @@ class PagesTest {
   }
 
   private static String run(String commands, String address) throws Exception {
-    Path root = BuiltBroker.ROOT.toAbsolutePath().normalize();
+    Path root = Checkout.ROOT.toAbsolutePath().normalize();
     String script =
         "set -euo pipefail\nexport BARNABAS_BOOTSTRAP_SERVER=%s\n%s"
             .formatted(address, commands.replace("127.0.0.1:9092", address));

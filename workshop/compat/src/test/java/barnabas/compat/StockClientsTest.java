@@ -3,7 +3,7 @@ package barnabas.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Suite;
 import barnabas.compat.harness.Suites;
 import java.io.IOException;
@@ -40,14 +40,12 @@ class StockClientsTest {
     Suite.Results played;
     Differences known;
     String page;
-    try (BuiltBroker broker = BuiltBroker.start()) {
+    try (Broker broker = Broker.start()) {
       played = suite.play(Main.BARNABAS, broker.address());
       known = Differences.read();
       page = Files.readString(Page.FILE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
     }
     var tests = new ArrayList<DynamicTest>();
     for (Suite.Result result : played.results()) {

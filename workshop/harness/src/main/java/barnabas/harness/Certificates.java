@@ -17,7 +17,7 @@ public final class Certificates {
   private final Path folder;
 
   public Certificates() throws IOException {
-    folder = JavaProcess.emptyFolder();
+    folder = Folders.temporary();
     openssl(NEW.formatted("authority"));
   }
 

@@ -66,6 +66,21 @@ public final class Folders {
     }
   }
 
+  /// An empty folder, which is deleted when this JVM exits.
+  public static Path temporary() throws IOException {
+    Path folder = Files.createTempDirectory("barnabas-test");
+    JavaProcess.atTheEnd(() -> discard(folder));
+    return folder;
+  }
+
+  /// Deletes what it can of a folder in which an exiting process may still change files.
+  public static void discard(Path folder) {
+    if (!Files.isSymbolicLink(folder) && folder.toFile().list() instanceof String[] names) {
+      Stream.of(names).map(folder::resolve).forEach(Folders::discard);
+    }
+    folder.toFile().delete();
+  }
+
   /// Length and checksum of every file below a folder, by its path. Locks are left out: they come
   /// and go with processes.
   public static SortedMap<String, String> content(Path folder) throws IOException {
@@ -85,7 +100,8 @@ public final class Folders {
   }
 
   /// The paths of files that came, went or changed between two contents.
-  public static List<String> changes(SortedMap<String, String> before, SortedMap<String, String> after) {
+  public static List<String> changes(
+      SortedMap<String, String> before, SortedMap<String, String> after) {
     TreeSet<String> all = new TreeSet<>(before.keySet());
     all.addAll(after.keySet());
     return all.stream().filter(path -> !Objects.equals(before.get(path), after.get(path))).toList();

@@ -2,25 +2,39 @@ package barnabas.harness;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
-/// Starts a child JVM with this JVM's class path. The child ends when this JVM does.
+/// Starts child JVMs with this JVM's JDK.
 public final class JavaProcess {
 
-  /// Starts a class.
+  /// The command of a JVM that starts quickly.
+  ///
+  /// @param rest further options, the main class and its arguments
+  public static List<String> command(int heapMib, String classPath, String... rest) {
+    return Program.with(
+        List.of(
+            tool("java"),
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-Xmx" + heapMib + "m",
+            "--enable-native-access=ALL-UNNAMED",
+            "-cp",
+            classPath),
+        rest);
+  }
+
+  /// The path of one of the JDK's programs.
+  public static String tool(String name) {
+    return Path.of(System.getProperty("java.home"), "bin", name).toString();
+  }
+
+  /// Starts a class of this JVM's class path. The child ends when this JVM does.
   ///
   /// @param output the file for its output
   public static Process start(ProcessBuilder.Redirect output, String main, List<String> arguments) {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
-    command.addAll(List.of("--enable-native-access=ALL-UNNAMED"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
+    var command = new ArrayList<>(command(256, System.getProperty("java.class.path"), main));
     command.addAll(arguments);
     try {
       Process process =
@@ -35,23 +49,8 @@ public final class JavaProcess {
     }
   }
 
-  /// An empty folder, gone when this JVM is.
-  public static Path emptyFolder() throws IOException {
-    Path folder = Files.createTempDirectory("compat");
-    atTheEnd(() -> delete(folder));
-    return folder;
-  }
-
   public static void atTheEnd(Runnable action) {
     Runtime.getRuntime().addShutdownHook(new Thread(action));
-  }
-
-  public static void delete(Path folder) {
-    try (Stream<Path> files = Files.walk(folder)) {
-      files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private JavaProcess() {}

@@ -5,9 +5,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Runs an external program as a process.
 public final class Program {
@@ -20,27 +20,7 @@ public final class Program {
   /// Runs a command to its end, feeding it a text.
   public static Ended run(Path folder, String input, List<String> command) {
     try {
-      Path out = Files.createTempFile("compat", ".out");
-      Path in = Files.writeString(Files.createTempFile("compat", ".in"), input);
-      var builder =
-          new ProcessBuilder(command)
-              .directory(folder.toFile())
-              .redirectErrorStream(true)
-              .redirectInput(in.toFile())
-              .redirectOutput(out.toFile());
-      // For Maven: the JDK that we run on.
-      builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-      Process process = builder.start();
-      boolean ended = process.waitFor(TIMEOUT_S, TimeUnit.SECONDS);
-      if (!ended) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly().waitFor();
-      }
-      String output = new String(Files.readAllBytes(out), StandardCharsets.UTF_8);
-      Files.delete(out);
-      Files.delete(in);
-      return new Ended(
-          process.exitValue(), ended ? output : output + "\ndid not finish in " + TIMEOUT_S + " s");
+      return execute(folder, input, command);
     } catch (IOException e) {
       throw new UncheckedIOException("is this installed? " + command, e);
     } catch (InterruptedException e) {
@@ -56,20 +36,59 @@ public final class Program {
     }
   }
 
-  /// Starts a server that ends with this JVM, and waits until it listens.
-  public static Process serve(List<String> command, int port) throws IOException {
-    Path log = JavaProcess.emptyFolder().resolve("log");
-    Process server =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    JavaProcess.atTheEnd(server::destroyForcibly);
-    Wait.until(
-        command + " to listen",
-        Duration.ofSeconds(30),
-        () -> !server.isAlive() || Ports.listens(port));
-    if (!server.isAlive()) {
-      throw new AssertionError(command + " failed: " + Files.readString(log));
+  /// Runs a command in the current folder, and returns its output.
+  ///
+  /// @throws IOException if it fails, with its output
+  public static String output(String... command) throws IOException, InterruptedException {
+    Ended ended = execute(Path.of("."), "", List.of(command));
+    if (ended.code() != 0) {
+      throw new IOException(String.join(" ", command) + ": " + ended.output().strip());
     }
-    return server;
+    return ended.output();
+  }
+
+  /// @param name such as STOP; a process that has exited gets no signal
+  public static void signal(String name, ProcessHandle process) {
+    if (process.isAlive()) {
+      try {
+        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+            .start()
+            .onExit()
+            .join();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /// Appends words to a command, or to a list of settings.
+  public static List<String> with(List<String> command, String... arguments) {
+    return Stream.concat(command.stream(), Stream.of(arguments)).toList();
+  }
+
+  private static Ended execute(Path folder, String input, List<String> command)
+      throws IOException, InterruptedException {
+    Path out = Files.createTempFile("program", ".out");
+    Path in = Files.writeString(Files.createTempFile("program", ".in"), input);
+    var builder =
+        new ProcessBuilder(command)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectInput(in.toFile())
+            .redirectOutput(out.toFile());
+    // For Maven: the JDK that we run on.
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    Process process = builder.start();
+    boolean ended = process.waitFor(TIMEOUT_S, TimeUnit.SECONDS);
+    if (!ended) {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly().waitFor();
+    }
+    String output = new String(Files.readAllBytes(out), StandardCharsets.UTF_8);
+    Files.delete(out);
+    Files.delete(in);
+    return new Ended(
+        process.exitValue(), ended ? output : output + "\ndid not finish in " + TIMEOUT_S + " s");
   }
 
   private Program() {}

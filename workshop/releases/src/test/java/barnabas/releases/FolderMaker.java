@@ -1,21 +1,20 @@
 package barnabas.releases;
 
 import barnabas.harness.Folders;
+import barnabas.harness.Node;
+import barnabas.harness.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /// Makes the data folders of a release that the tests open, with a list of what is in them:
 /// `workshop/releases/store`.
 final class FolderMaker {
   private static final Path RESOURCES = Path.of("src/test/resources").toAbsolutePath();
-
-  private static final long POLL_NANOS = 100_000_000;
 
   /// Segments are compacted and deleted soon, offsets are kept, and ACLs can be created.
   private static final String[] SETTINGS = {
@@ -70,17 +69,20 @@ final class FolderMaker {
     List<Path> paths = directories.stream().map(folder::resolve).toList();
     String[] settings = Stream.concat(Stream.of(SETTINGS), Stream.of(more)).toArray(String[]::new);
     try (var first = release.start(paths, settings)) {
-      new StoredWorkload(first.address()).begin();
-      first.stop();
+      new StoredWorkload(Release.address(first)).begin();
+      Release.stopCleanly(first);
     }
     try (var second = release.start(paths, settings)) {
-      awaitCompaction(paths);
-      new StoredWorkload(second.address()).goOn();
-      Files.write(RESOURCES.resolve(name + ".txt"), Inventory.of(second.address()));
+      Wait.until(
+          "the compaction of both partitions",
+          Duration.ofMinutes(5),
+          () -> compactedLogs(paths) >= 2);
+      new StoredWorkload(Release.address(second)).goOn();
+      Files.write(RESOURCES.resolve(name + ".txt"), Inventory.of(Release.address(second)));
       if (killed) {
         second.kill();
       } else {
-        second.stop();
+        Release.stopCleanly(second);
       }
     }
     try (Stream<Path> metadata = Files.list(paths.getFirst().resolve("metadata"))) {
@@ -99,7 +101,7 @@ final class FolderMaker {
     }
     Path folder = scratch.resolve("cluster");
     ThreeNodes nodes = new ThreeNodes(folder);
-    List<Release.Running> running = nodes.start(release::startNode);
+    List<Node> running = nodes.start(release::startNode);
     StoredClusterWorkload.play(nodes.address());
     kill(running);
     Files.createDirectories(Today.CLUSTERS);
@@ -114,7 +116,7 @@ final class FolderMaker {
     }
     Path folder = scratch.resolve("queues");
     ThreeNodes nodes = new ThreeNodes(folder);
-    List<Release.Running> running = nodes.start(release::startNode);
+    List<Node> running = nodes.start(release::startNode);
     if (!StoredQueueWorkload.isSupported(nodes.address())) {
       System.out.println(version + " has no queues");
       kill(running);
@@ -131,11 +133,9 @@ final class FolderMaker {
     store(folder, archive);
   }
 
-  private static void kill(List<Release.Running> nodes) throws InterruptedException {
-    nodes.forEach(Release.Running::close);
-    for (Release.Running node : nodes) {
-      node.kill();
-    }
+  private static void kill(List<Node> nodes) {
+    nodes.forEach(Node::beginKill);
+    nodes.forEach(Node::kill);
   }
 
   private static boolean isStored(Path archive) {
@@ -161,19 +161,13 @@ final class FolderMaker {
     System.out.println(archive + ": " + Files.size(archive) + " bytes");
   }
 
-  /// Waits until both partitions of the compacted topic were compacted.
-  private static void awaitCompaction(List<Path> directories) throws IOException {
-    long deadline = System.nanoTime() + Duration.ofMinutes(5).toNanos();
-    for (int compacted = 0; compacted < 2; LockSupport.parkNanos(POLL_NANOS)) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IOException("the topic was not compacted within five minutes");
-      }
-      compacted = 0;
-      for (Path directory : directories) {
-        try (Stream<Path> logs = Files.list(directory)) {
-          compacted += (int) logs.filter(log -> Files.exists(log.resolve("compacted"))).count();
-        }
+  private static long compactedLogs(List<Path> directories) throws IOException {
+    long count = 0;
+    for (Path directory : directories) {
+      try (Stream<Path> logs = Files.list(directory)) {
+        count += logs.filter(log -> Files.exists(log.resolve("compacted"))).count();
       }
     }
+    return count;
   }
 }

@@ -41,9 +41,9 @@ class OlderReleaseTest {
     List<Path> directories = List.of(folder.resolve("data-0"), folder.resolve("data-1"));
     List<String> expected;
     try (var broker = Release.today().start(directories, Today.SETTINGS)) {
-      assertThat(broker.said()).contains("listens at");
-      new StoredWorkload(broker.address()).begin();
-      expected = Inventory.of(broker.address());
+      assertThat(broker.output()).contains("listens at");
+      new StoredWorkload(Release.address(broker)).begin();
+      expected = Inventory.of(Release.address(broker));
       broker.kill();
     }
 
@@ -65,8 +65,8 @@ class OlderReleaseTest {
     }
 
     try (var older = Release.of(FIRST).start(directories)) {
-      assertThat(older.said()).contains("both heads of journal.ring are damaged");
-      assertThat(older.process().waitFor()).isEqualTo(1);
+      assertThat(older.output()).contains("both heads of journal.ring are damaged");
+      assertThat(older.exitCode()).isEqualTo(1);
     }
 
     assertThat(found(directories)).isEqualTo(expected);
@@ -93,9 +93,9 @@ class OlderReleaseTest {
     SortedMap<String, String> before = Folders.content(folder);
 
     try (var older = Release.of(FIRST).start(directories)) {
-      assertThat(older.said()).contains("barnabas: ");
-      assertThat(older.address()).isEmpty();
-      assertThat(older.process().waitFor()).isEqualTo(1);
+      assertThat(older.output()).contains("barnabas: ");
+      assertThat(Release.address(older)).isEmpty();
+      assertThat(older.exitCode()).isEqualTo(1);
     }
 
     assertThat(Folders.changes(before, Folders.content(folder)))

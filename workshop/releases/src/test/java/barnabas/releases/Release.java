@@ -1,13 +1,16 @@
 package barnabas.releases;
 
+import barnabas.harness.Distribution;
 import barnabas.harness.Folders;
-import java.io.BufferedReader;
+import barnabas.harness.JavaProcess;
+import barnabas.harness.Node;
+import barnabas.harness.Program;
+import barnabas.harness.Wait;
 import java.io.File;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +43,8 @@ final class Release {
           "host");
   private static final Pattern SCHEMA_PACKAGE =
       Pattern.compile("<schema.package>([^<]+)</schema.package>");
-  private static final String WHERE = "listens at";
+  private static final Pattern LISTENS = Pattern.compile("listens at.*?://(.*)\n");
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final String classPath;
 
@@ -61,7 +65,7 @@ final class Release {
   /// The release of a commit, with the libraries that the module's POM names for it.
   ///
   /// Where there is no history (a download without `.git`, a shallow clone) the test is skipped.
-  static Release of(String commit) throws IOException, InterruptedException {
+  static Release of(String commit) throws IOException {
     Path folder = TARGET.resolve("releases").resolve(commit);
     Path classes = folder.resolve("classes");
     if (!Files.exists(folder.resolve("built"))) {
@@ -76,8 +80,7 @@ final class Release {
     return new Release(classes + File.pathSeparator + libraries());
   }
 
-  private static void archive(String commit, Path archive)
-      throws IOException, InterruptedException {
+  private static void archive(String commit, Path archive) throws IOException {
     String said = run("git", "archive", "--format=zip", "-o", archive.toString(), commit);
     if (!Files.exists(archive)) {
       String missing =
@@ -88,7 +91,7 @@ final class Release {
     }
   }
 
-  private static void compile(Path sources, Path classes) throws IOException, InterruptedException {
+  private static void compile(Path sources, Path classes) throws IOException {
     Path generator = classes.resolveSibling("generator");
     javac(generator, List.of(sources.resolve("workshop/generator/src/main/java")));
     List<Path> roots = new ArrayList<>();
@@ -107,7 +110,7 @@ final class Release {
         }
         String said =
             run(
-                java(),
+                JavaProcess.tool("java"),
                 "-cp",
                 generator.toString(),
                 "barnabas.generator.Main",
@@ -162,104 +165,49 @@ final class Release {
     }
   }
 
-  private static String java() {
-    return Path.of(System.getProperty("java.home"), "bin", "java").toString();
-  }
-
-  private static String run(String... command) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(command)
-            .directory(REPOSITORY.toFile())
-            .redirectErrorStream(true)
-            .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    process.waitFor();
-    return said;
+  private static String run(String... command) {
+    return Program.run(REPOSITORY, "", List.of(command)).output();
   }
 
   /// Starts a broker and waits until it serves or has given up.
   ///
   /// @param settings `key=value` each
-  Running start(List<Path> directories, String... settings) throws IOException {
+  Node start(List<Path> directories, String... settings) throws IOException {
     List<String> given = new ArrayList<>(List.of(settings));
     given.add("listeners=PLAINTEXT://127.0.0.1:0");
     given.add("log.dirs=" + String.join(",", directories.stream().map(Path::toString).toList()));
-    return launch(given);
-  }
-
-  /// Starts a node of a cluster and waits until it serves.
-  Running startNode(Map<String, String> keys) throws IOException {
-    List<String> given = new ArrayList<>();
-    keys.forEach((key, value) -> given.add(key + "=" + value));
-    Running node = launch(given);
-    if (node.address().isEmpty()) {
-      throw new IOException("the node did not start:\n" + node.said());
-    }
+    Node node = launch(given);
+    Wait.until("the start of a broker", TIMEOUT, () -> !node.isAlive() || !address(node).isEmpty());
     return node;
   }
 
-  private Running launch(List<String> given) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                java(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx128m",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                classPath,
-                "barnabas.host.Main"));
-    for (String each : given) {
-      command.add("--override");
-      command.add(each);
-    }
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
-    StringBuilder said = new StringBuilder();
-    for (String line = output.readLine(); line != null; line = output.readLine()) {
-      said.append(line).append('\n');
-      if (line.contains(WHERE)) {
-        Thread.ofPlatform().daemon().start(() -> discard(output));
-        return new Running(
-            process, line.substring(line.indexOf("://") + 3).strip(), said.toString());
-      }
-    }
-    return new Running(process, "", said.toString());
+  /// Starts a node of a cluster and waits until it serves.
+  Node startNode(Map<String, String> keys) throws IOException {
+    Node node =
+        launch(
+            keys.entrySet().stream().map(each -> each.getKey() + "=" + each.getValue()).toList());
+    return node.awaitReady(TIMEOUT, () -> !address(node).isEmpty());
   }
 
-  /// A broker whose log is not read stands still when the pipe is full.
-  private static void discard(BufferedReader output) {
-    try {
-      output.transferTo(Writer.nullWriter());
-    } catch (IOException _) {
-      // The process was killed.
+  /// Where a node listens; empty if it has refused to start.
+  static String address(Node node) throws IOException {
+    Matcher line = LISTENS.matcher(node.output());
+    return line.find() ? line.group(1).strip() : "";
+  }
+
+  static void stopCleanly(Node node) throws InterruptedException {
+    if (node.stop(TIMEOUT) != 0) {
+      throw new IllegalStateException("the broker did not stop cleanly; see " + node.log());
     }
   }
 
-  /// A broker's process.
-  ///
-  /// @param address where it listens; empty if it has refused to start
-  /// @param said all that it has said until then
-  record Running(Process process, String address, String said) implements AutoCloseable {
-
-    /// Has it stop cleanly, and waits for that.
-    void stop() throws InterruptedException {
-      process.toHandle().destroy();
-      if (process.waitFor() != 0) {
-        throw new IllegalStateException("the broker did not stop cleanly");
-      }
-    }
-
-    /// Ends it at once, and waits for that.
-    void kill() throws InterruptedException {
-      process.destroyForcibly().waitFor();
-    }
-
-    @Override
-    public void close() {
-      process.destroyForcibly();
-    }
+  private Node launch(List<String> settings) throws IOException {
+    List<String> java =
+        JavaProcess.command(
+            128, classPath, "--sun-misc-unsafe-memory-access=allow", "barnabas.host.Main");
+    Path log = Files.createTempFile(TARGET, "broker", ".log");
+    var node = new Node(Distribution.withOverrides(java), log, settings);
+    JavaProcess.atTheEnd(node::close);
+    return node.start();
   }
 }

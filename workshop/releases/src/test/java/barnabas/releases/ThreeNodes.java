@@ -1,7 +1,7 @@
 package barnabas.releases;
 
+import barnabas.harness.Ports;
 import barnabas.host.config.LocalNodes;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +11,8 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 
 /// The settings of a stored cluster, on ports that are free now. Each node has a plain listener,
@@ -19,8 +21,9 @@ final class ThreeNodes {
   private static final int COUNT = 3;
   private static final String CENTURY_MS = "" + Duration.ofDays(36_500).toMillis();
 
-  private final LocalNodes nodes;
-  private final List<Integer> loginPorts;
+  private final LocalNodes nodes =
+      new LocalNodes(Stream.generate(Ports::free).limit(2 * COUNT).toList());
+  private final int[] loginPorts = IntStream.generate(Ports::free).limit(COUNT).toArray();
   private final Path folder;
 
   /// Starts a node and waits until it serves.
@@ -28,11 +31,7 @@ final class ThreeNodes {
     T start(SortedMap<String, String> keys) throws Exception;
   }
 
-  ThreeNodes(Path folder) throws IOException {
-    // Two ports for each of these, all different.
-    List<Integer> ports = LocalNodes.of(2 * COUNT, 0).ports();
-    this.nodes = new LocalNodes(ports.subList(0, 2 * COUNT));
-    this.loginPorts = ports.subList(2 * COUNT, 3 * COUNT);
+  ThreeNodes(Path folder) {
     this.folder = folder;
   }
 
@@ -57,7 +56,7 @@ final class ThreeNodes {
     String module = "org.apache.kafka.common.security.scram.ScramLoginModule";
     return Map.of(
         "bootstrap.servers",
-        "127.0.0.1:" + loginPorts.getFirst(),
+        "127.0.0.1:" + loginPorts[0],
         "security.protocol",
         "SASL_PLAINTEXT",
         "sasl.mechanism",
@@ -84,7 +83,7 @@ final class ThreeNodes {
   private SortedMap<String, String> keys(int id) {
     SortedMap<String, String> keys = nodes.keys(id, folder);
     keys.putAll(Today.settings());
-    keys.merge("listeners", ",LOGINS://127.0.0.1:" + loginPorts.get(id - 1), String::concat);
+    keys.merge("listeners", ",LOGINS://127.0.0.1:" + loginPorts[id - 1], String::concat);
     keys.put(
         "listener.security.protocol.map",
         "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGINS:SASL_PLAINTEXT");

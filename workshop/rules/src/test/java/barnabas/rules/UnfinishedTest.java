@@ -31,7 +31,6 @@ class UnfinishedTest {
           "ActivityReader", "plays a slow consumer",
           "ScriptedSql", "plays a query that has no rows within the caller's timeout",
           "StoredWorkload", "lets a segment of an earlier release age by the machine's clock",
-          "FolderMaker", "is a release tool, which polls with a deadline",
           "ChaosTest", "reports the faults that it skips on a machine without root",
           "Release", "skips in a clone without history, which ./check counts as a failure in CI");
 

@@ -1,11 +1,12 @@
 package barnabas.bench.embedded;
 
-import barnabas.bench.Rounds;
+import barnabas.harness.ApacheKafka;
+import barnabas.harness.Folders;
+import barnabas.harness.Ports;
 import barnabas.testkit.Barnabas;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -59,8 +60,8 @@ interface TestBroker extends AutoCloseable {
     private final Object server;
 
     Kafka() throws ReflectiveOperationException, IOException {
-      servers = "127.0.0.1:" + freePort();
-      Properties properties = properties(freePort());
+      servers = "127.0.0.1:" + Ports.free();
+      Properties properties = properties(Ports.free());
       format(properties);
       Class<?> config = Class.forName("kafka.server.KafkaConfig");
       Class<?> time = Class.forName("org.apache.kafka.common.utils.Time");
@@ -96,17 +97,11 @@ interface TestBroker extends AutoCloseable {
         properties.store(out, null);
       }
       String[] words = {
-        "format", "--cluster-id", "rNLusdCaRleBHwG95vwUGA", "--config", file.toString()
+        "format", "--cluster-id", ApacheKafka.CLUSTER_ID, "--config", file.toString()
       };
       Class.forName("kafka.tools.StorageTool")
           .getMethod("execute", String[].class, PrintStream.class)
           .invoke(null, words, new PrintStream(new ByteArrayOutputStream()));
-    }
-
-    private static int freePort() throws IOException {
-      try (var socket = new ServerSocket(0)) {
-        return socket.getLocalPort();
-      }
     }
 
     @Override
@@ -126,7 +121,7 @@ interface TestBroker extends AutoCloseable {
       } catch (ReflectiveOperationException e) {
         throw new IOException(e);
       }
-      Rounds.wipe(folder);
+      Folders.delete(folder);
     }
   }
 }

@@ -1,6 +1,8 @@
 package barnabas.bench.sql;
 
 import barnabas.bench.load.Latencies;
+import barnabas.harness.Distribution;
+import barnabas.harness.Node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -57,19 +59,15 @@ public final class SqlBench {
   public static void main(String[] args) throws Exception {
     List<String> rows = List.of(args).subList(1, args.length);
     Path folder = Files.createTempDirectory("barnabas-bench");
-    List<String> command = new ArrayList<>(List.of(args[0], "start"));
-    Stream.of(
+    List<String> settings =
+        List.of(
             "listeners=PLAINTEXT://" + Topics.BROKER,
             "sql.listener=" + SQL_PORT,
             "node.id=1",
             "sql.node=1",
-            "log.dirs=" + folder.resolve("data"))
-        .forEach(setting -> command.addAll(List.of("--override", setting)));
-    Process broker =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("broker.log").toFile())
-            .start();
+            "log.dirs=" + folder.resolve("data"));
+    var barnabas = Distribution.withOverrides(List.of(args[0], "start"));
+    Node broker = new Node(barnabas, folder.resolve("broker.log"), settings).start();
     try (var topics = new Topics()) {
       topics.fill();
       var bench = new SqlBench(topics, folder);
@@ -83,8 +81,7 @@ public final class SqlBench {
         bench.measureLatency();
       }
     } finally {
-      broker.destroy();
-      broker.waitFor();
+      broker.stop(Duration.ofMinutes(2));
       Utils.delete(folder.toFile());
     }
   }

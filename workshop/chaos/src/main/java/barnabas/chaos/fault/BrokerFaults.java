@@ -1,11 +1,11 @@
 package barnabas.chaos.fault;
 
-import barnabas.chaos.process.Command;
 import barnabas.chaos.process.HistoryRecorder;
 import barnabas.chaos.process.Pause;
 import barnabas.chaos.process.RecordingProxy;
 import barnabas.chaos.process.Statistics;
 import barnabas.chaos.process.Storage;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,11 +109,11 @@ public final class BrokerFaults {
     int ms = random.nextInt(READ_ONLY_MS_MAX);
     witness.logFault("all files are read-only for " + ms + " ms");
     figures.count("times that all files were read-only");
-    Command.run("chattr", "-R", "-f", "+i", "" + data);
+    Program.output("chattr", "-R", "-f", "+i", "" + data);
     try {
       Pause.ms(ms);
     } finally {
-      Command.run("chattr", "-R", "-f", "-i", "" + data);
+      Program.output("chattr", "-R", "-f", "-i", "" + data);
     }
     killer.killQuietly();
   }

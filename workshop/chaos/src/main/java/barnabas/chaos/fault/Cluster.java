@@ -146,7 +146,7 @@ public final class Cluster implements Target {
     context.figures().count(SingleBroker.KILLS, victims.size());
     victims.forEach(victim -> victim.process().close());
     for (Machine victim : victims) {
-      victim.process().kill();
+      victim.process().node().kill();
     }
     return () -> launch(victims);
   }
@@ -154,7 +154,7 @@ public final class Cluster implements Target {
   /// SIGTERM for all of them at once.
   public Repair stop(List<Machine> victims) throws InterruptedException {
     context.witness().logFault("SIGTERM for " + victims);
-    victims.forEach(victim -> victim.process().askToStop());
+    victims.forEach(victim -> victim.process().node().beginStop());
     for (Machine victim : victims) {
       context.figures().count("clean stops that ended with " + victim.process().stop());
     }

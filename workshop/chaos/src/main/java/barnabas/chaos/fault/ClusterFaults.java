@@ -1,6 +1,5 @@
 package barnabas.chaos.fault;
 
-import barnabas.chaos.process.Command;
 import barnabas.chaos.process.Machines;
 import barnabas.chaos.process.Machines.Machine;
 import barnabas.chaos.process.Pause;
@@ -8,6 +7,7 @@ import barnabas.chaos.process.Repair;
 import barnabas.chaos.process.Router;
 import barnabas.chaos.process.ScenarioContext;
 import barnabas.chaos.process.Storage;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -149,8 +149,8 @@ public final class ClusterFaults {
   }
 
   private static Repair pause(Machine victim) throws IOException, InterruptedException {
-    victim.process().pause();
-    return victim.process()::resume;
+    victim.process().node().pause();
+    return victim.process().node()::resume;
   }
 
   /// Only one disk may be lost at a time, so nothing else happens until it is filled again.
@@ -159,7 +159,7 @@ public final class ClusterFaults {
     Machine victim = cluster.victims().getFirst();
     Repair start = cluster.kill(List.of(victim));
     context.witness().logFault(victim + ": emptied disk");
-    Command.run("rm", "-rf", "" + victim.ground().data());
+    Program.output("rm", "-rf", "" + victim.ground().data());
     lasts(start);
     cluster.awaitServing();
   }
@@ -167,7 +167,7 @@ public final class ClusterFaults {
   private Repair cutPower(List<Machine> victims) throws IOException, InterruptedException {
     // Paused first, so that none outlives the others by the time that the cuts take.
     for (Machine victim : victims) {
-      victim.process().pause();
+      victim.process().node().pause();
     }
     for (Machine victim : victims) {
       context.figures().count(BrokerFaults.POWER_CUTS);

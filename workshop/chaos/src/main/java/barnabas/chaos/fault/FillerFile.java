@@ -1,6 +1,6 @@
 package barnabas.chaos.fault;
 
-import barnabas.chaos.process.Command;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,7 +20,7 @@ record FillerFile(Path file) {
     Path file = folder.resolve("ballast");
     long bulk = Files.getFileStore(folder).getUsableSpace() - leave - WRITTEN_BYTES_MAX;
     if (bulk > 0) {
-      Command.run("fallocate", "--length", "" + bulk, "" + file);
+      Program.output("fallocate", "--length", "" + bulk, "" + file);
     }
     ByteBuffer zeros = ByteBuffer.allocate(PIECE_BYTES);
     try (FileChannel channel =

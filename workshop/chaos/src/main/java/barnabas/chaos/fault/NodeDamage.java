@@ -1,10 +1,10 @@
 package barnabas.chaos.fault;
 
-import barnabas.chaos.process.Command;
 import barnabas.chaos.process.Machines;
 import barnabas.chaos.process.Machines.Machine;
 import barnabas.chaos.process.Pause;
 import barnabas.chaos.process.ScenarioContext;
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ record NodeDamage(
     }
     var _ = random.nextInt(3) == 0 ? cluster.stop(down) : cluster.kill(down);
     String kind = damageFilesOfOneKind();
-    victim.process().amend(SCRUBBING);
+    victim.process().node().amend(SCRUBBING);
     for (Machine machine : down) {
       cluster.launch(List.of(machine));
       Pause.ms(random.nextInt(START_GAP_MS_MAX));
@@ -89,7 +89,7 @@ record NodeDamage(
       context.witness().logFault(victim + ": " + refusal);
       context.figures().count("starts refused for damage: " + kind);
       Path directory = machines.directories(victim.id()).getFirst();
-      Command.run(
+      Program.output(
           "rm", "-rf", "" + (kind.startsWith(METADATA) ? directory.resolve(METADATA) : directory));
       cluster.launch(List.of(victim));
     }

@@ -71,7 +71,7 @@ public final class SingleBroker implements Target {
   public void kill() throws InterruptedException {
     say("SIGKILL");
     figures.count(KILLS);
-    broker.kill();
+    broker.node().kill();
   }
 
   @Override
@@ -90,13 +90,13 @@ public final class SingleBroker implements Target {
     int ms = random.nextInt(4) == 0 ? random.nextInt(12_000) : random.nextInt(1_500);
     say("SIGSTOP for " + ms + " ms");
     figures.count("pauses");
-    broker.pause();
+    broker.node().pause();
     Pause.ms(ms);
     if (random.nextInt(3) == 0) {
       figures.count("kills while the broker was paused");
       killAndStart();
     } else {
-      broker.resume();
+      broker.node().resume();
     }
   }
 
@@ -118,7 +118,7 @@ public final class SingleBroker implements Target {
     }
     String refusal = broker.refusal();
     if (refusal == null) {
-      throw new Violation("a failed start prints one line", broker.said());
+      throw new Violation("a failed start prints one line", broker.node().output());
     }
     say("refuses to start: " + refusal);
     return false;

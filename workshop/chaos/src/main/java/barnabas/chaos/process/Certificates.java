@@ -1,6 +1,7 @@
 package barnabas.chaos.process;
 
 import barnabas.chaos.process.Machines.Machine;
+import barnabas.harness.Ports;
 import barnabas.security.pki.Authority;
 import barnabas.security.pki.KeyFiles;
 import barnabas.security.tls.TlsContext;
@@ -47,7 +48,7 @@ public record Certificates(Path folder, Authority old, Authority renewed) {
         Map.of(
             "ssl.keystore.location", key.toString(), "ssl.truststore.certificates", pem(renewed));
     Listeners its = node.listeners();
-    return BrokerProcess.answers(
+    return Ports.answers(
         TlsContext.forClient("visitor", ssl).sslContext().getSocketFactory(),
         new InetSocketAddress(its.clients().getAddress(), its.securedController()),
         30_000);

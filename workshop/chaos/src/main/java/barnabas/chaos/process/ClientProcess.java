@@ -1,5 +1,6 @@
 package barnabas.chaos.process;
 
+import barnabas.harness.Program;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -95,10 +96,8 @@ public final class ClientProcess implements AutoCloseable {
   }
 
   /// @param name such as STOP; a process that has ended gets none
-  public void signal(String name) throws IOException, InterruptedException {
-    if (process.isAlive()) {
-      new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
-    }
+  public void signal(String name) {
+    Program.signal(name, process.toHandle());
   }
 
   public boolean isAlive() {

@@ -1,9 +1,9 @@
 package barnabas.chaos.process;
 
+import barnabas.harness.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
 
 /// The listener addresses of one node. Only client traffic goes through the recording proxy.
@@ -19,23 +19,16 @@ public record Listeners(
   public static final String PROTOCOLS =
       "listener.security.protocol.map=CLIENTS:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT";
 
-  /// An address of its own, so that no outgoing connection takes a port of a node that is down.
   static Listeners onLoopback(int id, RecordingProxy wiretap) throws IOException {
-    InetAddress host = InetAddress.getAllByName("127.0.1." + id)[0];
-    try (var first = new ServerSocket(0, 1, host);
-        var second = new ServerSocket(0, 1, host);
-        var third = new ServerSocket(0, 1, host);
-        var fourth = new ServerSocket(0, 1, host);
-        var fifth = new ServerSocket(0, 1, host)) {
-      var clients = new InetSocketAddress(host, first.getLocalPort());
-      return new Listeners(
-          clients,
-          wiretap.tap(clients),
-          second.getLocalPort(),
-          third.getLocalPort(),
-          fourth.getLocalPort(),
-          fifth.getLocalPort());
-    }
+    InetAddress host = Ports.hostOf(id);
+    var clients = new InetSocketAddress(host, Ports.free(host));
+    return new Listeners(
+        clients,
+        wiretap.tap(clients),
+        Ports.free(host),
+        Ports.free(host),
+        Ports.free(host),
+        Ports.free(host));
   }
 
   /// In the node's own network namespace.

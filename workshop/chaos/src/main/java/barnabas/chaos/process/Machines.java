@@ -1,5 +1,7 @@
 package barnabas.chaos.process;
 
+import barnabas.harness.LocalCluster;
+import barnabas.harness.Program;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +86,7 @@ public final class Machines implements AutoCloseable {
 
   /// Holds from the node's next start on.
   public void configure(Machine machine, Role role) {
-    machine.process.configure(settings(machine.id, role));
+    machine.process.node().configure(settings(machine.id, role));
   }
 
   /// The node, which has ended, is no part of the cluster any more.
@@ -103,17 +104,15 @@ public final class Machines implements AutoCloseable {
     switch (role) {
       case ALONE -> {}
       case VOTER, BROKER ->
-          settings.add("controller.quorum.voters=" + voters(voter -> voter + "@"));
+          settings.add("controller.quorum.voters=" + LocalCluster.voters(controllers()));
       case LATE_CONTROLLER ->
-          settings.add("controller.quorum.bootstrap.servers=" + voters(_ -> ""));
+          settings.add("controller.quorum.bootstrap.servers=" + String.join(",", controllers()));
     }
     return settings;
   }
 
-  private String voters(IntFunction<String> prefix) {
-    return IntStream.rangeClosed(1, layout.voters)
-        .mapToObj(id -> prefix.apply(id) + listeners.get(id - 1).controllerAddress())
-        .collect(Collectors.joining(","));
+  private List<String> controllers() {
+    return listeners.stream().limit(layout.voters).map(Listeners::controllerAddress).toList();
   }
 
   /// Named as in the stored folders of earlier releases.
@@ -137,7 +136,7 @@ public final class Machines implements AutoCloseable {
 
   private Storage emptyGround(int id) throws IOException, InterruptedException {
     Path folder = Files.createDirectories(folder(plan, id));
-    Command.run("rm", "-rf", "" + folder.resolve("data"));
+    Program.output("rm", "-rf", "" + folder.resolve("data"));
     return router == null
         ? new Storage.Folder(folder.resolve("data"))
         : Storage.PoweredDisk.make(folder, DISK_MEBIBYTES);
@@ -169,7 +168,7 @@ public final class Machines implements AutoCloseable {
   public void keep() throws IOException, InterruptedException {
     all.forEach(machine -> machine.process.close());
     for (Machine machine : all) {
-      machine.process.kill();
+      machine.process.node().kill();
       machine.ground.keep(folder(plan, machine.id));
     }
   }
@@ -179,13 +178,11 @@ public final class Machines implements AutoCloseable {
     all.forEach(machine -> machine.process.close());
     try (router) {
       for (Machine machine : all) {
-        machine.process.kill();
+        machine.process.node().kill();
       }
       for (Storage ground : grounds) {
         ground.close();
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.chaos.process;
 
+import barnabas.harness.Program;
 import barnabas.sim.mutant.FaultyCalls;
 import barnabas.sim.mutant.Mutation;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public final class MutantHome {
     Files.copy(
         home.resolve("packaging/launch.sh"),
         Files.createDirectories(folder.resolve("packaging")).resolve("launch.sh"));
-    Command.run("cp", "-r", home.resolve(DIST) + "/.", "" + dist);
+    Program.output("cp", "-r", home.resolve(DIST) + "/.", "" + dist);
     Files.deleteIfExists(dist.resolve("broker.aot"));
     Map<String, byte[]> broken = new LinkedHashMap<>();
     for (Mutation defect : off) {
@@ -53,7 +54,7 @@ public final class MutantHome {
         jar.write(each.getValue());
       }
     }
-    Command.run("touch", dist.resolve("built").toString());
+    Program.output("touch", dist.resolve("built").toString());
     return folder;
   }
 

@@ -1,5 +1,6 @@
 package barnabas.chaos.process;
 
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ public final class Router implements AutoCloseable {
 
   /// Whether routes may be changed: never those of a machine that is in a network.
   public static boolean isPermitted() throws IOException, InterruptedException {
-    return Boolean.getBoolean(PERMITTED) && Command.run("ip", "route").isBlank();
+    return Boolean.getBoolean(PERMITTED) && Program.output("ip", "route").isBlank();
   }
 
   static String address(int node) {
@@ -50,7 +51,7 @@ public final class Router implements AutoCloseable {
         %3$s ip route add default via 10.0.%1$d.1
         """
             .formatted(node, holder.pid(), enter);
-    Command.run("sh", "-ec", script);
+    Program.output("sh", "-ec", script);
     holders.put(node, holder);
     return List.of(enter.split(" "));
   }
@@ -69,15 +70,15 @@ public final class Router implements AutoCloseable {
   private Repair blackhole(String selector) throws IOException, InterruptedException {
     // Two faults may cut the same link, and each takes back its own rule.
     String rule = " priority %d %s blackhole".formatted(1 + rules++ % PRIORITIES, selector);
-    Command.run(("ip rule add" + rule).split(" "));
-    return () -> Command.run(("ip rule delete" + rule).split(" "));
+    Program.output(("ip rule add" + rule).split(" "));
+    return () -> Program.output(("ip rule delete" + rule).split(" "));
   }
 
   @Override
   public void close() throws IOException {
     try {
       for (int node : holders.keySet()) {
-        Command.run("ip", "link", "delete", "node" + node);
+        Program.output("ip", "link", "delete", "node" + node);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

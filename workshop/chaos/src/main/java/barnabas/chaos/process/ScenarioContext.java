@@ -1,7 +1,9 @@
 package barnabas.chaos.process;
 
+import barnabas.harness.Wait;
 import barnabas.sim.check.Violation;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -45,21 +47,16 @@ public record ScenarioContext(
     return draw < 100 ? 1_000 + random.nextInt(9_000) : 8 + random.nextInt(400);
   }
 
-  /// A condition to wait for.
-  public interface Condition {
-    boolean holds() throws InterruptedException;
-  }
-
-  public void await(String what, Condition condition) throws InterruptedException {
-    long deadline = System.nanoTime() + AWAIT_TIMEOUT_MS * 1_000_000;
+  public void await(String what, Wait.Condition<InterruptedException> condition)
+      throws InterruptedException {
     witness.log("CHAOS waits until " + what);
-    while (witness.violation() == null && !condition.holds()) {
-      if (System.nanoTime() > deadline) {
-        throw new Violation(
-            "a recovered broker serves requests",
-            "timed out after two minutes waiting until " + what);
-      }
-      Pause.ms(200);
+    if (!Wait.poll(
+        Duration.ofMillis(AWAIT_TIMEOUT_MS),
+        Duration.ofMillis(200),
+        () -> witness.violation() != null || condition.holds())) {
+      throw new Violation(
+          "a recovered broker serves requests",
+          "timed out after two minutes waiting until " + what);
     }
   }
 

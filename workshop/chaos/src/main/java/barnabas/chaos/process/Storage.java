@@ -1,5 +1,6 @@
 package barnabas.chaos.process;
 
+import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ public sealed interface Storage extends AutoCloseable {
   /// Copies the data into a folder, if its disk is going to be unmounted.
   default void keep(Path folder) throws IOException, InterruptedException {
     if (!(this instanceof Folder)) {
-      Command.run("cp", "-a", "" + data(), "" + folder.resolve("kept"));
+      Program.output("cp", "-a", "" + data(), "" + folder.resolve("kept"));
     }
   }
 
@@ -41,7 +42,7 @@ public sealed interface Storage extends AutoCloseable {
     public static SmallDisk mount(Path folder, int mebibytes)
         throws IOException, InterruptedException {
       Path mount = Files.createDirectories(folder.resolve(SMALL));
-      Command.run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", "" + mount);
+      Program.output("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", "" + mount);
       return new SmallDisk(mount);
     }
 
@@ -86,19 +87,19 @@ public sealed interface Storage extends AutoCloseable {
         throws IOException, InterruptedException {
       Path image = folder.resolve("powered.img");
       PoweredDisk disk = new PoweredDisk(image, Files.createDirectories(folder.resolve(POWERED)));
-      Command.run("truncate", "-s", mebibytes + "M", "" + image);
-      Command.run("mkfs.ext4", "-q", "-F", "-m", "0", "" + image);
+      Program.output("truncate", "-s", mebibytes + "M", "" + image);
+      Program.output("mkfs.ext4", "-q", "-F", "-m", "0", "" + image);
       disk.mountIt();
       return disk;
     }
 
     private void mountIt() throws IOException, InterruptedException {
-      Command.run("mount", "-o", "loop", "" + image, "" + mount);
+      Program.output("mount", "-o", "loop", "" + image, "" + mount);
     }
 
     /// The file system fails all operations from here on, and has lost its unsynced data.
     public void cutPower() throws IOException, InterruptedException {
-      Command.run(ClientProcess.PYTHON, "-c", CUT, "" + mount);
+      Program.output(ClientProcess.PYTHON, "-c", CUT, "" + mount);
     }
 
     /// Every write hangs from here on.
@@ -122,7 +123,7 @@ public sealed interface Storage extends AutoCloseable {
 
     /// The power is back: the disk is mounted again.
     public void restorePower() throws IOException, InterruptedException {
-      Command.run("umount", "" + mount);
+      Program.output("umount", "" + mount);
       mountIt();
     }
 
@@ -147,7 +148,7 @@ public sealed interface Storage extends AutoCloseable {
   static boolean canMount(Path folder) throws InterruptedException {
     try {
       SmallDisk.mount(folder, 1).close();
-      Command.run("losetup", "--find");
+      Program.output("losetup", "--find");
       return true;
     } catch (IOException refused) {
       return false;
@@ -167,7 +168,7 @@ public sealed interface Storage extends AutoCloseable {
 
   private static void unmount(Path mount) throws IOException {
     try {
-      Command.run("umount", "-l", "" + mount);
+      Program.output("umount", "-l", "" + mount);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

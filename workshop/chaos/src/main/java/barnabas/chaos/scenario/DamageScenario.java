@@ -6,9 +6,9 @@ import barnabas.chaos.client.Workloads;
 import barnabas.chaos.fault.FileCorrupter;
 import barnabas.chaos.fault.SingleBroker;
 import barnabas.chaos.fault.WeightedFault;
-import barnabas.chaos.process.Command;
 import barnabas.chaos.process.ScenarioContext;
 import barnabas.client.TopicPartition;
+import barnabas.harness.Program;
 import barnabas.sim.check.ClusterSnapshot;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
@@ -51,14 +51,14 @@ public record DamageScenario(
     } else {
       killer.kill();
     }
-    Command.run("cp", "-a", "" + data, "" + backup);
+    Program.output("cp", "-a", "" + data, "" + backup);
     long end = System.nanoTime() + seconds * 500_000_000;
     while (System.nanoTime() < end && context.witness().violation() == null) {
       round(before, clean);
       killer.kill();
       restore();
     }
-    Command.run("rm", "-rf", "" + backup);
+    Program.output("rm", "-rf", "" + backup);
   }
 
   @Override
@@ -67,8 +67,8 @@ public record DamageScenario(
   }
 
   private void restore() throws IOException, InterruptedException {
-    Command.run("rm", "-rf", "" + data);
-    Command.run("cp", "-a", "" + backup, "" + data);
+    Program.output("rm", "-rf", "" + data);
+    Program.output("cp", "-a", "" + backup, "" + data);
   }
 
   private void round(ClusterSnapshot before, boolean clean)

@@ -81,7 +81,7 @@ public record Operator(
   /// Nodes that were removed stop by themselves.
   void awaitEnd(List<Machine> removed) throws InterruptedException {
     for (Machine node : removed) {
-      context.await(node + " has ended", () -> node.process().awaitEnd(0) >= 0);
+      context.await(node + " has ended", () -> !node.process().node().isAlive());
       machines.forget(node);
     }
   }

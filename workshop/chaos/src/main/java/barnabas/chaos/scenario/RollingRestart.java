@@ -27,7 +27,8 @@ public record RollingRestart(Operator operator) implements OperatedCluster.Proce
 
   private void requireStarts(int expected) throws IOException {
     for (Machine node : operator.machines().all()) {
-      long starts = node.process().said().lines().filter(line -> line.contains(STARTED)).count();
+      long starts =
+          node.process().node().output().lines().filter(line -> line.contains(STARTED)).count();
       if (starts != expected) {
         throw new Violation(
             ToolRun.PROMISE, "%s has started %d times, not %d".formatted(node, starts, expected));

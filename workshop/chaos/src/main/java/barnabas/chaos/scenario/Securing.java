@@ -96,8 +96,8 @@ public final class Securing implements OperatedCluster.Procedure {
   private void roll(Round round) throws IOException, InterruptedException {
     List<Machine> order = operator.cluster().victims();
     for (Machine node : order) {
-      node.process().amend(settings(node, round));
-      node.process().amend(listeners(node.listeners(), round));
+      node.process().node().amend(settings(node, round));
+      node.process().node().amend(listeners(node.listeners(), round));
       operator.cluster().stop(List.of(node)).run();
       operator.cluster().awaitServing();
       if (round == Round.USED && node.equals(order.getFirst())) {

@@ -3,9 +3,9 @@ package barnabas.chaos.scenario;
 import barnabas.chaos.client.AdminWorkload;
 import barnabas.chaos.client.FinalStateReader;
 import barnabas.chaos.process.ClientProcess;
-import barnabas.chaos.process.Command;
 import barnabas.chaos.process.RecordingProxy;
 import barnabas.chaos.process.ScenarioContext;
+import barnabas.harness.Program;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,7 +41,7 @@ public record StoredFolder(
   private static final Duration POLL = Duration.ofMillis(200);
 
   public static void unpack(Path home, Path folder) throws IOException, InterruptedException {
-    Command.run(
+    Program.output(
         ClientProcess.PYTHON, "-m", "zipfile", "-e", "" + home.resolve(ARCHIVE), "" + folder);
   }
 

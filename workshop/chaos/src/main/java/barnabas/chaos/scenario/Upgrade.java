@@ -82,9 +82,10 @@ public record Upgrade(Operator operator, String earlier) implements OperatedClus
 
   private void requireNoWayBack(Machine node) throws IOException, InterruptedException {
     restart(node, earlier);
-    for (int seconds = 0; !node.process().said().contains("barnabas.version"); seconds++) {
+    for (int seconds = 0; !node.process().node().output().contains("barnabas.version"); seconds++) {
       if (seconds == REFUSAL_SECONDS_MAX) {
-        throw new Violation("a release that is too old is rejected", node.process().said());
+        throw new Violation(
+            "a release that is too old is rejected", node.process().node().output());
       }
       Pause.ms(1_000);
     }

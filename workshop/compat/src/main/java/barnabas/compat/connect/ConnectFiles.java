@@ -1,7 +1,7 @@
 package barnabas.compat.connect;
 
 import barnabas.compat.harness.Scenarios;
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ final class ConnectFiles {
   private final List<String> written = new ArrayList<>();
 
   ConnectFiles(String topic) throws IOException {
-    Path folder = JavaProcess.emptyFolder();
+    Path folder = Folders.temporary();
     this.topic = topic;
     this.from = Files.createFile(folder.resolve("from.txt"));
     this.to = folder.resolve("to.txt");

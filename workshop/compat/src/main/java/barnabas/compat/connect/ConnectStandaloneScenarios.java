@@ -5,7 +5,7 @@ import static barnabas.compat.harness.Scenarios.equal;
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.JavaCluster;
 import barnabas.compat.harness.Scenarios;
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +34,7 @@ public final class ConnectStandaloneScenarios {
     var files = new ConnectFiles(cluster.topics().named("standalone"));
     var settings = new LinkedHashMap<String, String>();
     settings.put("bootstrap.servers", cluster.bootstrap());
-    settings.put(
-        "offset.storage.file.filename", JavaProcess.emptyFolder().resolve("offsets").toString());
+    settings.put("offset.storage.file.filename", Folders.temporary().resolve("offsets").toString());
     List<Map<String, String>> connectors =
         List.of(
             files.source(cluster.topics().named("from-file")),

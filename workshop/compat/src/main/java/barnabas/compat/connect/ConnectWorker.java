@@ -1,6 +1,7 @@
 package barnabas.compat.connect;
 
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Folders;
 import barnabas.harness.JavaProcess;
 import barnabas.harness.Ports;
 import java.io.IOException;
@@ -51,7 +52,7 @@ final class ConnectWorker implements AutoCloseable {
       String main, Map<String, String> settings, List<Map<String, String>> connectors)
       throws IOException {
     int port = Ports.free();
-    Path folder = JavaProcess.emptyFolder();
+    Path folder = Folders.temporary();
     var worker = new ArrayList<String>();
     worker.add("listeners=http://127.0.0.1:" + port);
     worker.add("key.converter=org.apache.kafka.connect.storage.StringConverter");

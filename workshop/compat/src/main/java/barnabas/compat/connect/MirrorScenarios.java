@@ -5,10 +5,11 @@ import static barnabas.compat.harness.Scenarios.await;
 import static barnabas.compat.harness.Scenarios.check;
 import static barnabas.compat.harness.Scenarios.equal;
 
-import barnabas.compat.harness.ApacheKafka;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.JavaCluster;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Folders;
 import barnabas.harness.JavaProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ public final class MirrorScenarios {
 
   /// Arguments: the bootstrap address, and a prefix for the names of topics, groups and clusters.
   public static void main(String[] args) throws Exception {
-    ApacheKafka other = ApacheKafka.start();
+    Broker other = Broker.startKafka();
     Runtime.getRuntime().addShutdownHook(new Thread(other::close));
     var all = new Scenarios();
     new MirrorScenarios(other.address(), args[0], args[1]).addTo(all);
@@ -109,7 +110,7 @@ public final class MirrorScenarios {
         %1$s-near.plugin.discovery = service_load
         """
             .formatted(prefix, far.bootstrap(), near.bootstrap());
-    Path folder = JavaProcess.emptyFolder();
+    Path folder = Folders.temporary();
     Path file = Files.writeString(folder.resolve("mirror.properties"), settings);
     return JavaProcess.start(
         ProcessBuilder.Redirect.to(folder.resolve("log").toFile()),

@@ -3,7 +3,7 @@ package barnabas.compat.flink;
 import static barnabas.compat.harness.JavaCluster.bytes;
 
 import barnabas.compat.harness.ClusterView;
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +37,7 @@ final class FlinkJobs {
   static StreamExecutionEnvironment environment(Map<String, String> settings) throws IOException {
     var all = new HashMap<>(settings);
     // Flink leaves what it unpacks.
-    all.put("io.tmp.dirs", JavaProcess.emptyFolder().toString());
+    all.put("io.tmp.dirs", Folders.temporary().toString());
     return StreamExecutionEnvironment.createLocalEnvironment(
         PARALLELISM, Configuration.fromMap(all));
   }

@@ -5,7 +5,7 @@ import static barnabas.compat.harness.Scenarios.equal;
 
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.JavaCluster;
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +79,7 @@ final class FlinkRecovery {
     cluster.awaitRecords(output, 500);
     String savepoint =
         job.stopWithSavepoint(
-                false, JavaProcess.emptyFolder().toUri().toString(), SavepointFormatType.CANONICAL)
+                false, Folders.temporary().toUri().toString(), SavepointFormatType.CANONICAL)
             .get();
     produce(input, FlinkJobs.texts(1_000, 2_000));
 

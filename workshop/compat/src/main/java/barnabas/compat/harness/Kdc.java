@@ -1,6 +1,7 @@
 package barnabas.compat.harness;
 
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
+import barnabas.harness.Node;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import java.io.IOException;
@@ -39,11 +40,11 @@ public final class Kdc {
 
   /// Starts it, and makes it that of this JVM and of the programs of `AuthClient`.
   public Kdc() throws IOException {
-    folder = JavaProcess.emptyFolder();
+    folder = Folders.temporary();
     int port = Ports.free();
     Files.writeString(configuration(), CONFIGURATION.formatted(REALM, port, folder));
     Program.mustRun(folder, command("kdb5_util create -s -P master-secret"));
-    Program.serve(command("krb5kdc -n"), port);
+    Node.serve(command("krb5kdc -n"), port);
     System.setProperty("java.security.krb5.conf", configuration().toString());
   }
 

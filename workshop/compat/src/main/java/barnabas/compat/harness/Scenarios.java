@@ -103,5 +103,4 @@ public final class Scenarios {
   public static void await(String what, long deadlineS, BooleanSupplier holds) {
     Wait.until(what, Duration.ofSeconds(deadlineS), holds::getAsBoolean);
   }
-
 }

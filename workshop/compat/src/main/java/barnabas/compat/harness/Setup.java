@@ -37,12 +37,4 @@ public record Setup(Map<String, Integer> listeners, String settings, List<String
   boolean listensWith(int plainPort) {
     return Ports.listens(plainPort) && listeners.values().stream().allMatch(Ports::listens);
   }
-
-  ProcessBuilder process(List<String> command) {
-    var process = new ProcessBuilder(command).redirectErrorStream(true);
-    if (!javaOptions.isEmpty()) {
-      process.environment().put("JAVA_TOOL_OPTIONS", String.join(" ", javaOptions));
-    }
-    return process;
-  }
 }

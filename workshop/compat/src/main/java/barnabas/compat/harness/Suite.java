@@ -57,7 +57,7 @@ public record Suite(
         try (FileChannel file = FileChannel.open(lockFile(), CREATE, WRITE);
             var _ = file.lock()) {
           if (!Files.exists(made)) {
-            Program.mustRun(BuiltBroker.ROOT, command);
+            Program.mustRun(Checkout.ROOT, command);
           }
           if (!Files.exists(made)) {
             Files.createFile(made);
@@ -70,7 +70,7 @@ public record Suite(
 
     /// Excludes the suites' programs, which prepare other clients too.
     private Path lockFile() throws IOException {
-      return Files.createDirectories(BuiltBroker.TARGET)
+      return Files.createDirectories(Checkout.TARGET)
           .resolve(Path.of(command.getFirst()).getFileName() + ".lock");
     }
   }

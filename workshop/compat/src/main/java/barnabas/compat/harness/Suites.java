@@ -2,6 +2,7 @@ package barnabas.compat.harness;
 
 import barnabas.compat.harness.Suite.Pace;
 import barnabas.compat.harness.Suite.Preparation;
+import barnabas.harness.JavaProcess;
 import barnabas.harness.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +21,7 @@ public final class Suites {
       "npm_config_nodedir=$(dirname \"$(dirname \"$(command -v node)\")\")"
           + " CFLAGS=-O0 CXXFLAGS=-O0 npm --prefix \"$0\" --loglevel error --no-audit --no-fund ci";
 
-  public static final Path CLIENTS = BuiltBroker.ROOT.resolve("workshop/compat/clients");
+  public static final Path CLIENTS = Checkout.ROOT.resolve("workshop/compat/clients");
 
   /// The system property that makes a suite of Kafka Streams use `group.protocol=streams`.
   public static final String STREAMS_PROTOCOL = "compat.streams.protocol";
@@ -233,7 +234,7 @@ public final class Suites {
         "kcat (librdkafka, C)",
         "",
         Pace.QUICK,
-        BuiltBroker.TARGET,
+        Checkout.TARGET,
         Optional.empty(),
         jvm(classes(), "barnabas.compat.java.KcatScenarios"));
   }
@@ -361,13 +362,13 @@ public final class Suites {
   /// @param folder under `clients`, with the POM
   static Suite java(
       String name, String client, String version, Pace pace, String folder, String main) {
-    Path jars = BuiltBroker.TARGET.resolve(folder).toAbsolutePath();
+    Path jars = Checkout.TARGET.resolve(folder).toAbsolutePath();
     return new Suite(
         name,
         client,
         version,
         pace,
-        BuiltBroker.TARGET,
+        Checkout.TARGET,
         Optional.of(jars(CLIENTS.resolve(folder), jars)),
         jvm(classes() + ":" + jars + "/*", main));
   }
@@ -407,14 +408,13 @@ public final class Suites {
   }
 
   public static List<String> jvm(String classPath, String main) {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
-    // For those that start brokers of their own.
-    command.add("-Dcompat.root=" + BuiltBroker.ROOT.toAbsolutePath());
-    command.add("-Dcompat.target=" + BuiltBroker.TARGET.toAbsolutePath());
-    command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-cp", classPath, main));
-    return command;
+    // The properties are for programs that start brokers of their own.
+    return JavaProcess.command(
+        256,
+        classPath,
+        "-Dcompat.root=" + Checkout.ROOT.toAbsolutePath(),
+        "-Dcompat.target=" + Checkout.TARGET.toAbsolutePath(),
+        main);
   }
 
   /// The class path of this module and the harness.

@@ -1,24 +1,20 @@
 package barnabas.compat.harness;
 
-import static java.util.Objects.requireNonNull;
-
+import barnabas.harness.Distribution;
+import barnabas.harness.Folders;
 import barnabas.harness.JavaProcess;
+import barnabas.harness.LocalCluster;
+import barnabas.harness.Node;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -30,48 +26,24 @@ import org.apache.kafka.common.TopicPartition;
 public final class ThreeNodes implements AutoCloseable {
   public static final List<Integer> IDS = List.of(1, 2, 3);
 
-  private final Path folder;
-  private final Map<Integer, String> addresses = new TreeMap<>();
-  private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
+  private final Path folder = Checkout.newFolder("cluster");
+  private final LocalCluster cluster = LocalCluster.onFreePorts(IDS.size());
   private final Admin admin;
-  private final IntFunction<Map<String, String>> environment;
 
   private ThreeNodes(
       String moreListeners, String settings, IntFunction<Map<String, String>> environment)
       throws IOException {
-    this.environment = environment;
-    folder =
-        Files.createTempDirectory(
-            Files.createDirectories(BuiltBroker.TARGET).toAbsolutePath(), "cluster");
-    var controllers = new TreeMap<Integer, String>();
+    Distribution distribution = Broker.isKafka() ? Broker.apacheKafka() : Broker.BARNABAS;
     for (int id : IDS) {
-      // An address of its own, so that no outgoing connection takes a port of a node that is down.
-      String host = "127.0.1." + id;
-      try (var first = new ServerSocket(0, 1, InetAddress.getByName(host));
-          var second = new ServerSocket(0, 1, InetAddress.getByName(host))) {
-        addresses.put(id, host + ":" + first.getLocalPort());
-        controllers.put(id, host + ":" + second.getLocalPort());
-      }
-    }
-    String voters =
-        IDS.stream().map(id -> id + "@" + controllers.get(id)).collect(Collectors.joining(","));
-    for (int id : IDS) {
-      Files.write(
-          settings(id),
+      List<String> own =
           List.of(
-              "process.roles=broker,controller",
-              "node.id=" + id,
-              "controller.quorum.voters=" + voters,
-              "controller.listener.names=CONTROLLER",
-              "listeners=PLAINTEXT://"
-                  + address(id)
-                  + ",CONTROLLER://"
-                  + controllers.get(id)
-                  + moreListeners,
               "log.dirs=" + directory(id, 0) + "," + directory(id, 1),
               "auto.leader.rebalance.enable=false",
               "group.initial.rebalance.delay.ms=0",
-              settings));
+              settings);
+      Node node = cluster.add(distribution, folder.resolve(id + ".log"), moreListeners, own);
+      node.addEnvironment(environment.apply(id));
+      node.useLoops(id);
     }
     admin = Admin.create(Map.of("bootstrap.servers", bootstrap()));
   }
@@ -88,15 +60,8 @@ public final class ThreeNodes implements AutoCloseable {
       throws IOException {
     var nodes = new ThreeNodes(moreListeners, settings, environment);
     JavaProcess.atTheEnd(nodes::close);
-    if (Broker.isKafka()) {
-      IDS.forEach(id -> ApacheKafka.format(nodes.settings(id)));
-    }
     nodes.makeWhole();
     return nodes;
-  }
-
-  private Path settings(int id) {
-    return folder.resolve(id + ".properties");
   }
 
   /// One of the two log directories of a node.
@@ -105,11 +70,15 @@ public final class ThreeNodes implements AutoCloseable {
   }
 
   public String address(int id) {
-    return requireNonNull(addresses.get(id));
+    return cluster.address(id);
   }
 
   public String bootstrap() {
-    return String.join(",", addresses.values());
+    return cluster.bootstrapServers();
+  }
+
+  public Node node(int id) {
+    return cluster.node(id);
   }
 
   public Admin admin() {
@@ -136,49 +105,18 @@ public final class ThreeNodes implements AutoCloseable {
         "the leaders of " + topic, () -> admin.listOffsets(ends).all().get().size() == partitions);
   }
 
-  /// SIGKILL.
-  public void kill(int id) {
-    requireNonNull(processes.remove(id)).destroyForcibly().onExit().join();
-  }
-
   /// SIGTERM.
-  public void stop(int id) {
-    Process process = requireNonNull(processes.remove(id));
-    process.destroy();
-    Scenarios.check(
-        process.onExit().join().exitValue() == 0, "node " + id + " did not stop cleanly");
-  }
-
-  /// Deletes a folder of a killed node.
-  public void delete(Path lost) {
-    JavaProcess.delete(lost);
+  public void stop(int id) throws InterruptedException {
+    int code = node(id).stop(Duration.ofSeconds(Scenarios.RECOVERY_S));
+    Scenarios.check(code == 0, "node " + id + " did not stop cleanly");
   }
 
   /// Starts the nodes that were killed, and waits until all replicas are in sync.
   public void makeWhole() throws IOException {
-    for (int id : IDS) {
-      if (!processes.containsKey(id)) {
-        launch(id);
-      }
-    }
+    cluster.start();
     await(
         "a healthy cluster",
         () -> admin.describeCluster().nodes().get().size() == IDS.size() && isInSync());
-  }
-
-  /// Starts one node, and does not wait for it. Barnabas gets as many loops as the id says.
-  public void launch(int id) throws IOException {
-    String file = settings(id).toString();
-    List<String> command =
-        Broker.isKafka()
-            ? ApacheKafka.command("kafka.Kafka", file)
-            : List.of(BuiltBroker.ROOT.resolve("barnabas").toString(), "start", file);
-    var log = ProcessBuilder.Redirect.appendTo(folder.resolve(id + ".log").toFile());
-    var process = new ProcessBuilder(command);
-    process.environment().putAll(environment.apply(id));
-    processes.put(
-        id,
-        BuiltBroker.withLoops(id, process).redirectErrorStream(true).redirectOutput(log).start());
   }
 
   private boolean isInSync() throws ExecutionException, InterruptedException {
@@ -201,8 +139,7 @@ public final class ThreeNodes implements AutoCloseable {
   }
 
   private boolean holds(Question question, AtomicReference<Throwable> last) {
-    processes.forEach(
-        (id, process) -> Scenarios.check(process.isAlive(), "node " + id + " has ended"));
+    cluster.requireNoExit();
     try {
       return question.ask();
     } catch (ExecutionException | AssertionError notYet) {
@@ -217,11 +154,8 @@ public final class ThreeNodes implements AutoCloseable {
   @Override
   public void close() {
     admin.close(Duration.ZERO);
-    processes.keySet().forEach(this::kill);
-    IDS.stream()
-        .map(id -> folder.resolve("data-" + id))
-        .filter(Files::exists)
-        .forEach(JavaProcess::delete);
+    cluster.close();
+    IDS.forEach(id -> Folders.discard(folder.resolve("data-" + id)));
   }
 
   /// A condition to wait for.

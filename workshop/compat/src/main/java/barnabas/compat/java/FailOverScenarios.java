@@ -2,7 +2,7 @@ package barnabas.compat.java;
 
 import static barnabas.compat.harness.Scenarios.check;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Suite;
 import barnabas.compat.harness.Suites;
@@ -58,7 +58,7 @@ public final class FailOverScenarios {
     nodes.create(topic, PARTITIONS);
     var command = new ArrayList<>(List.of(program));
     command.addAll(List.of(nodes.bootstrap(), topic, "" + PARTITIONS));
-    Path errors = BuiltBroker.TARGET.resolve(topic + ".log");
+    Path errors = Checkout.TARGET.resolve(topic + ".log");
     Process client = new ProcessBuilder(command).redirectError(errors.toFile()).start();
     JavaProcess.atTheEnd(client.toHandle()::destroyForcibly);
     var rounds = new AtomicInteger();
@@ -74,7 +74,7 @@ public final class FailOverScenarios {
     try {
       for (int id : ThreeNodes.IDS) {
         awaitRounds(client, rounds);
-        nodes.kill(id);
+        nodes.node(id).kill();
         awaitRounds(client, rounds);
         nodes.makeWhole();
       }

@@ -7,6 +7,7 @@ import static barnabas.compat.harness.Scenarios.failsWith;
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Setup;
+import barnabas.harness.Folders;
 import barnabas.harness.JavaProcess;
 import barnabas.harness.Ports;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class TelemetryScenarios {
 
   private TelemetryScenarios() throws Exception {
     if (Broker.isKafka()) {
-      Path file = Files.createFile(JavaProcess.emptyFolder().resolve("pushed")).toAbsolutePath();
+      Path file = Files.createFile(Folders.temporary().resolve("pushed")).toAbsolutePath();
       pushed = file.toUri();
       broker =
           Broker.startAnother(

@@ -10,7 +10,7 @@ import barnabas.compat.harness.Login;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.SecuredBroker;
 import barnabas.harness.Certificates;
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -46,7 +46,7 @@ public final class LoginScenarios {
 
   private final OidcProvider provider = new OidcProvider();
   private final Kdc kdc = new Kdc();
-  private final Path tokens = JavaProcess.emptyFolder();
+  private final Path tokens = Folders.temporary();
   private final SecuredBroker broker;
 
   /// By mechanism.

@@ -3,8 +3,8 @@ package barnabas.compat.security;
 import barnabas.compat.harness.JavaCluster;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.Node;
 import barnabas.harness.Ports;
-import barnabas.harness.Program;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,7 +26,7 @@ final class OidcProvider {
   private static final Pattern TOKEN = Pattern.compile("\"access_token\":\"([^\"]+)\"");
 
   private final int port = Ports.free();
-  private Process process;
+  private Node process;
 
   OidcProvider() throws IOException {
     Suites.packages(FOLDER, "oidc-provider").prepare();
@@ -68,11 +68,11 @@ final class OidcProvider {
   }
 
   void stop() {
-    process.destroyForcibly().onExit().join();
+    process.kill();
   }
 
-  private Process launch() throws IOException {
+  private Node launch() throws IOException {
     String program = FOLDER.resolve("provider.mjs").toString();
-    return Program.serve(List.of("node", program, "" + port, AUDIENCE, CLIENT_SECRET), port);
+    return Node.serve(List.of("node", program, "" + port, AUDIENCE, CLIENT_SECRET), port);
   }
 }

@@ -3,7 +3,7 @@ package barnabas.compat.shapes;
 import static barnabas.compat.harness.Scenarios.check;
 
 import barnabas.compat.harness.Scenarios;
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
 import barnabas.harness.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ final class ClientRun implements AutoCloseable {
   private static final long SURPLUS_WAIT_MS = 700;
 
   private final IsolationLevel level;
-  private final Path errors = JavaProcess.emptyFolder().resolve("errors");
+  private final Path errors = Folders.temporary().resolve("errors");
   private final Map<String, List<String>> byPartition = new ConcurrentHashMap<>();
   private final Process process;
 

@@ -1,6 +1,6 @@
 package barnabas.compat.shapes;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Suite;
 import barnabas.compat.harness.Suite.Pace;
 import barnabas.compat.harness.Suites;
@@ -65,8 +65,7 @@ enum ShapeClient {
       case BARNABAS ->
           new ProcessBuilder(
               Suites.jvm(
-                  BuiltBroker.ROOT + "/tools/target/dist/*",
-                  Suites.CLIENTS + "/barnabas/Read.java"));
+                  Checkout.ROOT + "/tools/target/dist/*", Suites.CLIENTS + "/barnabas/Read.java"));
       case CONSUME ->
           shell("./barnabas consume -f -b $1 --isolation-level $2 --format " + FORMAT + " ${@:4}");
     };
@@ -85,7 +84,7 @@ enum ShapeClient {
 
   private static ProcessBuilder shell(String script) {
     return new ProcessBuilder("bash", "-c", "exec " + script, "read")
-        .directory(BuiltBroker.ROOT.toFile());
+        .directory(Checkout.ROOT.toFile());
   }
 
   private static ProcessBuilder in(String suite, String command) {

@@ -6,9 +6,8 @@ import static barnabas.compat.harness.Scenarios.check;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.compat.harness.Broker;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.JavaCluster;
-import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.ThreeNodes;
 import barnabas.harness.Program;
 import barnabas.harness.Wait;
@@ -86,7 +85,7 @@ final class ShapedTopics {
       String command =
           "./barnabas import %s --from %s -b %s --topics %s-* --replication-factor 3"
               .formatted(verb, bootstrap, nodes.bootstrap(), prefix);
-      Program.mustRun(BuiltBroker.ROOT, List.of(command.split(" ")));
+      Program.mustRun(Checkout.ROOT, List.of(command.split(" ")));
     }
     bootstrap = nodes.bootstrap();
     shortenCleanerBackoff(nodes.admin());

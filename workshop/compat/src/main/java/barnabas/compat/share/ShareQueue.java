@@ -7,7 +7,6 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.JavaCluster;
-import barnabas.compat.harness.Scenarios;
 import barnabas.harness.Wait;
 import java.time.Duration;
 import java.util.ArrayList;

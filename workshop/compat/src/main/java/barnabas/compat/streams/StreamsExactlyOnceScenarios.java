@@ -8,7 +8,7 @@ import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.streams.StreamsApplication.Kind;
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +87,7 @@ public final class StreamsExactlyOnceScenarios {
 
     application.kill();
     broker.killAndRestart();
-    settings.put("state.dir", JavaProcess.emptyFolder().toString());
+    settings.put("state.dir", Folders.temporary().toString());
     application = start();
 
     sumsHold();

@@ -2,6 +2,7 @@ package barnabas.compat.streams;
 
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Folders;
 import barnabas.harness.JavaProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -27,7 +28,7 @@ final class StreamsProcess implements AutoCloseable {
     var settings = new LinkedHashMap<String, String>();
     settings.put("bootstrap.servers", cluster.bootstrap());
     settings.put("application.id", cluster.topics().named(id));
-    settings.put("state.dir", JavaProcess.emptyFolder().toString());
+    settings.put("state.dir", Folders.temporary().toString());
     settings.put("commit.interval.ms", "200");
     settings.put("session.timeout.ms", "6000");
     settings.put("heartbeat.interval.ms", "500");

@@ -64,7 +64,7 @@ public final class ClusterToolScenarios {
   }
 
   private void kill() throws Exception {
-    nodes.kill(victim);
+    nodes.node(victim).kill();
     showsLeader("", second);
     check(nodes.controller() != victim, "the killed node leads the quorum");
     shows(STATUS, "LeaderId: " + nodes.controller());

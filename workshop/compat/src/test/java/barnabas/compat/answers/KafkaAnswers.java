@@ -2,8 +2,8 @@ package barnabas.compat.answers;
 
 import barnabas.compat.answers.Requester.Question;
 import barnabas.compat.answers.Requester.Range;
-import barnabas.compat.harness.ApacheKafka;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
+import barnabas.harness.ApacheKafka;
 import barnabas.wire.ApiKey;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -44,7 +44,7 @@ record KafkaAnswers(Map<ApiKey, Range> served, List<Answer> answers) {
   }
 
   private static Path file(String name) {
-    return BuiltBroker.ROOT.resolve(
+    return Checkout.ROOT.resolve(
         "workshop/compat/src/test/resources/answers/kafka-%s-%s.json.gz"
             .formatted(ApacheKafka.VERSION, name));
   }

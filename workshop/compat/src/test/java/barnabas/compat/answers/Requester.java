@@ -1,6 +1,5 @@
 package barnabas.compat.answers;
 
-import barnabas.compat.harness.Scenarios;
 import barnabas.harness.Wait;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsRequest;

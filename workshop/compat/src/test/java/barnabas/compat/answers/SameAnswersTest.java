@@ -2,8 +2,7 @@ package barnabas.compat.answers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.ApacheKafka;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Setup;
 import java.io.IOException;
 import java.util.List;
@@ -47,10 +46,10 @@ class SameAnswersTest {
 
   @Test
   void bothBrokersAnswerTheSameWhereNoReasonIsGiven() throws Exception {
-    try (BuiltBroker barnabas = BuiltBroker.start()) {
+    try (Broker barnabas = Broker.start()) {
       KafkaAnswers theirs;
       if (ASKS_KAFKA) {
-        try (ApacheKafka kafka = ApacheKafka.start()) {
+        try (Broker kafka = Broker.startKafka()) {
           theirs = Interview.askKafka(SCRIPTS, kafka.address(), barnabas.address(), "");
         }
       } else {
@@ -69,12 +68,12 @@ class SameAnswersTest {
             .flatMap(List::stream)
             .toList();
     Setup setup = secured();
-    try (var _ = BuiltBroker.start(setup)) {
+    try (var _ = Broker.start(setup)) {
       String barnabas = setup.address(SECURED);
       KafkaAnswers theirs;
       if (ASKS_KAFKA) {
         Setup kafka = secured();
-        try (var _ = ApacheKafka.start(kafka)) {
+        try (var _ = Broker.startKafka(kafka)) {
           theirs = Interview.askKafka(scripts, kafka.address(SECURED), barnabas, "admin");
         }
       } else {

@@ -5,7 +5,7 @@ import static barnabas.compat.harness.Scenarios.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ final class AvroPipelineTest {
   @Test
   void changesGoFromDebeziumThroughAvroAndSqlToATable() throws Exception {
     try (var shop = new Shop();
-        BuiltBroker broker = BuiltBroker.start()) {
+        Broker broker = Broker.start()) {
       Postgres database = shop.database;
       database.sql(
           """

@@ -5,7 +5,8 @@ import static barnabas.compat.harness.Scenarios.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Checkout;
 import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ final class ChangeDataPageTest {
   void thePageIsTrue() throws Exception {
     List<String> statements = blocks("sql");
     try (var shop = new Shop();
-        BuiltBroker broker = BuiltBroker.start()) {
+        Broker broker = Broker.start()) {
       Postgres database = shop.database;
       database.sql("DROP TABLE orders;" + statements.getFirst() + KINDS);
       database.sql(
@@ -102,7 +103,7 @@ final class ChangeDataPageTest {
   }
 
   private static List<String> blocks(String language) throws IOException {
-    String page = Files.readString(BuiltBroker.ROOT.resolve("docs/develop/sql-change-data.md"));
+    String page = Files.readString(Checkout.ROOT.resolve("docs/develop/sql-change-data.md"));
     return Pattern.compile("```" + language + "\\n(.*?)```", Pattern.DOTALL)
         .matcher(page)
         .results()
@@ -116,7 +117,7 @@ final class ChangeDataPageTest {
     return ended.output();
   }
 
-  private static void awaitRecords(BuiltBroker broker, String topic, int count) throws Exception {
+  private static void awaitRecords(Broker broker, String topic, int count) throws Exception {
     try (var changes = new Changes(broker, topic)) {
       changes.await(count);
     }

@@ -4,8 +4,10 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.LocalCluster;
+import barnabas.harness.Node;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -46,13 +48,13 @@ class ConnectClusterTest {
 
   @TempDir Path parent;
   private final List<Integer> ports = IDS.stream().map(_ -> Ports.free()).toList();
-  private final List<Process> nodes = new ArrayList<>();
+  private final List<Node> nodes = new ArrayList<>();
   private Path folder;
   private Cli admin;
 
   @AfterEach
   void stop() {
-    nodes.forEach(node -> node.destroyForcibly().onExit().join());
+    nodes.forEach(Node::kill);
   }
 
   @Test
@@ -149,7 +151,7 @@ class ConnectClusterTest {
     for (JsonNode one : admin.json("connect workers")) {
       if (one.get("url").asText().endsWith(worker)) {
         ProcessHandle child = ProcessHandle.of(one.get("pid").asLong()).orElseThrow();
-        nodes.get(one.get("node").asInt() - 1).destroyForcibly();
+        nodes.get(one.get("node").asInt() - 1).kill();
         Scenarios.await("the worker to end with its broker", () -> !child.isAlive());
         return;
       }
@@ -169,16 +171,12 @@ class ConnectClusterTest {
     new Cli(List.of()).run("secure --no-start --host 127.0.0.1 --bind 127.0.0.1 --dir " + folder);
     List<Integer> voterPorts = IDS.stream().map(_ -> Ports.free()).toList();
     String voters =
-        String.join(
-            ",", IDS.stream().map(id -> id + "@127.0.0.1:" + voterPorts.get(id - 1)).toList());
+        LocalCluster.voters(voterPorts.stream().map(port -> "127.0.0.1:" + port).toList());
     for (int id : IDS) {
-      Path file = folder.resolve(id + ".properties");
-      Files.writeString(
-          file, NODE.formatted(folder, id, voters, ports.get(id - 1), voterPorts.get(id - 1)));
+      String settings =
+          NODE.formatted(folder, id, voters, ports.get(id - 1), voterPorts.get(id - 1));
       nodes.add(
-          new ProcessBuilder(BuiltBroker.ROOT.resolve("barnabas").toString(), "start", "" + file)
-              .redirectErrorStream(true)
-              .redirectOutput(folder.resolve(id + ".log").toFile())
+          new Node(Broker.BARNABAS, folder.resolve(id + ".log"), settings.lines().toList())
               .start());
     }
     admin = as(folder.resolve("admin.properties"));

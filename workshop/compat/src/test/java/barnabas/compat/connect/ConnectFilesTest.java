@@ -4,7 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Scenarios;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
@@ -35,9 +35,9 @@ public class ConnectFilesTest {
 
   @Test
   void linesGoThroughATopicIntoAFileWhateverFails() throws Exception {
-    try (BuiltBroker broker = BuiltBroker.start("metrics.listener=" + metricsPort)) {
+    try (Broker broker = Broker.start("metrics.listener=" + metricsPort)) {
       cli = Cli.of(broker);
-      ProcessHandle process = ProcessHandle.of(broker.pid()).orElseThrow();
+      ProcessHandle process = ProcessHandle.of(broker.node().pid()).orElseThrow();
       assertThat(cli.run("connect list")).isEqualTo("there are no connectors\n");
       assertThat(process.children()).isEmpty();
 

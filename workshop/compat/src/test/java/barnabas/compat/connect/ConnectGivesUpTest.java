@@ -3,7 +3,7 @@ package barnabas.compat.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ class ConnectGivesUpTest {
 
   @Test
   void aWorkerEndsSoonAfterConnectHasGivenUp() throws Exception {
-    try (BuiltBroker broker = BuiltBroker.start()) {
+    try (Broker broker = Broker.start()) {
       Cli cli = Cli.of(broker);
       String add = "connect add " + ConnectFilesTest.PLUGIN + " --class FileStreamSource";
       String file = "file=" + Files.createFile(folder.resolve("in"));

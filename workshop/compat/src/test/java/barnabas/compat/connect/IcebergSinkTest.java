@@ -4,10 +4,12 @@ import static barnabas.compat.harness.JavaCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Suites;
+import barnabas.harness.Node;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import java.io.IOException;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("connectors")
 final class IcebergSinkTest {
   private static final Path CLIENTS =
-      BuiltBroker.ROOT.resolve("workshop/compat/clients").toAbsolutePath();
+      Checkout.ROOT.resolve("workshop/compat/clients").toAbsolutePath();
   private static final long DEADLINE_S = 240;
   private static final int BATCH_COUNT = 1_000;
   private static final String PLUGIN =
@@ -84,14 +86,14 @@ final class IcebergSinkTest {
 
   private final List<String> sent = new ArrayList<>();
   @TempDir private Path folder;
-  private BuiltBroker broker;
+  private Broker broker;
   private Cli cli;
   private ClusterView cluster;
   private String topic;
 
   @BeforeEach
   void startBroker() throws Exception {
-    broker = BuiltBroker.start("connect.listener=127.0.0.1:" + Ports.free());
+    broker = Broker.start("connect.listener=127.0.0.1:" + Ports.free());
     cli = Cli.of(broker);
     cluster = new ClusterView(broker.address(), "connect");
     topic = cluster.topics().topic("orders", 3);
@@ -117,7 +119,7 @@ final class IcebergSinkTest {
   void recordsBecomeRowsInS3OnceThoughTheWorkerIsKilled() throws Exception {
     int port = Ports.free();
     Path keys = folder.resolve("s3.properties");
-    Process s3 = startS3(port, keys);
+    Node s3 = startS3(port, keys);
     try {
       send();
       add(PLUGIN + FOR_S3, S3_SETTINGS.formatted(port, keys));
@@ -129,14 +131,14 @@ final class IcebergSinkTest {
 
       assertThat(awaitRows()).containsExactlyInAnyOrderElementsOf(sent);
     } finally {
-      s3.destroyForcibly().waitFor();
+      s3.kill();
     }
   }
 
-  private Process startS3(int port, Path file) throws IOException {
+  private Node startS3(int port, Path file) throws IOException {
     Files.createDirectories(buckets().resolve("lake"));
     Files.writeString(file, S3_SERVER.formatted(port, buckets()));
-    return Program.serve(java("s3proxy", "org.gaul.s3proxy.Main", "--properties", file), port);
+    return Node.serve(java("s3proxy", "org.gaul.s3proxy.Main", "--properties", file), port);
   }
 
   private void add(String plugin, String storage) throws IOException {
@@ -193,7 +195,7 @@ final class IcebergSinkTest {
   }
 
   private static List<String> java(String client, String main, Object... arguments) {
-    Path jars = BuiltBroker.TARGET.resolve(client).toAbsolutePath();
+    Path jars = Checkout.TARGET.resolve(client).toAbsolutePath();
     Suites.jars(CLIENTS.resolve(client), jars).prepare();
     List<String> command = new ArrayList<>(Suites.jvm(jars + "/*", main));
     Stream.of(arguments).map(Object::toString).forEach(command::add);

@@ -1,7 +1,8 @@
 package barnabas.compat.connect;
 
 import barnabas.compat.harness.Scenarios;
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
+import barnabas.harness.Node;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import java.io.IOException;
@@ -12,8 +13,8 @@ import java.util.stream.Stream;
 /// Debian's MariaDB on a free port, with a binary log of rows. Owned by the test's thread.
 final class MariaDb implements AutoCloseable {
   private final int port = Ports.free();
-  private final Path folder = JavaProcess.emptyFolder();
-  private final Process server;
+  private final Path folder = Folders.temporary();
+  private final Node server;
 
   MariaDb() throws IOException {
     Program.mustRun(
@@ -22,7 +23,7 @@ final class MariaDb implements AutoCloseable {
     String options =
         "--bind-address=127.0.0.1 --port=%d --socket=%s".formatted(port, folder.resolve("socket"))
             + " --server-id=1 --log-bin=binlog --binlog-format=ROW";
-    server = Program.serve(command("/usr/sbin/mariadbd", options), port);
+    server = Node.serve(command("/usr/sbin/mariadbd", options), port);
   }
 
   int port() {
@@ -40,7 +41,7 @@ final class MariaDb implements AutoCloseable {
 
   @Override
   public void close() {
-    server.destroyForcibly().onExit().join();
+    server.kill();
   }
 
   private List<String> command(String program, String options) {

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.Broker;
-import barnabas.compat.harness.BuiltBroker;
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ final class MariaDbSourceTest {
   @Test
   void theSnapshotArrivesAndThenEachChangeOnceAlsoBehindAKilledWorker() throws Exception {
     try (var database = new MariaDb();
-        var broker = BuiltBroker.start();
+        var broker = Broker.start();
         var changes = new Changes(broker, "store.shop.orders")) {
       database.sql(
           """
@@ -59,7 +58,7 @@ final class MariaDbSourceTest {
   }
 
   private static Path settings(MariaDb database, Broker broker) throws IOException {
-    Path folder = JavaProcess.emptyFolder();
+    Path folder = Folders.temporary();
     Path secrets = Files.writeString(folder.resolve("secrets"), "password=" + Shop.PASSWORD);
     return Files.writeString(
         folder.resolve("store.properties"),

@@ -4,8 +4,7 @@ import static barnabas.compat.harness.JavaCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.ApacheKafka;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.Scenarios;
 import barnabas.harness.Ports;
@@ -55,10 +54,10 @@ final class MirrorConnectorsTest {
       checkpoints.topic.replication.factor=-1
       """;
 
-  private static ApacheKafka kafka;
+  private static Broker kafka;
 
   @TempDir private Path folder;
-  private BuiltBroker broker;
+  private Broker broker;
   private Cli cli;
   private ClusterView source;
   private ClusterView target;
@@ -66,7 +65,7 @@ final class MirrorConnectorsTest {
 
   @BeforeAll
   static void startKafka() throws Exception {
-    kafka = ApacheKafka.start();
+    kafka = Broker.startKafka();
   }
 
   @AfterAll
@@ -76,7 +75,7 @@ final class MirrorConnectorsTest {
 
   @BeforeEach
   void startBroker() throws Exception {
-    broker = BuiltBroker.start("connect.listener=127.0.0.1:" + Ports.free());
+    broker = Broker.start("connect.listener=127.0.0.1:" + Ports.free());
     cli = Cli.of(broker);
     source = new ClusterView(kafka.address(), "shop");
     target = new ClusterView(broker.address(), "shop");

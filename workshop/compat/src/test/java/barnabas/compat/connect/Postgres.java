@@ -1,6 +1,7 @@
 package barnabas.compat.connect;
 
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Folders;
 import barnabas.harness.JavaProcess;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
@@ -33,7 +34,7 @@ public final class Postgres implements AutoCloseable {
               .max(Comparator.naturalOrder())
               .orElseThrow();
     }
-    folder = JavaProcess.emptyFolder();
+    folder = Folders.temporary();
     if (AS_ROOT) {
       Program.mustRun(folder, List.of("chown", "nobody", folder.toString()));
     }

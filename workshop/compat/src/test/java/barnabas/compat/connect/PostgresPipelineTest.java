@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Scenarios;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ final class PostgresPipelineTest {
   private static final List<String> printed = new ArrayList<>();
   private static Shop shop;
   private static Postgres target;
-  private static BuiltBroker broker;
+  private static Broker broker;
   private static Cli cli;
 
   @BeforeAll
@@ -56,7 +56,7 @@ final class PostgresPipelineTest {
         """
             .formatted(Shop.PASSWORD));
     long startNanos = System.nanoTime();
-    broker = BuiltBroker.start();
+    broker = Broker.start();
     cli = Cli.of(broker);
     var firstRow = CompletableFuture.supplyAsync(() -> firstRowMs(startNanos));
     printed.add(cli.run("connect add " + Shop.PLUGIN + "3.7.1.Final --file " + shop.settings()));
@@ -326,7 +326,7 @@ final class PostgresPipelineTest {
   }
 
   private static Path brokerLog() {
-    return BuiltBroker.TARGET.resolve("broker-" + broker.address().split(":", 2)[1] + ".log");
+    return broker.node().log();
   }
 
   private static String text(Path file) {

@@ -7,7 +7,7 @@ import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Scenarios;
 import barnabas.harness.Program;
 import java.net.InetAddress;
@@ -38,7 +38,7 @@ final class PostgresSourceTest {
   private static final int KEYS_COUNT = 15;
 
   private static Shop shop;
-  private static BuiltBroker broker;
+  private static Broker broker;
   private static Cli cli;
 
   @BeforeAll
@@ -46,7 +46,7 @@ final class PostgresSourceTest {
     shop = new Shop();
     // The worker knows no other names, and asks no name server about a wrong one.
     Path hosts = Files.writeString(shop.folder.resolve("hosts"), "127.0.0.1 localhost\n");
-    broker = BuiltBroker.start("connect.jvm.options=-Djdk.net.hosts.file=" + hosts);
+    broker = Broker.start("connect.jvm.options=-Djdk.net.hosts.file=" + hosts);
     cli = Cli.of(broker);
   }
 

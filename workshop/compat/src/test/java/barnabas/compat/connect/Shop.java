@@ -2,7 +2,7 @@ package barnabas.compat.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.harness.JavaProcess;
+import barnabas.harness.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ public final class Shop implements AutoCloseable {
           .formatted(FIRST_ROWS, PASSWORD);
 
   public final Postgres database = new Postgres();
-  public final Path folder = JavaProcess.emptyFolder();
+  public final Path folder = Folders.temporary();
 
   public Shop() throws IOException {
     database.sql(SCHEMA);

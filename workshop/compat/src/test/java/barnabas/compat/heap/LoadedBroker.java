@@ -3,7 +3,7 @@ package barnabas.compat.heap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.answers.Link;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Setup;
 import barnabas.harness.Certificates;
 import barnabas.harness.Ports;
@@ -52,10 +52,10 @@ final class LoadedBroker implements AutoCloseable {
   private final int metricsPort = Ports.free();
   private final Map<String, Integer> listeners =
       Map.of("SSL", Ports.free(), "CONTROLLER", Ports.free());
-  private final List<BuiltBroker> followers = new ArrayList<>();
+  private final List<Broker> followers = new ArrayList<>();
   private final Certificates certificates = new Certificates();
   private final SSLContext tls = SSLContext.getInstance("TLS");
-  private final BuiltBroker broker;
+  private final Broker broker;
   private final Admin admin;
   private final HttpClient http =
       HttpClient.newBuilder()
@@ -97,12 +97,12 @@ final class LoadedBroker implements AutoCloseable {
         """
             .formatted(httpPort, metricsPort, certificates.pem("broker"));
     var options = List.of("-Xmx" + heapMib + "m");
-    broker = BuiltBroker.start(new Setup(listeners, settings + own, options));
+    broker = Broker.start(new Setup(listeners, settings + own, options));
     trustTheAuthority();
     createCoordinators();
     for (int id = 2; id <= nodes; id++) {
       followers.add(
-          BuiltBroker.start(
+          Broker.start(
               Setup.of(List.of(), settings + "process.roles=broker\nnode.id=" + id, options)));
     }
     admin = Admin.create(settings(Map.of()));
@@ -267,15 +267,12 @@ final class LoadedBroker implements AutoCloseable {
   /// Stops the broker, which must have run until now.
   @Override
   public void close() {
-    List<BuiltBroker> all = Stream.concat(followers.stream(), Stream.of(broker)).toList();
+    List<Broker> all = Stream.concat(followers.stream(), Stream.of(broker)).toList();
     List<String> ended =
-        all.stream()
-            .filter(each -> ProcessHandle.of(each.pid()).isEmpty())
-            .map(BuiltBroker::address)
-            .toList();
+        all.stream().filter(each -> !each.node().isAlive()).map(Broker::address).toList();
     http.shutdownNow();
     admin.close(Duration.ZERO);
-    all.forEach(BuiltBroker::close);
+    all.forEach(Broker::close);
     assertThat(ended).as("brokers that have ended").isEmpty();
   }
 }

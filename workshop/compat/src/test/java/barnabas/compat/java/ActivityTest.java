@@ -35,7 +35,7 @@ class ActivityTest {
       site.send(RECORDS, System::currentTimeMillis);
       fraud.resetTo(nowMs - 24 * HOUR_MS, OLD_RECORDS);
       site.send(RECORDS, System::currentTimeMillis);
-      nodes.kill(nodes.controller());
+      nodes.node(nodes.controller()).kill();
       site.send(2 * RECORDS, System::currentTimeMillis);
       site.awaitAcknowledged();
       dashboard.await(site.sent());

@@ -2,7 +2,7 @@ package barnabas.compat.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Suites;
 import barnabas.harness.Program;
 import java.io.File;
@@ -38,7 +38,7 @@ class ArtifactsTest {
   @TempDir static Path compiled;
 
   private static Path client() {
-    return BuiltBroker.ROOT.resolve("sdk/application/target/artifact/application.jar");
+    return Checkout.ROOT.resolve("sdk/application/target/artifact/application.jar");
   }
 
   /// With all warnings, so that nothing is missing that the jars refer to; as an application for
@@ -97,9 +97,8 @@ class ArtifactsTest {
 
   /// Where the jars are that a version of kafka-clients brings along.
   private static Path kafka(String version) {
-    Path jars = BuiltBroker.TARGET.resolve("java-" + version).toAbsolutePath();
-    Suites.jars(BuiltBroker.ROOT.resolve("workshop/compat/clients/java-" + version), jars)
-        .prepare();
+    Path jars = Checkout.TARGET.resolve("java-" + version).toAbsolutePath();
+    Suites.jars(Checkout.ROOT.resolve("workshop/compat/clients/java-" + version), jars).prepare();
     return jars;
   }
 
@@ -115,7 +114,7 @@ class ArtifactsTest {
   @ParameterizedTest
   @ValueSource(strings = {"application", "testkit"})
   void eachAlsoHasTheVersionsThatEarlierProjectsAskFor(String module) throws IOException {
-    Path folder = BuiltBroker.ROOT.resolve("sdk/" + module).resolve("target/artifact");
+    Path folder = Checkout.ROOT.resolve("sdk/" + module).resolve("target/artifact");
     String pom = Files.readString(folder.resolve("pom.xml"));
 
     for (String version : List.of("0.1.0-SNAPSHOT", "0.3.0")) {

@@ -3,10 +3,10 @@ package barnabas.compat.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
+import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ class ContainerTest {
       """;
 
   @TempDir Path folder;
-  private final int port = freePort();
+  private final int port = Ports.free();
 
   @Test
   void theComposeFileOfATutorialRunsWithTheImageChangedOnly() throws Exception {
@@ -85,9 +85,9 @@ class ContainerTest {
 
   @Test
   void bitnamisComposeFileGivesUsersAndKeepsTheDataOnItsVolume() throws Exception {
-    String checkout = BuiltBroker.ROOT.toAbsolutePath().normalize().toString();
+    String checkout = Checkout.ROOT.toAbsolutePath().normalize().toString();
     Process broker =
-        new ProcessBuilder("bash", "-c", BITNAMI, "bash", checkout, "" + port, "" + freePort())
+        new ProcessBuilder("bash", "-c", BITNAMI, "bash", checkout, "" + port, "" + Ports.free())
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("said").toFile())
@@ -179,8 +179,7 @@ class ContainerTest {
 
   private Process start(Map<String, String> environment, List<String> arguments)
       throws IOException {
-    var command =
-        new ArrayList<>(List.of(BuiltBroker.ROOT.resolve("barnabas").toString(), "start"));
+    var command = new ArrayList<>(List.of(Checkout.LAUNCHER.toString(), "start"));
     command.addAll(arguments);
     var builder =
         new ProcessBuilder(command)
@@ -196,19 +195,11 @@ class ContainerTest {
 
   /// Runs the health check of the Dockerfile and gives its exit code.
   private int health() throws IOException {
-    String file = Files.readString(BuiltBroker.ROOT.resolve("Dockerfile"));
+    String file = Files.readString(Checkout.ROOT.resolve("Dockerfile"));
     Matcher check = Pattern.compile("HEALTHCHECK .*\\\\\n +CMD (.*)").matcher(file);
     assertThat(check.find()).isTrue();
     String script =
         "export BARNABAS_BOOTSTRAP_SERVER=127.0.0.1:%d; %s".formatted(port, check.group(1));
     return Program.run(folder, "", List.of("sh", "-c", script)).code();
-  }
-
-  private static int freePort() {
-    try (var free = new ServerSocket(0)) {
-      return free.getLocalPort();
-    } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
-    }
   }
 }

@@ -2,7 +2,8 @@ package barnabas.compat.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Checkout;
 import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ class ImageScriptsTest {
   @Test
   void theEntryPointKeepsDataOnVolumesAndTakesBitnamisVariables() {
     String script = Path.of("src/test/resources/image-run.sh").toAbsolutePath().toString();
-    String root = BuiltBroker.ROOT.toAbsolutePath().toString();
+    String root = Checkout.ROOT.toAbsolutePath().toString();
 
     Program.Ended ended = Program.run(folder, "", List.of("bash", script, root, "."));
 
@@ -77,7 +78,7 @@ class ImageScriptsTest {
     Path script = Files.writeString(folder.resolve("script"), CALLS);
     Program.Ended ended;
 
-    try (var broker = BuiltBroker.start("cluster.id=MkU3OEVBNTcwNTJENDM2Qk")) {
+    try (var broker = Broker.start("cluster.id=MkU3OEVBNTcwNTJENDM2Qk")) {
       ended =
           Program.run(
               folder,
@@ -85,7 +86,7 @@ class ImageScriptsTest {
               List.of(
                   "bash",
                   script.toString(),
-                  BuiltBroker.ROOT.toAbsolutePath().normalize().toString(),
+                  Checkout.ROOT.toAbsolutePath().normalize().toString(),
                   broker.address()));
     }
 

@@ -2,7 +2,7 @@ package barnabas.compat.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.harness.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class LauncherLocaleTest {
   void messagesAreNotTranslated(String variables, String localeAndLanguage) {
     List<String> command = new ArrayList<>(List.of("env", "-i"));
     command.addAll(List.of(variables.split(" ", -1)));
-    String launch = BuiltBroker.ROOT.resolve("packaging/launch.sh").toAbsolutePath().toString();
+    String launch = Checkout.ROOT.resolve("packaging/launch.sh").toAbsolutePath().toString();
     command.addAll(List.of("bash", "-c", ". \"$0\"; echo \"$LC_ALL/$LANGUAGE\"", launch));
 
     assertThat(Program.run(folder, "", command).output().lines()).endsWith(localeAndLanguage);

@@ -2,7 +2,7 @@ package barnabas.compat.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -164,7 +164,7 @@ class LauncherSizesTest {
         . "$1"
         """
             + commands);
-    String launch = BuiltBroker.ROOT.resolve("packaging/launch.sh").toAbsolutePath().toString();
+    String launch = Checkout.ROOT.resolve("packaging/launch.sh").toAbsolutePath().toString();
 
     Program.Ended ended = Program.run(root, "", List.of("bash", "script", launch, options));
 

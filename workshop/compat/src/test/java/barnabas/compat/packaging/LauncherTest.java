@@ -2,7 +2,7 @@ package barnabas.compat.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import java.io.IOException;
@@ -188,7 +188,7 @@ class LauncherTest {
             "LC_ALL=" + locale,
             "bash",
             script.toString(),
-            BuiltBroker.ROOT.resolve("barnabas").toAbsolutePath().normalize().toString(),
+            Checkout.LAUNCHER.toAbsolutePath().normalize().toString(),
             String.valueOf(Ports.free())));
   }
 }

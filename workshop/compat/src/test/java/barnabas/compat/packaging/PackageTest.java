@@ -2,7 +2,7 @@ package barnabas.compat.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import java.io.IOException;
@@ -62,7 +62,7 @@ class PackageTest {
             List.of(
                 "bash",
                 script.toString(),
-                BuiltBroker.ROOT.toAbsolutePath().normalize().toString(),
+                Checkout.ROOT.toAbsolutePath().normalize().toString(),
                 String.valueOf(Ports.free())));
 
     assertThat(ended.output().lines())

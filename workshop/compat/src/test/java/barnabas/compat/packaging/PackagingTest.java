@@ -2,7 +2,7 @@ package barnabas.compat.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ class PackagingTest {
   @Test
   void systemdRestartsAfterTheJvmRunsOutOfMemoryAndLeavesChildrenToTheBroker() throws IOException {
     List<String> unit =
-        Files.readAllLines(BuiltBroker.ROOT.resolve("packaging/debian/barnabas.service"));
+        Files.readAllLines(Checkout.ROOT.resolve("packaging/debian/barnabas.service"));
 
     assertThat(unit)
         .filteredOn(line -> line.matches("(Restart|Restart.*Status|SuccessExitStatus|OOM.*)=.*"))
@@ -34,7 +34,7 @@ class PackagingTest {
   @Test
   void aStartUpCacheThatFailsIsReportedAndLeftOut() {
     String script = Path.of("src/test/resources/start-up-caches.sh").toAbsolutePath().toString();
-    String root = BuiltBroker.ROOT.toAbsolutePath().toString();
+    String root = Checkout.ROOT.toAbsolutePath().toString();
 
     Program.Ended ended = Program.run(folder, "", List.of("bash", script, root, "."));
 

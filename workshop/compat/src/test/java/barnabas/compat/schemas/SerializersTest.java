@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Suite.Preparation;
 import barnabas.compat.harness.Suites;
 import barnabas.harness.Ports;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SerializersTest {
   private static final Path FOLDER = Suites.CLIENTS.resolve("serializers").toAbsolutePath();
-  private static final Path PYTHON = BuiltBroker.TARGET.resolve("python").toAbsolutePath();
+  private static final Path PYTHON = Checkout.TARGET.resolve("python").toAbsolutePath();
   private static final List<String> PYTHON_PACKAGES =
       List.of(
           "python-confluent-kafka",
@@ -64,7 +65,7 @@ class SerializersTest {
           .toList();
 
   private final int registryPort = Ports.free();
-  private final BuiltBroker broker = BuiltBroker.start("schema.registry.listener=" + registryPort);
+  private final Broker broker = Broker.start("schema.registry.listener=" + registryPort);
   private final Cli cli = Cli.of(broker);
 
   SerializersTest() throws IOException, InterruptedException {}

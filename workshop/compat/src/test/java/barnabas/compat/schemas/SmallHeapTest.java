@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Setup;
 import barnabas.harness.Ports;
 import java.io.IOException;
@@ -31,9 +31,8 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SmallHeapTest {
   private final int port = Ports.free();
-  private final BuiltBroker broker =
-      BuiltBroker.start(
-          Setup.of(List.of(), "schema.registry.listener=" + port, List.of("-Xmx128m")));
+  private final Broker broker =
+      Broker.start(Setup.of(List.of(), "schema.registry.listener=" + port, List.of("-Xmx128m")));
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 

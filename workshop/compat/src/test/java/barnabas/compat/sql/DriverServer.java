@@ -3,7 +3,9 @@ package barnabas.compat.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
+import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Node;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import java.io.IOException;
@@ -43,12 +45,12 @@ final class DriverServer implements AutoCloseable {
       CREATE STREAM secrets (n INT) WITH (KAFKA_TOPIC='secrets', VALUE_FORMAT='JSON', PARTITIONS=1);
       """;
 
-  private final Path folder = BuiltBroker.newFolder("drivers").resolve("secure");
-  private final String launcher = BuiltBroker.ROOT.resolve("barnabas").toAbsolutePath().toString();
+  private final Path folder = Checkout.newFolder("drivers").resolve("secure");
+  private final String launcher = Checkout.LAUNCHER.toAbsolutePath().toString();
   private final Cli admin =
       new Cli(List.of("--command-config", folder.resolve("admin.properties").toString()));
   private final int port = Ports.free();
-  private final Process broker;
+  private final Node broker;
 
   DriverServer() throws IOException {
     new Cli(List.of())
@@ -65,7 +67,7 @@ final class DriverServer implements AutoCloseable {
             "sql.postgres.listener=127.0.0.1:" + port,
             "schema.registry.listener=" + Ports.free()),
         StandardOpenOption.APPEND);
-    broker = Program.serve(List.of(launcher, "start", settings.toString()), port);
+    broker = Node.serve(List.of(launcher, "start", settings.toString()), port);
 
     feed(SOURCES, "sql");
     feed(
@@ -113,8 +115,8 @@ final class DriverServer implements AutoCloseable {
 
   @Override
   public void close() {
-    broker.destroy();
-    broker.onExit().join();
+    broker.beginStop();
+    Scenarios.await("the broker to stop", Scenarios.RECOVERY_S, () -> !broker.isAlive());
   }
 
   private void feed(String input, String command) {

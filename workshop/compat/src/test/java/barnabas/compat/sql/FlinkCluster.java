@@ -3,9 +3,11 @@ package barnabas.compat.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Distribution;
 import barnabas.harness.JavaProcess;
+import barnabas.harness.Node;
 import barnabas.harness.Ports;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
@@ -69,7 +71,7 @@ final class FlinkCluster implements AutoCloseable {
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final Map<String, Process> processes = new HashMap<>();
+  private final Map<String, Node> processes = new HashMap<>();
   private final int port = Ports.free();
   private final Path folder;
 
@@ -112,7 +114,7 @@ final class FlinkCluster implements AutoCloseable {
   /// Ends a task manager with SIGKILL.
   void kill(String taskManager) {
     assertThat(processes).containsKey(taskManager);
-    processes.get(taskManager).destroyForcibly().onExit().join();
+    processes.get(taskManager).kill();
   }
 
   /// The REST API's answers about the cluster and all its jobs, by path.
@@ -126,34 +128,29 @@ final class FlinkCluster implements AutoCloseable {
   @Override
   public void close() {
     http.shutdownNow();
-    processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+    processes.values().forEach(Node::kill);
   }
 
   private void start(String name, String main) throws IOException {
     Path temporary = Files.createDirectories(folder.resolve(name));
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx600m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + temporary,
-                "-cp",
-                classPath(),
-                "org.apache.flink.runtime." + main,
-                "-c",
-                folder.toString(),
-                "-Dtaskmanager.resource-id=" + name)
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve(name + ".log").toFile())
-            .start();
-    JavaProcess.atTheEnd(process::destroyForcibly);
+    List<String> command =
+        JavaProcess.command(
+            600,
+            classPath(),
+            "-Djava.io.tmpdir=" + temporary,
+            "org.apache.flink.runtime." + main,
+            "-c",
+            folder.toString(),
+            "-Dtaskmanager.resource-id=" + name);
+    Node process =
+        new Node(Distribution.of(command), folder.resolve(name + ".log"), List.of()).start();
+    JavaProcess.atTheEnd(process::close);
     processes.put(name, process);
   }
 
   private static String classPath() throws IOException {
     try (Stream<Path> jars =
-        Files.list(BuiltBroker.ROOT.resolve("tools/target/dist/sql/flink").toAbsolutePath())) {
+        Files.list(Checkout.ROOT.resolve("tools/target/dist/sql/flink").toAbsolutePath())) {
       return jars.filter(jar -> FLINK_JARS.matcher(jar.getFileName().toString()).matches())
           .map(Path::toString)
           .collect(Collectors.joining(File.pathSeparator));

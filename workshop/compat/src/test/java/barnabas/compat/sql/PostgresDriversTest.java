@@ -2,7 +2,7 @@ package barnabas.compat.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Suite.Preparation;
 import barnabas.compat.harness.Suites;
 import barnabas.harness.Program;
@@ -29,7 +29,7 @@ class PostgresDriversTest {
 
   @Test
   void theSuiteOfPsycopgPasses() {
-    Path home = BuiltBroker.TARGET.resolve("psycopg").toAbsolutePath();
+    Path home = Checkout.TARGET.resolve("psycopg").toAbsolutePath();
     Path python = home.resolve("bin/python");
     List<String> create =
         List.of(

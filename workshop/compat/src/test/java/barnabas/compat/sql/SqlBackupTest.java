@@ -3,7 +3,7 @@ package barnabas.compat.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ThreeNodes;
 import barnabas.harness.Ports;
 import java.nio.file.Path;
@@ -123,11 +123,10 @@ class SqlBackupTest {
   }
 
   /// An empty broker, whose SQL server starts at its first use.
-  private record Server(BuiltBroker broker, SqlUser user) implements AutoCloseable {
+  private record Server(Broker broker, SqlUser user) implements AutoCloseable {
     static Server start() throws Exception {
       String address = "127.0.0.1:" + Ports.free();
-      BuiltBroker broker =
-          BuiltBroker.start("sql.listener=" + address, "sql.postgres.listener=off");
+      Broker broker = Broker.start("sql.listener=" + address, "sql.postgres.listener=off");
       return new Server(broker, new SqlUser(broker, "http://" + address));
     }
 

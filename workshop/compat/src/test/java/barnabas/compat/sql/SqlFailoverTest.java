@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.ThreeNodes;
+import barnabas.harness.Folders;
+import barnabas.harness.Program;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -102,19 +103,19 @@ class SqlFailoverTest {
           }
           case SUSPENSION -> {
             List<ProcessHandle> both = Stream.concat(server.children(), Stream.of(server)).toList();
-            both.forEach(process -> signal("STOP", process));
+            both.forEach(process -> Program.signal("STOP", process));
             try {
               awaitSuccessor(standbys, records);
             } finally {
-              both.forEach(process -> signal("CONT", process));
+              both.forEach(process -> Program.signal("CONT", process));
             }
           }
           case NODE -> {
             List<ProcessHandle> children = server.children().toList();
-            nodes.kill(node);
+            nodes.node(node).kill();
             kill(server);
             children.forEach(SqlCluster::kill);
-            nodes.delete(nodes.directory(node, 0).resolve("sql"));
+            Folders.discard(nodes.directory(node, 0).resolve("sql"));
           }
         }
         user.produce(records.nextRound());
@@ -176,17 +177,6 @@ class SqlFailoverTest {
           .valueStream()
           .mapToLong(query -> user.explain(query.get("id").asText()).at("/tally/rows").asLong())
           .sum();
-    }
-
-    private static void signal(String name, ProcessHandle process) {
-      try {
-        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
-            .start()
-            .onExit()
-            .join();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
     }
 
     private static void kill(ProcessHandle process) {

@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Setup;
 import barnabas.harness.Ports;
 import java.io.File;
@@ -57,7 +58,7 @@ class SqlFlinkClusterTest {
 
   @BeforeEach
   void createFolder() throws IOException {
-    folder = BuiltBroker.newFolder("flink-cluster");
+    folder = Checkout.newFolder("flink-cluster");
     flinkFolder = folder.resolve("flink");
     taskManagersFile = folder.resolve("task-managers.properties");
   }
@@ -65,7 +66,7 @@ class SqlFlinkClusterTest {
   @Test
   void resultsAreExactlyOnceAfterAKillAndFlinkNeverGetsThePassword() throws Exception {
     try (var flink = new FlinkCluster(flinkFolder);
-        BuiltBroker broker = startBroker(flink);
+        Broker broker = startBroker(flink);
         var user = new SqlUser(broker.address(), "http://127.0.0.1:" + sqlPort, "sql", PASSWORD)) {
       flink.awaitTaskManagers();
       user.eventually(() -> assertThat(Ports.listens(sqlPort)).isTrue());
@@ -91,7 +92,7 @@ class SqlFlinkClusterTest {
     }
   }
 
-  private BuiltBroker startBroker(FlinkCluster flink) throws IOException, InterruptedException {
+  private Broker startBroker(FlinkCluster flink) throws IOException, InterruptedException {
     Path client =
         Files.writeString(
             folder.resolve("client.properties"),
@@ -121,7 +122,7 @@ class SqlFlinkClusterTest {
             "sql.client.config=" + client,
             "sql.flink.config=" + flinkSettings,
             "sql.flink.address=" + flink.address());
-    return BuiltBroker.start(Setup.of(List.of("SASL_PLAINTEXT"), settings, List.of()));
+    return Broker.start(Setup.of(List.of("SASL_PLAINTEXT"), settings, List.of()));
   }
 
   /// In UTF-16, with the password behind a config provider.

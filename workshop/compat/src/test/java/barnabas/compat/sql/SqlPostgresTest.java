@@ -4,7 +4,8 @@ import static barnabas.compat.harness.Scenarios.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Checkout;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -45,12 +46,12 @@ final class SqlPostgresTest {
 
   private static final int REST_PORT = Ports.free();
   private static final int PORT = Ports.free();
-  private static BuiltBroker broker;
+  private static Broker broker;
 
   @BeforeAll
   static void openTheShop() throws Exception {
     broker =
-        BuiltBroker.start(
+        Broker.start(
             "sql.node=1",
             "sql.listener=127.0.0.1:" + REST_PORT,
             "sql.postgres.listener=127.0.0.1:" + PORT);
@@ -205,7 +206,7 @@ final class SqlPostgresTest {
 
   private static String psql(String script) {
     String address = "postgresql://ann@127.0.0.1:" + PORT + "/shop";
-    return Program.run(BuiltBroker.TARGET, script, List.of("psql", "-XA", address)).output();
+    return Program.run(Checkout.TARGET, script, List.of("psql", "-XA", address)).output();
   }
 
   private static Connection connect() throws SQLException {

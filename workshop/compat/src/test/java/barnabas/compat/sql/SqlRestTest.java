@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Suites;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
@@ -32,7 +32,7 @@ class SqlRestTest {
   private static final Map<String, String> EARLIEST =
       Map.of("ksql.streams.auto.offset.reset", "earliest");
 
-  private static BuiltBroker broker;
+  private static Broker broker;
   private static Cli cli;
   private static String url;
   private static String firstWords;
@@ -40,7 +40,7 @@ class SqlRestTest {
   @BeforeAll
   static void start() throws Exception {
     url = "http://127.0.0.1:" + Ports.free();
-    broker = BuiltBroker.start("sql.listener=" + url, "sql.postgres.listener=off");
+    broker = Broker.start("sql.listener=" + url, "sql.postgres.listener=off");
     cli = Cli.of(broker);
     firstWords =
         cli.run(

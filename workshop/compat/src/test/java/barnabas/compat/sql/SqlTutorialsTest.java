@@ -3,7 +3,8 @@ package barnabas.compat.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
-import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Scenarios;
 import barnabas.harness.Ports;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,7 +25,7 @@ class SqlTutorialsTest {
   private static final long PATIENCE_S = 150;
 
   private static List<Path> archives;
-  private static BuiltBroker broker;
+  private static Broker broker;
   private static SqlUser user;
 
   @BeforeAll
@@ -36,10 +37,10 @@ class SqlTutorialsTest {
     user = new SqlUser(broker, "http://127.0.0.1:" + port);
   }
 
-  private static BuiltBroker startOn(Path archive, int sqlPort) throws Exception {
+  private static Broker startOn(Path archive, int sqlPort) throws Exception {
     // The tutorials' dates are old, and any producer would bring a deleted topic back.
-    return BuiltBroker.start(
-        SqlStoredFolder.unpack(archive, BuiltBroker.newFolder("moved data")),
+    return Broker.start(
+        SqlStoredFolder.unpack(archive, Checkout.newFolder("moved data")),
         SqlStoredFolder.setup(
             archive,
             String.join(
@@ -98,7 +99,7 @@ class SqlTutorialsTest {
 
   private static void restore(Path archive) throws Exception {
     int port = Ports.free();
-    try (BuiltBroker own = startOn(archive, port);
+    try (Broker own = startOn(archive, port);
         var ownUser = new SqlUser(own, "http://127.0.0.1:" + port)) {
       Cli.of(own).run("sql", "SHOW STREAMS");
       SqlStoredFolder.goOn(archive, ownUser);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.Broker;
-import barnabas.compat.harness.Scenarios;
 import barnabas.harness.Wait;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
