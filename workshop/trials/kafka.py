@@ -8,9 +8,9 @@ import socket
 import struct
 
 PRODUCE, FETCH, LIST_OFFSETS, METADATA, OFFSET_FETCH, API_VERSIONS = 0, 1, 2, 3, 9, 18
-CREATE_TOPICS, DELETE_TOPICS, DELETE_RECORDS, ELECT_LEADERS = 19, 20, 21, 43
+CREATE_TOPICS, DELETE_TOPICS, ELECT_LEADERS = 19, 20, 43
 VERSIONS = {PRODUCE: 7, FETCH: 4, LIST_OFFSETS: 1, METADATA: 4, OFFSET_FETCH: 5, API_VERSIONS: 0,
-            CREATE_TOPICS: 2, DELETE_TOPICS: 1, DELETE_RECORDS: 0, ELECT_LEADERS: 0}
+            CREATE_TOPICS: 2, DELETE_TOPICS: 1, ELECT_LEADERS: 0}
 
 
 def _crc_table():
@@ -208,12 +208,6 @@ class Connection:
         fields = self.call(request(DELETE_TOPICS, body))
         fields.take("ii"), fields.string()
         return fields.take("h")
-
-    def delete_records(self, topic, partition, offset):
-        body = struct.pack(">i", 1) + string(topic) + struct.pack(">iiqi", 1, partition, offset, 30000)
-        fields = self.call(request(DELETE_RECORDS, body))
-        fields.take("ii"), fields.string(), fields.take("ii")
-        return fields.take("qh")
 
     def end_offset(self, topic, partition, timestamp=-1):
         error, offset = listed(self.call(list_offsets([(topic, partition)], timestamp)))[topic, partition]

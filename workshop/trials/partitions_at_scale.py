@@ -2,15 +2,17 @@
 """What very many partitions cost, with the default settings of this machine.
 
     partitions_at_scale.py one [partitions, 100000] [records for each, 1] [seconds of idling, 60]
+    partitions_at_scale.py busy [partitions, 5000] [seconds of idling, 30] [partitions written to, 1000] [open files]
     partitions_at_scale.py three [partitions, 30000] [kills, 3]
     partitions_at_scale.py million [partitions, 1000000]
 
 one      One node: creation, a record of 100 bytes for each partition, memory, idle CPU, a scrape, a clean stop, a kill.
+busy     One node with a heap of 128 MiB: repeated writes to some partitions, of which none may fail, a stop, a kill.
 three    Three nodes and three replicas: creation, and the fail-over after a kill of each node in turn.
 million  Three nodes and one replica: creation, a record for every hundredth partition, a restart of all nodes.
 
 Where APACHE_JARS names a folder with the jars of Apache Kafka, that runs instead, with a heap of 4 GiB for each node.
-Every acknowledged record must be there at the end.
+Every acknowledged record must be there after each start.
 """
 
 import collections
@@ -24,11 +26,13 @@ import time
 import urllib.request
 
 from kafka import batch, list_offsets, listed, produce
-from rig import APACHE_JARS, COUNTED, Broker, Sampler, folder, gone, say
+from rig import APACHE_JARS, COUNTED, SMALL_MACHINE, Broker, Sampler, folder, gone, say
 
 # Apache Kafka creates at most 10,000 partitions in one request.
 TOPIC_PARTITIONS_MAX = 5_000
 AT_ONCE = 1_000
+BUSY_TOPICS = 5
+BUSY_AT_ONCE = 50
 WAIT_S = 300
 # In the first, the JVM still compiles.
 IDLE_PERIODS = 3
@@ -38,9 +42,9 @@ NODES = (1, 2, 3)
 class Cluster(contextlib.AbstractContextManager):
     """Brokers that are also the controllers, their topics, and the end of each partition that was written to."""
 
-    def __init__(self, nodes, partitions):
-        self.root, self.ends = folder("scale"), {}
-        each = min(partitions, TOPIC_PARTITIONS_MAX)
+    def __init__(self, nodes, partitions, topics_min=1):
+        self.root, self.ends, self.overwritten = folder("scale"), {}, 0
+        each = min(partitions // topics_min, TOPIC_PARTITIONS_MAX)
         self.topics = {f"many-{number}": each for number in range(partitions // each)}
         self.brokers = {node: Broker(self.root / str(node), options=COUNTED, apache_heap="4G") for node in nodes}
         first = random.randint(20000, 30000)
@@ -114,7 +118,13 @@ class Cluster(contextlib.AbstractContextManager):
                 topics[topic].append((partition, data))
             return connection.produce_by_partition(produce(list(topics.items())))
 
-        self.ends.update((part, base + 1) for part, base in self.ask_leaders(led, send).items())
+        for part, base in self.ask_leaders(led, send).items():
+            self.acknowledged(part, base)
+
+    def acknowledged(self, part, offset):
+        """An offset that is assigned again shows a loss, which the new end would hide."""
+        self.overwritten += max(0, self.ends.get(part, 0) - offset)
+        self.ends[part] = offset + 1
 
     def ask_leaders(self, led, ask):
         """The result for each partition. Like any Kafka client, it asks all leaders at the same time."""
@@ -139,7 +149,7 @@ class Cluster(contextlib.AbstractContextManager):
 
     def lost(self):
         led = {node: [part for part in parts if part in self.ends] for node, parts in self.leaders().items()}
-        return sum(max(0, self.ends[part] - end) for part, end in self.await_served(led).items())
+        return self.overwritten + sum(max(0, self.ends[part] - end) for part, end in self.await_served(led).items())
 
     def await_in_sync(self):
         """Waits until all replicas are in sync, and the preferred ones lead."""
@@ -200,6 +210,46 @@ def one(partitions=100_000, records=1, idle_s=60):
         broker.kill()
         say(f"the same after a kill right after a write to each: {first_acknowledgement(cluster):.1f} s")
         return cluster.lost()
+
+
+def write_repeatedly(cluster, written, seconds):
+    """Writes to the first partitions of each topic, at least once, without retries."""
+    data, indexes = batch(b"x" * 100, int(time.time() * 1000)), range(written // len(cluster.topics))
+    requests = [produce([(topic, [(index, data) for index in indexes[first:first + BUSY_AT_ONCE]])])
+                for topic in cluster.topics for first in indexes[::BUSY_AT_ONCE]]
+    began, cpu, records = time.monotonic(), cluster.cpu_s(), 0
+    with contextlib.closing(cluster.brokers[1].connect()) as connection:
+        while records == 0 or time.monotonic() - began < seconds:
+            for request in requests:
+                for part, (error, base) in connection.produce_by_partition(request).items():
+                    if error != 0:
+                        raise RuntimeError(f"{part}: error {error}")
+                    cluster.acknowledged(part, base)
+                    records += 1
+    say(f"{records / (time.monotonic() - began):.0f} records/s, {(cluster.cpu_s() - cpu) / records * 1e6:.1f} us of CPU for each")
+
+
+def busy(partitions=5_000, idle_s=30, written=1_000, files_max=None):
+    os.environ["KAFKA_HEAP_OPTS"] = os.environ["KAFKA_HEAP_OPTS"] or SMALL_MACHINE
+    with Cluster([1], partitions, BUSY_TOPICS) as cluster:
+        broker, written = cluster.brokers[1], min(written, partitions)
+        broker.files_max = files_max
+        broker.start()
+        say(f"empty: {broker.sizes()}; creation: {cluster.create(1):.2f} s")
+        wait(lambda: -1 not in cluster.leaders(), "all partitions have leaders")
+        for seconds in (0, 5):
+            say(f"idle: {idle_share(cluster, idle_s):.2%} of a core; {broker.sizes()}")
+            write_repeatedly(cluster, written, seconds)
+        for how, end in (("a clean stop", broker.stop), ("SIGKILL", broker.kill)):
+            end()
+            say(f"start after {how}: {broker.start():.2f} s, CPU {broker.cpu_at_serving:.2f} s; {broker.sizes()}")
+            wait(lambda: -1 not in cluster.leaders(), "all partitions have leaders")
+            with contextlib.closing(broker.connect()) as connection:
+                if lost := sum(max(0, offset - connection.end_offset(*part)) for part, offset in cluster.ends.items()):
+                    return lost
+            write_repeatedly(cluster, written, 2)
+        say(f"clean stop: {broker.stop():.2f} s")
+        return cluster.overwritten
 
 
 def fail_over(cluster, victim):
@@ -270,7 +320,8 @@ def million(partitions=1_000_000):
 
 def main():
     os.environ.setdefault("KAFKA_HEAP_OPTS", "")
-    lost = {"one": one, "three": three, "million": million}[sys.argv[1] if len(sys.argv) > 1 else "one"](*map(int, sys.argv[2:]))
+    modes = {"one": one, "busy": busy, "three": three, "million": million}
+    lost = modes[sys.argv[1] if len(sys.argv) > 1 else "one"](*map(int, sys.argv[2:]))
     say("HOLDS: nothing lost" if lost == 0 else f"DOES NOT HOLD: {lost} records lost")
     return 0 if lost == 0 else 1
 

@@ -14,7 +14,7 @@ import org.apache.kafka.common.utils.internals.AppInfoParser;
 
 /// Runs chaos tests for some minutes, from a seed: `MINUTES [SEED]`. Exit code 1 means that a check
 /// failed. `mutants MINUTES [WORDS]` removes one safety mechanism of the broker at a time, and
-/// tests each such build for at most that long.
+/// tests each such build for at most that long. `full-disk [BYTES]` runs [FullDiskCheck].
 ///
 /// `-Dbarnabas.home` is the launcher's folder. `-Dchaos.folder` holds data and logs, which
 /// `-Dchaos.keep=true` keeps even if all checks pass. `-Dchaos.only` selects the kinds of scenario,
@@ -25,7 +25,11 @@ import org.apache.kafka.common.utils.internals.AppInfoParser;
 public final class Main {
   private Main() {}
 
-  public static void main(String[] args) throws IOException, InterruptedException {
+  public static void main(String[] args) throws Exception {
+    if (args.length > 0 && args[0].equals("full-disk")) {
+      FullDiskCheck.run(plan(0, 0), args.length > 1 ? Integer.parseInt(args[1]) : 4_000);
+      return;
+    }
     if (args.length > 1 && List.of("mutants", "defences").contains(args[0])) {
       String message = args.length > 2 ? args[2] : "";
       System.exit(SafeguardCheck.run(plan(Double.parseDouble(args[1]), 1), message) == 0 ? 0 : 1);

@@ -46,6 +46,10 @@ public sealed interface Storage extends AutoCloseable {
       return new SmallDisk(mount);
     }
 
+    public void resize(int mebibytes) throws IOException, InterruptedException {
+      Program.output("mount", "-o", "remount,size=" + mebibytes + "m", "" + mount);
+    }
+
     @Override
     public Path data() {
       return mount.resolve("data");

@@ -117,6 +117,14 @@ final class FlinkCluster implements AutoCloseable {
     processes.get(taskManager).kill();
   }
 
+  /// Ends all processes with SIGKILL, and starts them again. The job manager forgets its jobs.
+  void killAndRestart() throws IOException {
+    processes.values().forEach(Node::kill);
+    for (Node process : processes.values()) {
+      process.start();
+    }
+  }
+
   /// The REST API's answers about the cluster and all its jobs, by path.
   Map<String, String> answers() {
     Stream<String> ofCluster =

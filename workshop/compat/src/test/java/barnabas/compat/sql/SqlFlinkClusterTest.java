@@ -35,6 +35,8 @@ class SqlFlinkClusterTest {
   private static final String LOGIN_MODULE =
       "org.apache.kafka.common.security.plain.PlainLoginModule required";
   private static final int KEYS = 50;
+  private static final int BULK_KEYS = 10_000;
+  private static final int BULK_RECORDS = 200_000;
 
   private static final String SOURCE =
       """
@@ -50,6 +52,18 @@ class SqlFlinkClusterTest {
 
   private static final String COPIES =
       "CREATE STREAM copies WITH (VALUE_FORMAT='AVRO') AS SELECT * FROM clicks;";
+
+  private static final String JOINED =
+      """
+      CREATE STREAM joined WITH (VALUE_FORMAT='JSON') AS
+        SELECT c.usr, id FROM clicks c JOIN counts t ON c.usr = t.usr;
+      """;
+
+  private static final String CHANGES =
+      """
+      CREATE STREAM changes (usr STRING KEY, n BIGINT, total BIGINT)
+        WITH (KAFKA_TOPIC='COUNTS', VALUE_FORMAT='JSON');
+      """;
 
   private final int sqlPort = Ports.free();
   private Path folder;
@@ -90,6 +104,49 @@ class SqlFlinkClusterTest {
           .allMatch(row -> row.startsWith("[\"user"));
       assertNoSecrets(flink);
     }
+  }
+
+  /// The join starts while its table is still being filled.
+  @Test
+  void aJoinAndItsTableAreExactlyOnceAfterKillsOfTheBrokerAndOfAllOfFlink() throws Exception {
+    writeTaskManagersFile();
+    try (var flink = new FlinkCluster(flinkFolder);
+        Broker broker = startBroker(flink);
+        var user = new SqlUser(broker.address(), "http://127.0.0.1:" + sqlPort, "sql", PASSWORD)) {
+      user.eventually(() -> assertThat(Ports.listens(sqlPort)).isTrue());
+      user.run(SOURCE);
+      produceBulk(user);
+      user.run(COUNTS + JOINED);
+      user.awaitRows("SELECT COUNT(*) FROM joined;", "[" + BULK_RECORDS + "]");
+      assertThat(user.rows("SELECT usr, COUNT(*) FROM clicks GROUP BY usr EMIT CHANGES LIMIT 5;"))
+          .hasSize(5);
+
+      broker.killAndRestart();
+      produceBulk(user);
+      user.eventually(() -> assertThat(Ports.listens(sqlPort)).isTrue());
+      user.eventually(() -> assertThat(counted(user)).isGreaterThan(BULK_RECORDS));
+      flink.killAndRestart();
+      produceBulk(user);
+
+      long[] totals = new long[BULK_KEYS];
+      IntStream.range(0, BULK_RECORDS).forEach(id -> totals[id % BULK_KEYS] += 3L * id);
+      user.awaitRows("SELECT SUM(n) FROM counts;", "[" + 3 * BULK_RECORDS + "]");
+      user.awaitRows(
+          "SELECT usr, total FROM counts;",
+          IntStream.range(0, BULK_KEYS)
+              .mapToObj(key -> "[\"user%d\",%d]".formatted(key, totals[key]))
+              .toArray(String[]::new));
+      user.run(CHANGES);
+      user.awaitRows("SELECT COUNT(*) FROM changes;", "[" + 3 * BULK_RECORDS + "]");
+      user.awaitRows("SELECT COUNT(*) FROM joined;", "[" + 3 * BULK_RECORDS + "]");
+    }
+  }
+
+  private static void produceBulk(SqlUser user) {
+    user.produce(
+        IntStream.range(0, BULK_RECORDS)
+            .mapToObj(id -> new ProducerRecord<>("clicks", "user" + id % BULK_KEYS, "" + id))
+            .toList());
   }
 
   private Broker startBroker(FlinkCluster flink) throws IOException, InterruptedException {
@@ -180,11 +237,7 @@ class SqlFlinkClusterTest {
       totals[id % KEYS] += id;
       changes.add("[\"user%d\",%d,%d]".formatted(id % KEYS, id / KEYS + 1, totals[id % KEYS]));
     }
-    user.run(
-        """
-        CREATE STREAM changes (usr STRING KEY, n BIGINT, total BIGINT)
-          WITH (KAFKA_TOPIC='COUNTS', VALUE_FORMAT='JSON');
-        """);
+    user.run(CHANGES);
     user.awaitRows("SELECT usr, n, total FROM changes;", changes.toArray(String[]::new));
     user.awaitRows(
         "SELECT id FROM copies;",
