@@ -1,6 +1,6 @@
 # One Barnabas node, without authentication. Its ports are published on this machine's loopback address only.
 #   docker compose -f one-node.yaml up --wait
-# docs/deploy/compose.md describes the variables.
+# docs/deploy/containers.md describes the variables.
 name: barnabas
 
 services:

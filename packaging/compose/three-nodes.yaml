@@ -1,6 +1,6 @@
 # Three Barnabas nodes, without authentication. Their ports are published on this machine's loopback address only.
 #   docker compose -f three-nodes.yaml up --wait
-# docs/deploy/compose.md describes the variables.
+# docs/deploy/containers.md describes the variables.
 #
 # A node tells clients the ports that it listens on, so each is published under its own number. No node depends on
 # another: none is healthy before all run.

@@ -1,4 +1,4 @@
-// Runs SQL, and turns its responses into tables. The formats are in docs/develop/sql-rest.md.
+// Runs SQL, and turns its responses into tables. See docs/reference/sql-rest-api.md.
 import { call, request } from "../../api/client";
 import { words } from "../../format";
 import { elements } from "../../json";

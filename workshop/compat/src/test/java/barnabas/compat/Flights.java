@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/// The tutorial's 20,000 flights, which npm fetches at their first use.
+/// The quickstart's 20,000 flights, which npm fetches at their first use.
 public final class Flights {
   private Flights() {}
 

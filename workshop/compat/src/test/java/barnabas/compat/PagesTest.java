@@ -27,12 +27,16 @@ class PagesTest {
   private static final Pattern BLOCK =
       Pattern.compile("```sh\\n(.*?)```(?:\\s*```text\\n(.*?)```)?", Pattern.DOTALL);
 
+  /// @param names pages that a reader follows one after the other, on one broker
   @ParameterizedTest
-  @ValueSource(strings = {"start/quickstart", "start/tutorial", "reference/commands"})
-  void thePageIsTrue(String name) throws Exception {
-    String page = Files.readString(Checkout.ROOT.resolve("docs/" + name + ".md"));
+  @ValueSource(strings = {"start/quickstart develop/schemas", "reference/commands"})
+  void thePageIsTrue(String names) throws Exception {
+    var pages = new StringBuilder();
+    for (String name : names.split(" ", -1)) {
+      pages.append(Files.readString(Checkout.ROOT.resolve("docs/" + name + ".md")));
+    }
     try (Broker broker = Broker.start()) {
-      List<MatchResult> blocks = BLOCK.matcher(page).results().toList();
+      List<MatchResult> blocks = BLOCK.matcher(pages).results().toList();
 
       var wrong = new ArrayList<String>();
       for (MatchResult block : blocks) {

@@ -1,5 +1,5 @@
 /// Implements ksqlDB's REST API from its documentation. Each request runs on a virtual thread with
-/// blocking I/O. docs/develop/sql-rest.md lists the paths, extensions and limits.
+/// blocking I/O. docs/reference/sql-rest-api.md lists the paths and extensions.
 ///
 /// Start with [Routes].
 @org.jspecify.annotations.NullMarked
