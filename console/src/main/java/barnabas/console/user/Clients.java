@@ -72,9 +72,6 @@ public final class Clients implements AutoCloseable {
 
   private volatile boolean closing;
 
-  /// As of the last [#image].
-  private volatile List<Integer> activeBrokers = List.of();
-
   /// ACLs depend on the principal and the host. A client from before a broker's failure would send
   /// its next request there, and wait for the timeout.
   private record Key(String principal, String host, List<Integer> activeBrokers) {}
@@ -120,11 +117,10 @@ public final class Clients implements AutoCloseable {
     if (found == null) {
       throw ApiError.unavailable("The node does not answer.");
     }
-    activeBrokers = found.brokers().keySet().stream().filter(found::isActive).toList();
     return found;
   }
 
-  BlockingAdmin admin(Caller caller) {
+  BlockingAdmin admin(Caller caller, List<Integer> activeBrokers) {
     return admins.get(
         new Key(caller.principal(), caller.from().host(), activeBrokers), _ -> newAdmin(caller));
   }

@@ -30,7 +30,7 @@ public record User(Logins.Identity identity, Clients clients, ClusterImage image
   }
 
   public BlockingAdmin admin() {
-    return clients.admin(caller());
+    return clients.admin(caller(), activeBrokers());
   }
 
   public List<RecordSender.Sent> send(List<ProducerRecord> records) {
@@ -38,8 +38,7 @@ public record User(Logins.Identity identity, Clients clients, ClusterImage image
   }
 
   public Activity activity() {
-    return new Activity(
-        admin(), image.brokers().keySet().stream().filter(image::isActive).toList());
+    return new Activity(admin(), activeBrokers());
   }
 
   /// Asks without an audit event.
@@ -70,5 +69,9 @@ public record User(Logins.Identity identity, Clients clients, ClusterImage image
   public Stream<Topic> topics() {
     return image.topics().values().stream()
         .filter(topic -> may(Operation.DESCRIBE, Resource.topic(topic.name())));
+  }
+
+  private List<Integer> activeBrokers() {
+    return image.brokers().keySet().stream().filter(image::isActive).toList();
   }
 }

@@ -8,15 +8,22 @@ import barnabas.record.RecordReader;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The time up to which a backup is restored. All markers of a transaction have the same timestamp,
 /// so it decides alike in all partitions whether a transaction counts.
 ///
 /// @param isChosen whether the user has named a time before the backup's own
-record RestorePoint(long timeMs, boolean isChosen) {
+/// @param endOffsets caches [#endOffset], which reads packs
+record RestorePoint(long timeMs, boolean isChosen, Map<Manifest.StoredPartition, Long> endOffsets) {
   /// The timestamps of different producers are out of order by up to this much.
   private static final long DISORDER_MS = 10_000;
+
+  RestorePoint(long timeMs, boolean isChosen) {
+    this(timeMs, isChosen, new ConcurrentHashMap<>());
+  }
 
   static boolean isCommit(RecordBatch batch) {
     return batch.isControl()
@@ -33,9 +40,12 @@ record RestorePoint(long timeMs, boolean isChosen) {
   /// Where a partition's records end: before the first one that is later than a chosen time, but
   /// not before the last transaction that counts.
   long endOffset(Manifest.StoredPartition partition, Repository repository) {
-    if (!isChosen) {
-      return partition.endOffset();
-    }
+    return isChosen
+        ? endOffsets.computeIfAbsent(partition, _ -> findEnd(partition, repository))
+        : partition.endOffset();
+  }
+
+  private long findEnd(Manifest.StoredPartition partition, Repository repository) {
     long end = Math.max(partition.startOffset(), firstLater(partition, repository));
     for (Manifest.Piece piece : partition.pieces().reversed()) {
       if (piece.endOffset() > end && piece.firstCommitMs() <= timeMs) {

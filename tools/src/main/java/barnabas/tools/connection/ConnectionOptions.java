@@ -87,10 +87,9 @@ public final class ConnectionOptions {
   /// Read once, since it may be a pipe.
   private @Nullable PropertiesFile file;
 
-  /// The options that named the brokers and the file, for messages.
-  private String bootstrapOption = "-b";
+  /// Whether it is the source of an import, whose options have other names.
+  private boolean isSource;
 
-  private String configOption = CONFIG;
   private boolean defaultsApplied;
 
   /// For the source of an import, to which the environment's settings do not apply.
@@ -98,8 +97,7 @@ public final class ConnectionOptions {
     var source = new ConnectionOptions();
     source.bootstrap = servers;
     source.config = path;
-    source.bootstrapOption = "--from";
-    source.configOption = "--from-config";
+    source.isSource = true;
     source.defaultsApplied = true;
     return source;
   }
@@ -258,7 +256,7 @@ public final class ConnectionOptions {
   private String withOrigin(InvalidSetting invalid) {
     String message = invalid.getMessage();
     if (invalid.key().equals(SERVERS) && bootstrap != null) {
-      return bootstrapOption + ": " + message;
+      return (isSource ? "--from: " : "-b: ") + message;
     }
     return file == null || properties.containsKey(invalid.key())
         ? "-X " + message
@@ -335,14 +333,16 @@ public final class ConnectionOptions {
   private String denied(String text) {
     return text
         + (config == null || config.isEmpty()
-            ? "; give the client's properties with " + configOption + " FILE"
+            ? "; give the client's properties with "
+                + (isSource ? "--from-config" : CONFIG)
+                + " FILE"
             : "; the settings are in " + config);
   }
 
   private String unreachable(Disconnect.Kind kind, String text) {
     String fact =
         "no broker answers at " + servers() + " (" + text.replace(servers() + ": ", "") + ")";
-    if (!configOption.equals(CONFIG)) {
+    if (isSource) {
       return fact;
     }
     return fact
