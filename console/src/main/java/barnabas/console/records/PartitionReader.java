@@ -1,27 +1,16 @@
 package barnabas.console.records;
 
-import barnabas.client.BatchReader;
-import barnabas.client.TopicPartition;
-import barnabas.console.user.ApiError;
-import barnabas.console.user.User;
-import barnabas.record.BoundedRecords;
-import barnabas.record.Compression;
-import barnabas.record.MalformedBatchException;
+import barnabas.admin.records.CheckedBatches;
+import barnabas.admin.records.PartitionCursor;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
-import barnabas.record.UnusableCodecException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Reads the records of one partition through the Kafka protocol. Owned by one request.
 ///
 /// @param recordBytesMax a larger record is shown without its value
-record PartitionReader(
-    User user, TopicPartition partition, BatchReader batches, int recordBytesMax) {
-
-  /// The records of such a batch need no limit, even if they consist of empty headers.
-  private static final int SMALL_BATCH_BYTES = 32 << 10;
-
+record PartitionReader(PartitionCursor.Source source, int recordBytesMax) {
   private static final int PROBE_BYTES = 32 << 10;
 
   /// The result of one fetch.
@@ -38,27 +27,28 @@ record PartitionReader(
       int bytesMax,
       Predicate<RecordBatch> wanted,
       Consumer<Record> visitor) {
-    BatchReader.Fetched fetched =
-        user.admin().ask((one, reply) -> batches.fetch(one, partition, from, bytesMax, reply));
-    long next = from;
-    long bytes = 0;
+    var cursor = new PartitionCursor(source, from, until);
+    CheckedBatches batches = cursor.next(bytesMax);
+    Predicate<Record> visitsAll =
+        record -> {
+          visitor.accept(record);
+          return true;
+        };
     long timestampMs = -1;
-    for (RecordBatch batch : fetched.batches()) {
-      if (batch.baseOffset() >= until) {
-        return new Progress(until, bytes, timestampMs);
-      }
-      if (fetched.isVisible(batch)) {
-        visit(batch, from, until, wanted, visitor);
+    for (RecordBatch batch : batches.visible()) {
+      if (batch.baseOffset() < until) {
         timestampMs = batch.maxTimestamp();
+        if (wanted.test(batch)) {
+          cursor.visit(batch, recordBytesMax, visitsAll);
+        }
       }
-      next = Math.max(next, batch.nextOffset());
-      bytes += batch.sizeInBytes();
     }
-    if (next == from) {
-      throw ApiError.unavailable(
-          partition + " has changed its leader or was truncated. Try again.");
-    }
-    return new Progress(Math.min(next, until), bytes, timestampMs);
+    long bytes =
+        batches.all().stream()
+            .filter(batch -> batch.baseOffset() < until)
+            .mapToLong(RecordBatch::sizeInBytes)
+            .sum();
+    return new Progress(cursor.offset(), bytes, timestampMs);
   }
 
   /// The offset after the last record up to a time. It bisects, so it tolerates single timestamps
@@ -82,41 +72,5 @@ record PartitionReader(
       }
     }
     return low;
-  }
-
-  private void visit(
-      RecordBatch batch,
-      long from,
-      long until,
-      Predicate<RecordBatch> wanted,
-      Consumer<Record> visitor) {
-    try {
-      if (!batch.crcIsValid()) {
-        throw new MalformedBatchException("its checksum is wrong");
-      } else if (!wanted.test(batch)) {
-        return;
-      } else if (batch.compression() == Compression.NONE
-          && batch.sizeInBytes() <= SMALL_BATCH_BYTES) {
-        for (Record record : batch.records(recordBytesMax)) {
-          if (record.offset() >= from && record.offset() < until) {
-            visitor.accept(record);
-          }
-        }
-        return;
-      }
-      try (var records = new BoundedRecords(batch, recordBytesMax)) {
-        while (records.hasNext()) {
-          Record record = records.next();
-          if (record.offset() >= from && record.offset() < until) {
-            visitor.accept(record);
-          }
-        }
-      }
-    } catch (MalformedBatchException | UnusableCodecException e) {
-      throw new ApiError(
-          502,
-          "The batch at offset %d of %s can't be read: %s"
-              .formatted(batch.baseOffset(), partition, e.getMessage()));
-    }
   }
 }

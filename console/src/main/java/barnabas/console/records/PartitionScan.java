@@ -60,7 +60,7 @@ final class PartitionScan {
   }
 
   int partition() {
-    return reader.partition().partition();
+    return reader.source().partition().partition();
   }
 
   /// The part with the lowest rank continues.
@@ -99,7 +99,7 @@ final class PartitionScan {
     Invariant.check(
         hits.isEmpty() && remainingOffsets() > 0,
         "a scan has hits, or is at its end",
-        reader.partition());
+        reader.source().partition());
     if (backward) {
       advanceBackward(filter);
       return;

@@ -3,9 +3,10 @@ package barnabas.console.records;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
-import barnabas.client.BatchReader;
+import barnabas.client.FetchBuffer;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.console.http.Call;
@@ -133,8 +134,8 @@ public final class RecordScan {
     for (int attempt = 1; ; attempt++) {
       call.releaseMemory();
       try (var _ = memory.scan(alone)) {
-        var batches = new BatchReader(readsCommitted(), memory.batchBytesMax(alone));
-        return read(batches, positions(batches, cursor, ends), limit, full, ends);
+        var buffer = new FetchBuffer(memory.batchBytesMax(alone));
+        return read(buffer, positions(buffer, cursor, ends), limit, full, ends);
       } catch (ToolFailure e) {
         if (e.code() == ErrorCode.MESSAGE_TOO_LARGE && alone) {
           throw new ApiError(
@@ -143,6 +144,8 @@ public final class RecordScan {
                   .formatted(memory.batchBytesMax(true)));
         } else if (e.code() == ErrorCode.MESSAGE_TOO_LARGE) {
           alone = true;
+        } else if (e.code() == ErrorCode.INVALID_RECORD) {
+          throw new ApiError(502, String.valueOf(e.getMessage()));
         } else if (e.code() != ErrorCode.OFFSET_OUT_OF_RANGE || attempt >= ATTEMPTS_MAX) {
           throw e;
         }
@@ -151,11 +154,11 @@ public final class RecordScan {
   }
 
   private SortedMap<Integer, Long> positions(
-      BatchReader batches, @Nullable String text, SortedMap<TopicPartition, Long> ends) {
+      FetchBuffer buffer, @Nullable String text, SortedMap<TopicPartition, Long> ends) {
     SortedMap<Integer, Long> positions =
-        text == null ? firstPositions(batches, ends) : Cursor.parse(text, topic.id());
+        text == null ? firstPositions(buffer, ends) : Cursor.parse(text, topic.id());
     if (positions.containsValue(Cursor.NOT_BEGUN)) {
-      firstPositions(batches, ends)
+      firstPositions(buffer, ends)
           .forEach((partition, first) -> positions.replace(partition, Cursor.NOT_BEGUN, first));
     }
     offline.forEach(partition -> positions.putIfAbsent(partition, Cursor.NOT_BEGUN));
@@ -163,13 +166,13 @@ public final class RecordScan {
   }
 
   private RecordPage read(
-      BatchReader batches,
+      FetchBuffer buffer,
       SortedMap<Integer, Long> positions,
       int limit,
       boolean full,
       SortedMap<TopicPartition, Long> ends)
       throws InterruptedException {
-    List<PartitionScan> parts = parts(batches, positions, limit, ends);
+    List<PartitionScan> parts = parts(buffer, positions, limit, ends);
     long before = parts.stream().mapToLong(PartitionScan::remainingOffsets).sum();
     List<Place> found = scan(parts, limit, full);
     parts.forEach(part -> positions.put(part.partition(), part.cursor()));
@@ -238,7 +241,7 @@ public final class RecordScan {
 
   /// A partition that the positions lack was added later, so all its records are newer.
   private List<PartitionScan> parts(
-      BatchReader batches,
+      FetchBuffer buffer,
       Map<Integer, Long> positions,
       int limit,
       SortedMap<TopicPartition, Long> ends) {
@@ -249,7 +252,7 @@ public final class RecordScan {
         (partition, end) ->
             parts.add(
                 new PartitionScan(
-                    new PartitionReader(user, partition, batches, memory.recordBytesMax()),
+                    reader(partition, buffer),
                     codec,
                     query.isBackward(),
                     hitsMax,
@@ -260,7 +263,7 @@ public final class RecordScan {
   }
 
   private SortedMap<Integer, Long> firstPositions(
-      BatchReader batches, SortedMap<TopicPartition, Long> ends) {
+      FetchBuffer buffer, SortedMap<TopicPartition, Long> ends) {
     int inclusive = query.isBackward() ? 1 : 0;
     Long time = timeMs;
     Map<TopicPartition, Long> byTime =
@@ -275,14 +278,17 @@ public final class RecordScan {
             long offset = byTime.getOrDefault(partition, -1L);
             position = offset < 0 ? end : offset;
             if (query.isBackward()) {
-              position =
-                  new PartitionReader(user, partition, batches, memory.recordBytesMax())
-                      .afterLast(time, position, end);
+              position = reader(partition, buffer).afterLast(time, position, end);
             }
           }
           positions.put(partition.partition(), position);
         });
     return positions;
+  }
+
+  private PartitionReader reader(TopicPartition partition, FetchBuffer buffer) {
+    var source = PartitionCursor.Source.of(user.admin(), partition, readsCommitted(), buffer);
+    return new PartitionReader(source, memory.recordBytesMax());
   }
 
   private boolean readsCommitted() {

@@ -3,7 +3,6 @@ package barnabas.client;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.record.RecordBatch;
-import barnabas.record.RecordBatches;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
@@ -27,8 +26,8 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Reads and writes whole batches with their offsets, for imports and backups. Owned by the admin's
-/// loop.
+/// Reads and writes whole batches with their offsets, for scans, imports and backups. Owned by the
+/// admin's loop.
 public record CopyAdmin(Admin admin) {
   private static final int WITH_IDS = 13;
 
@@ -44,6 +43,35 @@ public record CopyAdmin(Admin admin) {
             partitions -> fetchCall(partitions, positions, limits),
             response -> fetched(response, names))
         .ask(positions.keySet(), outcome);
+  }
+
+  /// The same for one partition, into a buffer that the next fetch overwrites.
+  public void fetch(
+      TopicPartition partition,
+      Position position,
+      Limits limits,
+      FetchBuffer buffer,
+      Reply<SortedMap<TopicPartition, Fetched>> outcome) {
+    var tooLarge =
+        new LeaderRequest.Part<>(
+            partition,
+            ErrorCode.MESSAGE_TOO_LARGE,
+            new Fetched(FetchResponse.PartitionData.DEFAULT));
+    // A refusal closes the connection, which causes a retry. That one must not get the batch again.
+    new LeaderRequest<FetchResponse, Fetched>(
+            admin.cluster(),
+            asked ->
+                fetchCall(
+                        buffer.hasRefused() ? List.of() : asked,
+                        Map.of(partition, position),
+                        limits)
+                    .admitting(buffer::admits)
+                    .receivingInto(buffer::memory),
+            response ->
+                buffer.hasRefused()
+                    ? List.of(tooLarge)
+                    : fetched(response, Map.of(position.topicId(), partition.topic())))
+        .ask(List.of(partition), outcome);
   }
 
   /// Appends batches to topics that are being imported. A result may have an error that retries do
@@ -233,12 +261,14 @@ public record CopyAdmin(Admin admin) {
     }
 
     /// The batches that a consumer would see, without empty ones.
-    public List<RecordBatch> visibleBatches() {
+    ///
+    /// @param batches the first ones of [#bytes]
+    public List<RecordBatch> visibleAmong(List<RecordBatch> batches) {
       var aborted =
           new AbortedTransactions(
               Objects.requireNonNullElse(data.abortedTransactions(), List.of()));
       List<RecordBatch> visible = new ArrayList<>();
-      for (RecordBatch batch : RecordBatches.in(bytes())) {
+      for (RecordBatch batch : batches) {
         if (aborted.visible(batch) && batch.recordCount() > 0) {
           visible.add(batch);
         }

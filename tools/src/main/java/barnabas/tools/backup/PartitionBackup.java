@@ -2,6 +2,8 @@ package barnabas.tools.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.records.CheckedBatches;
+import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
@@ -11,19 +13,19 @@ import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.TopicDefinition;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 
 /// Extends a partition's stored records up to a [BackupPoint]. Owned by one thread.
 final class PartitionBackup {
-  private static final int WAIT_MS = 200;
-  private static final int EMPTY_FETCHES_MAX = 600;
+  private static final int WAIT_MS_MAX = 120_000;
 
   /// A compacted partition is read again when its pieces have doubled, and grown by this much.
   private static final long GROWTH_BYTES_MIN = 64 << 20;
@@ -69,31 +71,30 @@ final class PartitionBackup {
       LongAdder bytes,
       BooleanSupplier stopped) {
     begin(cluster, repository);
-    int empty = 0;
-    while (endOffset < targetOffset()) {
+    PartitionCursor cursor = cursor(cluster);
+    while (cursor.hasNext()) {
       if (stopped.getAsBoolean()) {
         return;
       }
-      CopyAdmin.Fetched fetched = fetch(cluster);
-      List<RecordBatch> batches = Endpoint.batchesOf(partition, fetched);
-      if (fetched.hasDiverged() || fetched.isOutOfRange()) {
+      CheckedBatches batches = cursor.next(Endpoint.FETCH_BYTES);
+      if (batches.response().hasDiverged() || batches.response().isOutOfRange()) {
         long start = requireNonNull(cluster.startOffsets(List.of(partition)).get(partition));
         if (start <= endOffset && !pieces.isEmpty()) {
           throw lostRecords(partition);
         }
         restartAt(start);
-      } else if (continues && Endpoint.hasGap(endOffset, batches) && hasPurgedUnread(cluster)) {
+        cursor = cursor(cluster);
+      } else if (continues && batches.hasGap() && hasPurgedUnread(cluster)) {
         restartAt(startOffset);
-      } else if (!batches.isEmpty()) {
-        ByteBuffer read = checked(Endpoint.bytesOf(batches, fetched));
-        pieces.add(packs.add(this, batches, read));
-        batches.forEach(this::advance);
+        cursor = cursor(cluster);
+      } else if (!batches.all().isEmpty()) {
+        ByteBuffer read = checked(batches.bytes());
+        pieces.add(packs.add(this, batches.all(), read));
+        batches.all().forEach(this::advance);
         bytes.add(read.remaining());
-        empty = 0;
-      } else if (++empty > EMPTY_FETCHES_MAX) {
-        throw new ToolFailure(partition + ": offset " + endOffset + " can't be read");
       }
     }
+    Invariant.check(endOffset >= targetOffset(), "a backup ends before its point", partition);
     copiedMs = point.timeMs();
     fullBytes = fullBytes == 0 ? stored().bytes() : fullBytes;
     packs.changed(this);
@@ -153,15 +154,19 @@ final class PartitionBackup {
 
   private Continuity continuity(Endpoint cluster, Repository repository) {
     var last = new CopyAdmin.Position(topic.topicId(), before.endOffset() - 1, before.lastEpoch());
-    for (int empty = 0; empty < EMPTY_FETCHES_MAX; empty++) {
-      CopyAdmin.Fetched fetched = cluster.fetchFirst(partition, last, WAIT_MS);
-      List<RecordBatch> batches = Endpoint.batchesOf(partition, fetched);
-      if (fetched.hasDiverged()) {
+    var cursor =
+        new PartitionCursor(
+            cluster.source(partition, _ -> last, false, WAIT_MS_MAX),
+            last.offset(),
+            before.endOffset());
+    while (cursor.hasNext()) {
+      CheckedBatches first = cursor.next(1);
+      if (first.response().hasDiverged()) {
         return Continuity.DIVERGED;
-      } else if (fetched.isOutOfRange()) {
+      } else if (first.response().isOutOfRange()) {
         break;
-      } else if (!batches.isEmpty()) {
-        RecordBatch present = batches.getFirst();
+      } else if (!first.all().isEmpty()) {
+        RecordBatch present = first.all().getFirst();
         return present.crc() == before.lastCrc() && present.nextOffset() == before.endOffset()
             ? Continuity.SAME
             : Continuity.of(lastStoredBatch(repository), present);
@@ -197,11 +202,12 @@ final class PartitionBackup {
     return requireNonNull(point.ends().get(partition));
   }
 
-  private CopyAdmin.Fetched fetch(Endpoint cluster) {
-    var position = new CopyAdmin.Position(topic.topicId(), endOffset, lastEpoch);
-
-    return requireNonNull(
-        cluster.fetch(Map.of(partition, position), false, WAIT_MS).get(partition));
+  /// Continues after the pieces.
+  private PartitionCursor cursor(Endpoint cluster) {
+    LongFunction<CopyAdmin.Position> position =
+        offset -> new CopyAdmin.Position(topic.topicId(), offset, lastEpoch);
+    return new PartitionCursor(
+        cluster.source(partition, position, false, WAIT_MS_MAX), endOffset, targetOffset());
   }
 
   /// A restore would refuse what fails here.

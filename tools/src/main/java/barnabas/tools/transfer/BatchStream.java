@@ -1,35 +1,26 @@
 package barnabas.tools.transfer;
 
-import static java.util.Objects.requireNonNull;
-
-import barnabas.admin.text.ToolFailure;
+import barnabas.admin.records.CheckedBatches;
+import barnabas.admin.records.PartitionCursor;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
-import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the visible batches of a partition's range in order. Owned by one thread.
 final class BatchStream {
-  private static final int WAIT_MS = 200;
-
-  /// A log that stays short of the range's end for this many fetches has been truncated.
-  private static final int EMPTY_FETCHES_MAX = 100;
+  /// A log that stays short of the range's end for this long has been truncated.
+  private static final int WAIT_MS_MAX = 20_000;
 
   private static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
 
-  private final Endpoint cluster;
-  private final TopicPartition partition;
-  private final Uuid topicId;
+  private final PartitionCursor cursor;
   private final Range range;
   private final ArrayDeque<RecordBatch> batches = new ArrayDeque<>();
   private final ArrayDeque<Record> records = new ArrayDeque<>();
-  private long nextOffset;
   private boolean sawGap;
 
   /// The offsets from `from` to before `until`.
@@ -41,11 +32,14 @@ final class BatchStream {
   }
 
   BatchStream(Endpoint cluster, TopicPartition partition, Uuid topicId, Range range) {
-    this.cluster = cluster;
-    this.partition = partition;
-    this.topicId = topicId;
     this.range = range;
-    nextOffset = range.from();
+    PartitionCursor.Source source =
+        cluster.source(
+            partition,
+            offset -> new CopyAdmin.Position(topicId, offset, -1),
+            range.readCommitted(),
+            WAIT_MS_MAX);
+    cursor = new PartitionCursor(source, range.from(), range.until());
   }
 
   /// The next batch, if none of its records was taken; else null. It may exceed the range.
@@ -91,27 +85,13 @@ final class BatchStream {
   }
 
   private @Nullable RecordBatch nextBatch() throws Deleted {
-    for (int empty = 0; batches.isEmpty() && nextOffset < range.until(); ) {
-      var position = new CopyAdmin.Position(topicId, nextOffset, -1);
-      CopyAdmin.Fetched fetched =
-          requireNonNull(
-              cluster
-                  .fetch(Map.of(partition, position), range.readCommitted(), WAIT_MS)
-                  .get(partition));
-      if (fetched.isOutOfRange()) {
+    while (batches.isEmpty() && cursor.hasNext()) {
+      CheckedBatches fetched = cursor.next(Endpoint.FETCH_BYTES);
+      if (fetched.response().isOutOfRange()) {
         throw new Deleted();
       }
-      List<RecordBatch> all = Endpoint.batchesOf(partition, fetched);
-      if (!all.isEmpty()) {
-        sawGap |= Endpoint.hasGap(nextOffset, all);
-        nextOffset = all.getLast().nextOffset();
-        batches.addAll(fetched.visibleBatches());
-        empty = 0;
-      } else if (++empty == EMPTY_FETCHES_MAX) {
-        throw new ToolFailure(
-            ErrorCode.OFFSET_NOT_AVAILABLE,
-            partition + ": offset " + nextOffset + " can't be read");
-      }
+      sawGap |= fetched.hasGap();
+      batches.addAll(fetched.visible());
     }
     return batches.peek();
   }

@@ -1,6 +1,7 @@
 package barnabas.tools.transfer;
 
 import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ClusterAdmin;
@@ -8,15 +9,11 @@ import barnabas.client.CopyAdmin;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.record.RecordBatch;
-import barnabas.record.RecordBatches;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ImportRecordsResponse;
 import barnabas.wire.OwnTimestamps;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +31,12 @@ import org.jspecify.annotations.Nullable;
 /// be called by several threads.
 public final class Endpoint implements AutoCloseable {
   /// For one fetch from all leaders together.
-  private static final int FETCH_BYTES = 4 << 20;
+  public static final int FETCH_BYTES = 4 << 20;
 
   private static final int FETCH_BYTES_MIN = 1 << 20;
   private static final int SLOW_MS = 10_000;
   private static final int LOG_DIRS_WAIT_MS = 5_000;
-  private static final int MAGIC_POSITION = 16;
+  private static final int FETCH_WAIT_MS = 200;
 
   private final ConnectionOptions options;
   private final String label;
@@ -205,13 +203,24 @@ public final class Endpoint implements AutoCloseable {
             (one, reply) -> one.listOffsets(at(partitions, OwnTimestamps.PURGED), reply)));
   }
 
-  /// Fetches as few batches as possible.
-  public CopyAdmin.Fetched fetchFirst(
-      TopicPartition partition, CopyAdmin.Position position, int waitMs) {
-    var limits = new CopyAdmin.Limits(false, waitMs, 1, 0);
-    SortedMap<TopicPartition, CopyAdmin.Fetched> fetched =
-        ask((one, reply) -> new CopyAdmin(one).fetch(Map.of(partition, position), limits, reply));
-    return Objects.requireNonNull(fetched.get(partition));
+  /// The source of a [PartitionCursor]. Each fetch waits briefly for records.
+  ///
+  /// @param position adds the topic's id and the last epoch to an offset
+  /// @param waitMsMax for the next records, over all fetches
+  public PartitionCursor.Source source(
+      TopicPartition partition,
+      LongFunction<CopyAdmin.Position> position,
+      boolean readCommitted,
+      int waitMsMax) {
+    PartitionCursor.Fetch fetch =
+        (offset, bytesMax) -> {
+          var positions = Map.of(partition, position.apply(offset));
+          var limits = new CopyAdmin.Limits(readCommitted, FETCH_WAIT_MS, bytesMax, 0);
+          SortedMap<TopicPartition, CopyAdmin.Fetched> fetched =
+              ask((one, reply) -> new CopyAdmin(one).fetch(positions, limits, reply));
+          return Objects.requireNonNull(fetched.get(partition));
+        };
+    return new PartitionCursor.Source(partition, waitMsMax / FETCH_WAIT_MS, fetch);
   }
 
   public SortedMap<TopicPartition, CopyAdmin.Fetched> fetch(
@@ -242,40 +251,6 @@ public final class Endpoint implements AutoCloseable {
           ends.put(partition, result.endOffset());
         });
     return ends;
-  }
-
-  /// The whole batches of a fetch.
-  ///
-  /// @throws ToolFailure if they begin with records in a format from before Kafka 0.11
-  public static List<RecordBatch> batchesOf(TopicPartition partition, CopyAdmin.Fetched fetched) {
-    ByteBuffer bytes = fetched.bytes();
-    if (bytes.remaining() > MAGIC_POSITION
-        && bytes.get(MAGIC_POSITION) != RecordBatch.CURRENT_MAGIC) {
-      throw new ToolFailure(
-          "%s: offset %d has message format %d, from before Kafka 0.11, which can't be copied; delete those records, or leave the topic out with --exclude"
-              .formatted(partition, bytes.getLong(0), bytes.get(MAGIC_POSITION)));
-    }
-    List<RecordBatch> batches = new ArrayList<>();
-    for (RecordBatch batch : RecordBatches.in(bytes)) {
-      if (batch.magic() != RecordBatch.CURRENT_MAGIC) {
-        break;
-      }
-      batches.add(batch);
-    }
-    return batches;
-  }
-
-  /// Whether an offset from `fromOffset` to the batches' end has no record, as after compaction.
-  public static boolean hasGap(long fromOffset, List<RecordBatch> batches) {
-    return !batches.isEmpty()
-        && batches.stream().mapToLong(RecordBatch::recordCount).sum()
-            < batches.getLast().nextOffset()
-                - Math.min(fromOffset, batches.getFirst().baseOffset());
-  }
-
-  /// The bytes of [#batchesOf].
-  public static ByteBuffer bytesOf(List<RecordBatch> batches, CopyAdmin.Fetched fetched) {
-    return fetched.bytes().slice(0, batches.stream().mapToInt(RecordBatch::sizeInBytes).sum());
   }
 
   /// Waits, with the connections open.

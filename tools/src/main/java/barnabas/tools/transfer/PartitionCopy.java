@@ -1,5 +1,6 @@
 package barnabas.tools.transfer;
 
+import barnabas.admin.records.CheckedBatches;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
@@ -60,8 +61,9 @@ final class PartitionCopy {
       throw diverged(partition, "from offset " + fetched.data().divergingEpoch().endOffset());
     }
     sourceEndOffset = fetched.data().highWatermark();
-    List<RecordBatch> batches = Endpoint.batchesOf(partition, fetched);
-    if (Endpoint.hasGap(fetchOffset, batches)) {
+    var checked = CheckedBatches.of(partition, fetchOffset, fetched);
+    List<RecordBatch> batches = checked.all();
+    if (checked.hasGap()) {
       beforeGap.run();
     }
     long before = endOffset;
@@ -80,7 +82,7 @@ final class PartitionCopy {
       return null;
     }
     startOffset = start;
-    return new CopyAdmin.Batches(targetId, before, start, Endpoint.bytesOf(batches, fetched));
+    return new CopyAdmin.Batches(targetId, before, start, checked.bytes());
   }
 
   /// Continues after the source has refused the position.

@@ -2,6 +2,7 @@ package barnabas.tools.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.admin.records.CheckedBatches;
 import barnabas.application.Producer;
 import barnabas.application.Task;
 import barnabas.client.CommittedOffset;
@@ -132,8 +133,9 @@ record ClientView(TestCluster cluster) {
           var position = new CopyAdmin.Position(topic.topicId(), next.get(), -1);
           CopyAdmin.Fetched fetched =
               endpoint.fetch(Map.of(partition, position), readCommitted, 0).get(partition);
-          fetched.visibleBatches().forEach(batch -> batch.records(1 << 20).forEach(records::add));
-          Endpoint.batchesOf(partition, fetched).forEach(batch -> next.set(batch.nextOffset()));
+          var batches = CheckedBatches.of(partition, next.get(), fetched);
+          batches.visible().forEach(batch -> batch.records(1 << 20).forEach(records::add));
+          next.set(batches.nextOffset());
           return next.get() >= end;
         });
     records.removeIf(each -> each.offset() < start);

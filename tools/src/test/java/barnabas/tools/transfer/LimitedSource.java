@@ -1,5 +1,7 @@
 package barnabas.tools.transfer;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import barnabas.tools.Broker;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -11,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 
-/// A broker behind a proxy that hides some of its APIs, like a hosted service.
+/// A broker behind a proxy that hides some of its APIs, like a hosted service, or damages records.
 final class LimitedSource implements AutoCloseable {
   private static final short API_VERSIONS = 18;
 
@@ -21,6 +23,10 @@ final class LimitedSource implements AutoCloseable {
   private static final int API_BYTES = 7;
 
   final Broker broker;
+
+  /// A text in which each response has one wrong bit.
+  volatile String damagedText = "";
+
   private final ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Set<Integer> hiddenKeys;
   private final int brokerPort;
@@ -61,6 +67,10 @@ final class LimitedSource implements AutoCloseable {
         ByteBuffer response = frame(server);
         if (request.getShort(Integer.BYTES) == API_VERSIONS) {
           hide(response);
+        }
+        int position = new String(response.array(), ISO_8859_1).indexOf(damagedText);
+        if (position > 0) {
+          response.array()[position] ^= 1;
         }
         client.getOutputStream().write(response.array());
       }

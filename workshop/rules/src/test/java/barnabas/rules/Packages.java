@@ -128,6 +128,7 @@ final class Packages {
           "barnabas.admin.placement",
           "barnabas.admin.cluster",
           "barnabas.admin.offsets",
+          "barnabas.admin.records",
           "barnabas.admin.queues",
           "barnabas.admin.security",
           "barnabas.connect",

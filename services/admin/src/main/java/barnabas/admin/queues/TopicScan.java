@@ -2,16 +2,13 @@ package barnabas.admin.queues;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
-import barnabas.admin.text.ToolFailure;
+import barnabas.admin.records.PartitionCursor;
 import barnabas.client.Admin;
-import barnabas.client.BatchReader;
+import barnabas.client.FetchBuffer;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.record.BoundedRecords;
-import barnabas.record.MalformedBatchException;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
-import barnabas.record.UnusableCodecException;
 import barnabas.world.HeapBudget;
 import java.util.SortedMap;
 
@@ -42,49 +39,17 @@ record TopicScan(BlockingAdmin admin) {
 
   /// @return false if the visitor has stopped it
   boolean range(TopicPartition partition, long from, long until, Visitor visitor) {
-    var batches = new BatchReader(true, HeapBudget.Share.LARGE_BATCH.of(HEAP_BYTES));
-    for (long next = from; next < until; ) {
-      long offset = next;
-      BatchReader.Fetched fetched =
-          admin.ask(
-              (one, reply) ->
-                  batches.fetch(
-                      one,
-                      partition,
-                      offset,
-                      (int) Math.min(FETCH_BYTES, (until - offset) * 1_024),
-                      reply));
-      for (RecordBatch batch : fetched.batches()) {
-        next = Math.max(next, batch.nextOffset());
-        if (fetched.isVisible(batch) && !visit(partition, batch, offset, until, visitor)) {
+    var buffer = new FetchBuffer(HeapBudget.Share.LARGE_BATCH.of(HEAP_BYTES));
+    var cursor =
+        new PartitionCursor(PartitionCursor.Source.of(admin, partition, true, buffer), from, until);
+    while (cursor.hasNext()) {
+      int bytesMax = (int) Math.min(FETCH_BYTES, (until - cursor.offset()) * 1_024);
+      for (RecordBatch batch : cursor.next(bytesMax).visible()) {
+        if (!cursor.visit(batch, RECORD_BYTES_MAX, record -> visitor.visit(partition, record))) {
           return false;
         }
-      }
-      if (next == offset) {
-        throw new ToolFailure(
-            "%s can't be read beyond offset %d: a transaction is open, or its leader has just changed; try again"
-                .formatted(partition, offset));
       }
     }
     return true;
-  }
-
-  private static boolean visit(
-      TopicPartition partition, RecordBatch batch, long from, long until, Visitor visitor) {
-    try (var records = new BoundedRecords(batch, RECORD_BYTES_MAX)) {
-      while (records.hasNext()) {
-        Record record = records.next();
-        if (record.offset() >= from
-            && record.offset() < until
-            && !visitor.visit(partition, record)) {
-          return false;
-        }
-      }
-      return true;
-    } catch (MalformedBatchException | UnusableCodecException e) {
-      throw new ToolFailure(
-          "the batch at offset %d of %s can't be read: %s"
-              .formatted(batch.baseOffset(), partition, e.getMessage()));
-    }
   }
 }
