@@ -3,6 +3,7 @@ package barnabas.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.admin.records.SchemaFraming;
 import barnabas.admin.text.Utf8;
 import barnabas.auth.Bytes;
 import barnabas.console.records.Data.Encoding;
@@ -112,16 +113,13 @@ public final class RecordCodec {
     ByteBuffer bytes = key ? record.key() : record.value();
     return bytes != null
         && ((bytes.hasRemaining() && Byte.toUnsignedInt(bytes.get(bytes.position())) <= MAGIC_MAX)
-            || schemaHeader(record, key) != null);
+            || SchemaFraming.header(record, key) != null);
   }
 
   @Nullable Data decode(Record record, boolean key) {
     ByteBuffer bytes = key ? record.key() : record.value();
-    WireFormat wire = bytes == null ? null : WireFormat.read(bytes, schemaHeader(record, key));
-    // Small numbers in 8 bytes begin with zeros, and ids begin at 1.
-    if (bytes == null
-        || wire == null
-        || (wire.id() instanceof SchemaId.Numeric(int id) && id < 1)) {
+    WireFormat wire = SchemaFraming.read(record, key);
+    if (bytes == null || wire == null) {
       return plain(bytes, null);
     }
     Lookup lookup = lookUp(wire.id(), key);
@@ -265,7 +263,7 @@ public final class RecordCodec {
   }
 
   private String subject(boolean key) {
-    return topic + (key ? "-key" : "-value");
+    return SchemaFraming.subject(topic, key);
   }
 
   private static void requireWhole(Data data) {
@@ -295,19 +293,6 @@ public final class RecordCodec {
   }
 
   private static String text(SchemaId id) {
-    return switch (id) {
-      case SchemaId.Numeric numeric -> Integer.toString(numeric.id());
-      case SchemaId.Guid guid -> guid.guid().toString();
-    };
-  }
-
-  private static @Nullable ByteBuffer schemaHeader(Record record, boolean key) {
-    List<Header> headers = record.headers();
-    for (int i = headers.size() - 1; i >= 0; i--) {
-      if (headers.get(i).key().equals(key ? WireFormat.KEY_HEADER : WireFormat.VALUE_HEADER)) {
-        return headers.get(i).value();
-      }
-    }
-    return null;
+    return SchemaFraming.shown(id).toString();
   }
 }

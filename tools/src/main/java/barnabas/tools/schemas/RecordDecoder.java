@@ -1,14 +1,12 @@
 package barnabas.tools.schemas;
 
-import barnabas.record.Header;
+import barnabas.admin.records.SchemaFraming;
 import barnabas.record.Record;
 import barnabas.schemas.format.InvalidPayloadException;
 import barnabas.schemas.format.ParsedSchema;
-import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.format.WireFormat;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +35,12 @@ public final class RecordDecoder {
 
   /// Null if the key names no schema, or can't be decoded.
   public @Nullable Decoded key(String topic, Record record) {
-    return decode(topic + "-key", record.key(), header(record, WireFormat.KEY_HEADER));
+    return decode(topic, record, true);
   }
 
   /// Null if the value names no schema, or can't be decoded.
   public @Nullable Decoded value(String topic, Record record) {
-    return decode(topic + "-value", record.value(), header(record, WireFormat.VALUE_HEADER));
+    return decode(topic, record, false);
   }
 
   /// Whether a record was not decoded because the registry failed or refused access.
@@ -50,11 +48,9 @@ public final class RecordDecoder {
     return lookup != null && lookup.hasFailed();
   }
 
-  private @Nullable Decoded decode(
-      String subject, @Nullable ByteBuffer data, @Nullable ByteBuffer header) {
-    WireFormat wire = data == null ? null : WireFormat.read(data, header);
-    // Small numbers in 8 bytes begin with zeros, and ids begin at 1.
-    if (wire == null || (wire.id() instanceof SchemaId.Numeric(int id) && id < 1)) {
+  private @Nullable Decoded decode(String topic, Record record, boolean key) {
+    WireFormat wire = SchemaFraming.read(record, key);
+    if (wire == null) {
       return null;
     }
     if (lookup == null) {
@@ -62,16 +58,13 @@ public final class RecordDecoder {
           new SchemaLookup(
               () -> where.connect(connecting), problem -> warn(problem, problem), System::nanoTime);
     }
-    ParsedSchema schema = lookup.find(wire.id(), subject);
+    ParsedSchema schema = lookup.find(wire.id(), SchemaFraming.subject(topic, key));
     if (schema == null) {
       return null;
     }
     try {
       String json = wire.codecIn(schema).toJson(wire.payload());
-      return switch (wire.id()) {
-        case SchemaId.Numeric numeric -> new Decoded(numeric.id(), json);
-        case SchemaId.Guid guid -> new Decoded(guid.guid(), json);
-      };
+      return new Decoded(SchemaFraming.shown(wire.id()), json);
     } catch (InvalidPayloadException e) {
       String problem = "a record does not match the schema with " + wire.id();
       warn(problem, problem + " (" + e.getMessage() + ")");
@@ -85,13 +78,5 @@ public final class RecordDecoder {
       terminal.out().flush();
       terminal.message("consume: " + problem + "; such records are printed as they are");
     }
-  }
-
-  private static @Nullable ByteBuffer header(Record record, String name) {
-    ByteBuffer last = null;
-    for (Header header : record.headers()) {
-      last = header.key().equals(name) ? header.value() : last;
-    }
-    return last;
   }
 }

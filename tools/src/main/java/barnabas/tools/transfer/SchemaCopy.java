@@ -1,9 +1,9 @@
 package barnabas.tools.transfer;
 
+import barnabas.admin.records.SchemaFraming;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
 import barnabas.record.BoundedRecords;
-import barnabas.record.Header;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
@@ -22,7 +22,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Adds the schemas of copied records to the target's registry with their ids, where `_schemas` is
 /// not copied as a topic. It refuses an id that names another schema there. Thread-safe.
@@ -114,20 +113,17 @@ public final class SchemaCopy {
       try (var records = new BoundedRecords(batch, RECORD_BYTES_MAX)) {
         while (!batch.isControl() && records.hasNext()) {
           Record record = records.next();
-          collect(record, record.key(), WireFormat.KEY_HEADER, ids);
-          collect(record, record.value(), WireFormat.VALUE_HEADER, ids);
+          collect(record, true, ids);
+          collect(record, false, ids);
         }
       }
     }
     addIds(ids);
   }
 
-  private static void collect(
-      Record record, @Nullable ByteBuffer data, String headerName, Set<SchemaId> ids) {
-    ByteBuffer header = null;
-    for (Header each : record.headers()) {
-      header = each.key().equals(headerName) ? each.value() : header;
-    }
+  private static void collect(Record record, boolean key, Set<SchemaId> ids) {
+    ByteBuffer data = key ? record.key() : record.value();
+    ByteBuffer header = SchemaFraming.header(record, key);
     if (data != null && WireFormat.read(data, header) instanceof WireFormat format) {
       ids.add(format.id());
     }
