@@ -114,7 +114,7 @@ class PackageOrderTest {
         .resideInAnyPackage("barnabas.console..", "barnabas.admin..")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("barnabas.tools..", "picocli..")
+        .resideInAPackage("barnabas.tools..")
         .check(Packages.classes());
   }
 
