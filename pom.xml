@@ -37,6 +37,7 @@
     <module>workshop/sim</module>
     <module>runtime/sockets</module>
     <module>runtime/security</module>
+    <module>runtime/http</module>
     <module>runtime/process</module>
     <module>runtime/node</module>
     <module>sdk/testkit</module>
@@ -130,6 +131,7 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>harness</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>sockets</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>process</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-core</artifactId><version>${project.version}</version></dependency>

@@ -27,6 +27,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>admin</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>http</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-registry</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId></dependency>

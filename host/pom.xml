@@ -19,6 +19,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>sockets</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>http</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>process</artifactId></dependency>

@@ -28,6 +28,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>http</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>process</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-core</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>connect-shared</artifactId></dependency>

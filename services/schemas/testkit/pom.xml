@@ -39,6 +39,7 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <includes>
+                  <include>dev.barnabas:http</include>
                   <include>dev.barnabas:schemas-*</include>
                   <include>com.fasterxml.jackson.core:*</include>
                   <include>com.github.ben-manes.caffeine:*</include>

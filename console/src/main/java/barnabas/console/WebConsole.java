@@ -8,7 +8,7 @@ import barnabas.console.user.ApiError;
 import barnabas.console.user.Clients;
 import barnabas.console.user.Logins;
 import barnabas.schemas.server.ConsoleProvider;
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

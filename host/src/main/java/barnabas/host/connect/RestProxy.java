@@ -10,7 +10,7 @@ import barnabas.host.http.HttpGuard;
 import barnabas.host.http.HttpServers;
 import barnabas.metadata.acl.Operation;
 import barnabas.process.Parent;
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import barnabas.sockets.HostNetwork;
 import barnabas.world.Network;
 import com.sun.net.httpserver.Headers;

@@ -8,7 +8,7 @@ import barnabas.broker.shard.TelemetrySink;
 import barnabas.host.http.HttpGuard;
 import barnabas.host.http.HttpServers;
 import barnabas.host.os.HostMeter;
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;

@@ -12,7 +12,7 @@ import barnabas.record.BatchVerdict;
 import barnabas.record.RecordBatch;
 import barnabas.replica.model.SchemaValidator;
 import barnabas.security.ServerSecurity;
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import barnabas.sockets.HostNetwork;
 import barnabas.wire.DescribeNodeResponse.SchemaRegistry;
 import barnabas.wire.ErrorCode;

@@ -4,7 +4,7 @@ import barnabas.broker.HttpAccess;
 import barnabas.broker.SchemaLog;
 import barnabas.host.os.HostMeter;
 import barnabas.replica.model.SchemaValidator;
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import barnabas.security.tls.TlsContext;
 import barnabas.world.HeapBudget;
 import java.io.IOException;

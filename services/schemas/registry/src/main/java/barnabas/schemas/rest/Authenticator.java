@@ -7,7 +7,7 @@ import barnabas.broker.HttpAccess.Permissions;
 import barnabas.broker.HttpAccess.Verdict;
 import barnabas.schemas.store.RegistryError;
 import barnabas.schemas.store.RegistryRefusal;
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import barnabas.security.tls.CertificateNames;
 import barnabas.world.Certificate;
 import barnabas.world.Network.Address;

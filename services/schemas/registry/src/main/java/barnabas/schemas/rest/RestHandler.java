@@ -9,7 +9,7 @@ import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.store.Json;
 import barnabas.schemas.store.RegistryError;
 import barnabas.schemas.store.RegistryRefusal;
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import barnabas.world.Meter;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -3,7 +3,7 @@ package barnabas.schemas.server;
 import barnabas.host.node.ConsoleSettings;
 import barnabas.schemas.rest.Authenticator;
 import barnabas.schemas.rest.RestHandler;
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import barnabas.security.tls.TlsContext;
 import java.io.IOException;
 import org.eclipse.jetty.server.Request;

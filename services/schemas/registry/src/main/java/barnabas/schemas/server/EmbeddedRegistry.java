@@ -11,7 +11,7 @@ import barnabas.schemas.rest.Authenticator;
 import barnabas.schemas.rest.RestHandler;
 import barnabas.schemas.rest.Routes;
 import barnabas.schemas.store.SchemaStore;
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import barnabas.security.tls.TlsContext;
 import barnabas.world.HeapBudget;
 import barnabas.world.HeapBudget.Share;

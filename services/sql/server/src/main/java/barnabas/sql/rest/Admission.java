@@ -2,7 +2,7 @@ package barnabas.sql.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import barnabas.sql.service.Authenticator;
 import barnabas.sql.service.Caller;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package barnabas.host.http;
 
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;

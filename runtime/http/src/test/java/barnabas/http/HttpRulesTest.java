@@ -1,4 +1,4 @@
-package barnabas.security.http;
+package barnabas.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

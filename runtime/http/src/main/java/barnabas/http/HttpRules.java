@@ -1,4 +1,4 @@
-package barnabas.security.http;
+package barnabas.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

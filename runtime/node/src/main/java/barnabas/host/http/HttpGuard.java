@@ -6,7 +6,7 @@ import barnabas.broker.HttpAccess.Verdict;
 import barnabas.broker.Node;
 import barnabas.host.config.ListenerSetting;
 import barnabas.security.ServerSecurity;
-import barnabas.security.http.HttpRules;
+import barnabas.http.HttpRules;
 import barnabas.security.tls.CertificateNames;
 import barnabas.security.tls.TlsContext;
 import barnabas.world.Certificate;

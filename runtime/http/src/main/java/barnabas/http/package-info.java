@@ -2,4 +2,4 @@
 ///
 /// Start with [HttpRules].
 @org.jspecify.annotations.NullMarked
-package barnabas.security.http;
+package barnabas.http;
