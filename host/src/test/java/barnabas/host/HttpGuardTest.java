@@ -2,9 +2,12 @@ package barnabas.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.broker.HttpAccess.RequiredPermission;
 import barnabas.host.http.HttpGuard;
-import barnabas.host.http.HttpServers;
+import barnabas.http.Admission;
+import barnabas.http.Endpoint;
+import barnabas.http.HttpError;
+import barnabas.http.jdk.JdkExchange;
+import barnabas.http.jdk.JdkServer;
 import barnabas.security.tls.TlsContext;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetSocketAddress;
@@ -23,15 +26,24 @@ class HttpGuardTest {
     Map<String, String> ssl = new TreeMap<>(Certificates.KEY);
     ssl.putAll(Certificates.TRUST);
     ssl.put("ssl.client.auth", "required");
-    // No node: the password must not even be checked.
-    var guard = new HttpGuard(TlsContext.forServer("CONNECT", ssl), null, true);
-    HttpServer server = HttpServers.listen(new InetSocketAddress("127.0.0.1", 0), guard);
-    HttpServers.serve(
+    var guard =
+        new HttpGuard(
+            TlsContext.forServer("CONNECT", ssl),
+            (_, _, _) -> {
+              throw new IllegalStateException("the password must not even be checked");
+            });
+    HttpServer server = JdkServer.listen(new InetSocketAddress("127.0.0.1", 0), guard.tls(), true);
+    JdkServer.serve(
         server,
-        exchange -> {
-          try (exchange) {
-            String verdict = guard.judge(exchange, RequiredPermission.METRICS).verdict().name();
-            HttpServers.send(exchange, 200, verdict.getBytes(StandardCharsets.UTF_8));
+        new Endpoint<>() {
+          @Override
+          public void serve(JdkExchange exchange) {
+            new Admission<>(_ -> true, guard).authenticate(exchange, "connect", "UNKNOWN");
+          }
+
+          @Override
+          public byte[] errorBody(JdkExchange exchange, HttpError error) {
+            return error.getMessage().getBytes(StandardCharsets.UTF_8);
           }
         });
     HttpRequest request =

@@ -1,17 +1,15 @@
 package barnabas.tools;
 
+import barnabas.auth.Secret;
+import barnabas.http.RestClient;
 import barnabas.security.tls.TlsContext;
 import barnabas.tools.output.JsonValue;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import javax.net.ssl.HttpsURLConnection;
 
 /// The Helm chart's init container: stores a label of a Kubernetes node, such as its zone, in a
 /// file. The downward API has no labels of nodes, and the image has no other HTTPS client.
@@ -27,9 +25,9 @@ public final class KubernetesLabel {
     String host = arguments[0].contains(":") ? "[" + arguments[0] + "]" : arguments[0];
     String node = arguments[3];
     String label = arguments[4];
-    URI uri = URI.create("https://%s:%s/api/v1/nodes/%s".formatted(host, arguments[1], node));
+    String url = "https://%s:%s/api/v1/nodes/%s".formatted(host, arguments[1], node);
     try {
-      String value = get(uri, Path.of(arguments[2])).at("metadata").at("labels").at(label).text();
+      String value = get(url, Path.of(arguments[2])).at("metadata").at("labels").at(label).text();
       if (value.isEmpty()) {
         throw new IOException("it has no such label; add it, or set racks.enabled=false");
       }
@@ -40,22 +38,19 @@ public final class KubernetesLabel {
     }
   }
 
-  private static JsonValue get(URI uri, Path account) throws IOException {
+  private static JsonValue get(String url, Path account) throws IOException {
     Map<String, String> trust =
         Map.of("ssl.truststore.location", account.resolve("ca.crt").toString());
-    var https = (HttpsURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-    https.setSSLSocketFactory(
-        TlsContext.forClient("Kubernetes", trust).sslContext().getSocketFactory());
-    https.setConnectTimeout(TIMEOUT_MS);
-    https.setReadTimeout(TIMEOUT_MS);
-    https.setInstanceFollowRedirects(false);
-    https.setRequestProperty("Accept", "application/json");
-    https.setRequestProperty(
-        "Authorization", "Bearer " + Files.readString(account.resolve("token")).strip());
-    if (https.getResponseCode() != HttpURLConnection.HTTP_OK) {
-      throw new IOException("the API server answered with status " + https.getResponseCode());
-    }
-    try (InputStream body = https.getInputStream()) {
+    var client =
+        new RestClient(
+            TlsContext.forClient("Kubernetes", trust).sslContext().getSocketFactory(),
+            Secret.of("Bearer " + Files.readString(account.resolve("token")).strip()),
+            Map.of("Accept", "application/json"));
+    RestClient.Response response = client.send("GET", url, "", TIMEOUT_MS);
+    try (InputStream body = response.body()) {
+      if (response.status() != 200) {
+        throw new IOException("the API server answered with status " + response.status());
+      }
       return JsonValue.of(new String(body.readAllBytes(), StandardCharsets.UTF_8));
     }
   }

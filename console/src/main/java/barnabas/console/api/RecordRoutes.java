@@ -22,13 +22,13 @@ import barnabas.metadata.acl.Resource;
 import barnabas.record.BatchBuilder;
 import barnabas.record.Header;
 import barnabas.schemas.format.WireFormat;
-import barnabas.schemas.rest.RestHandler;
+import barnabas.schemas.rest.SchemaAccess;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The routes that read and write records.
-record RecordRoutes(RestHandler registry, RecordMemory memory) {
+record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
 
   private static final int SENT_MAX = 10_000;
 

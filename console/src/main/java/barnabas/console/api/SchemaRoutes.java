@@ -7,7 +7,7 @@ import barnabas.console.http.Binding;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Confirmation;
 import barnabas.console.http.Routes;
-import barnabas.schemas.rest.RestHandler;
+import barnabas.schemas.rest.SchemaAccess;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.difflib.DiffUtils;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The routes for schemas. The registry checks the permissions.
-record SchemaRoutes(RestHandler registry) {
+record SchemaRoutes(SchemaAccess registry) {
   record Subjects(List<SubjectRow> subjects) {}
 
   /// The version, id and type are those of the latest version.

@@ -113,7 +113,7 @@ record SqlRoutes(ServiceClient services, boolean readOnly) {
         "application/jsonl",
         null,
         out -> {
-          try (InputStream in = services.open(call.user(), "POST", url, body)) {
+          try (InputStream in = services.stream(call.user(), url, body)) {
             relay(in, out);
           }
         });

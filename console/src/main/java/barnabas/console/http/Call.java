@@ -7,28 +7,29 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.Times;
 import barnabas.console.user.ApiError;
 import barnabas.console.user.User;
+import barnabas.http.Exchange;
+import barnabas.http.Permit;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /// A request that has matched a route. Owned by its thread.
 public final class Call {
-  private final Request request;
+  private final Exchange request;
   private final Map<String, String> variables;
   private final Supplier<User> authentication;
   private @Nullable User user;
   private @Nullable Permit memory;
 
-  Call(Request request, Map<String, String> variables, Supplier<User> authentication) {
+  Call(Exchange request, Map<String, String> variables, Supplier<User> authentication) {
     this.request = request;
     this.variables = variables;
     this.authentication = authentication;
   }
 
-  public Request request() {
+  public Exchange request() {
     return request;
   }
 
@@ -64,7 +65,7 @@ public final class Call {
 
   /// Parses a time to search for. One without a zone is in that of the header `Time-Zone`, or UTC.
   public long timeMs(String field, String text) {
-    String zone = requireNonNullElse(request.getHeaders().get("Time-Zone"), "Z");
+    String zone = requireNonNullElse(request.header("Time-Zone"), "Z");
     try {
       // ListOffsets gives negative times a meaning.
       return Math.max(

@@ -2,9 +2,6 @@ package barnabas.console.http;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// An operation of the API. Its input is bound from the query of a GET or DELETE, and from the JSON
@@ -54,23 +51,5 @@ public record Route<I, O>(
 
   boolean hasBody() {
     return !method.equals("GET") && !method.equals("DELETE");
-  }
-
-  /// Null if the path is another.
-  @Nullable Map<String, String> variablesIn(List<String> segments) {
-    List<String> parts = List.of(path.split("/", -1));
-    if (parts.size() != segments.size()) {
-      return null;
-    }
-    Map<String, String> variables = new HashMap<>();
-    for (int i = 0; i < parts.size(); i++) {
-      String part = parts.get(i);
-      if (part.startsWith("{")) {
-        variables.put(part.substring(1, part.length() - 1), segments.get(i));
-      } else if (!part.equals(segments.get(i))) {
-        return null;
-      }
-    }
-    return variables;
   }
 }

@@ -9,6 +9,8 @@ import barnabas.auth.Bytes;
 import barnabas.console.records.Data.Encoding;
 import barnabas.console.records.TopicRecord.RecordHeader;
 import barnabas.console.user.ApiError;
+import barnabas.host.http.HttpUser;
+import barnabas.http.HttpError;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Header;
 import barnabas.record.Record;
@@ -19,9 +21,7 @@ import barnabas.schemas.format.PayloadCodec;
 import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.format.SchemaType;
 import barnabas.schemas.format.WireFormat;
-import barnabas.schemas.rest.Caller;
-import barnabas.schemas.rest.RestHandler;
-import barnabas.schemas.store.RegistryRefusal;
+import barnabas.schemas.rest.SchemaAccess;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -41,8 +41,8 @@ public final class RecordCodec {
   /// Binary data can look like any id, and an unknown one costs a read of the registry's topic.
   private static final int FAILED_LOOKUPS_MAX = 20;
 
-  private final RestHandler registry;
-  private final Caller caller;
+  private final SchemaAccess registry;
+  private final HttpUser caller;
   private final String topic;
   private final RecordMemory memory;
   private final Map<SchemaId, String> lookupProblems = new HashMap<>();
@@ -54,7 +54,7 @@ public final class RecordCodec {
 
   private record Lookup(@Nullable ParsedSchema schema, @Nullable String problem) {}
 
-  public RecordCodec(RestHandler registry, Caller caller, String topic, RecordMemory memory) {
+  public RecordCodec(SchemaAccess registry, HttpUser caller, String topic, RecordMemory memory) {
     this.memory = memory;
     this.registry = registry;
     this.caller = caller;
@@ -233,8 +233,8 @@ public final class RecordCodec {
       schema = registry.schema(caller, id, subject(key), latest);
       schemas.put(id, new WeakReference<>(schema));
       return new Lookup(schema, null);
-    } catch (RegistryRefusal | InvalidSchemaException e) {
-      if (e instanceof RegistryRefusal refusal && refusal.error().status() >= 500) {
+    } catch (HttpError | InvalidSchemaException e) {
+      if (e instanceof HttpError refusal && refusal.status() >= 500) {
         throw e;
       }
       String problem = "It may be encoded by the schema with " + id + ": " + e.getMessage();

@@ -1,6 +1,6 @@
 package barnabas.console.records;
 
-import barnabas.console.http.Permit;
+import barnabas.http.Permit;
 import barnabas.schemas.format.PayloadCodec;
 import barnabas.schemas.format.PayloadLimits;
 import barnabas.world.HeapBudget;

@@ -1,18 +1,16 @@
 package barnabas.console.user;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.http.HttpError;
 import barnabas.process.text.LauncherName;
 import barnabas.wire.ErrorCode;
 
-/// Ends a request with an HTTP status and a message for the user.
-public final class ApiError extends RuntimeException {
+/// The console's usual errors.
+public final class ApiError extends HttpError {
   private static final long serialVersionUID = 1;
 
-  private final int status;
-
   public ApiError(int status, String message) {
-    super(message, null, false, false);
-    this.status = status;
+    super(status, message);
   }
 
   public static ApiError invalid(String message) {
@@ -46,9 +44,5 @@ public final class ApiError extends RuntimeException {
           default -> code != ErrorCode.NONE && code.retriable() ? 503 : 400;
         };
     return new ApiError(status, LauncherName.in(String.valueOf(failure.getMessage())));
-  }
-
-  public int status() {
-    return status;
   }
 }

@@ -16,9 +16,9 @@ import barnabas.client.Cluster;
 import barnabas.client.Connector;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
+import barnabas.host.http.HttpUser;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
-import barnabas.schemas.rest.Caller;
 import barnabas.world.Outcome;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -120,12 +120,12 @@ public final class Clients implements AutoCloseable {
     return found;
   }
 
-  BlockingAdmin admin(Caller caller, List<Integer> activeBrokers) {
+  BlockingAdmin admin(HttpUser caller, List<Integer> activeBrokers) {
     return admins.get(
         new Key(caller.principal(), caller.from().host(), activeBrokers), _ -> newAdmin(caller));
   }
 
-  private BlockingAdmin newAdmin(Caller caller) {
+  private BlockingAdmin newAdmin(HttpUser caller) {
     var admin = new BlockingAdmin(loop(caller), ClientSettings.of(SETTINGS));
     return admin.probe(
         (one, reply) -> {
@@ -135,7 +135,7 @@ public final class Clients implements AutoCloseable {
   }
 
   /// Sends records in order, with a producer of their own.
-  List<Sent> send(Caller caller, List<ProducerRecord> records) {
+  List<Sent> send(HttpUser caller, List<ProducerRecord> records) {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     settings.putAll(PRODUCER_SETTINGS);
     return RecordSender.send(
@@ -155,7 +155,7 @@ public final class Clients implements AutoCloseable {
     impersonation.close();
   }
 
-  private ToolLoop loop(Caller caller) {
+  private ToolLoop loop(HttpUser caller) {
     var user = new ImpersonatedUser(Principal.parse(caller.principal()), caller.from());
     return new ToolLoop(thread, Connector.plain(impersonation.networkOf(user)));
   }

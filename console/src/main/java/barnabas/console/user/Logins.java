@@ -1,20 +1,16 @@
 package barnabas.console.user;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import barnabas.auth.Secret;
-import barnabas.schemas.rest.Authenticator;
-import barnabas.schemas.rest.Caller;
-import barnabas.schemas.store.RegistryError;
-import barnabas.schemas.store.RegistryRefusal;
+import barnabas.host.http.HttpUser;
+import barnabas.http.Admission;
+import barnabas.http.Credentials;
+import barnabas.http.Exchange;
+import barnabas.http.HttpError;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HexFormat;
-import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /// Authenticates requests, and keeps the sessions of browsers. Thread-safe.
@@ -32,7 +28,7 @@ public final class Logins {
   private static final int SESSION_BYTES = 300;
   private static final int TOKEN_BYTES = 32;
 
-  private final @Nullable Authenticator authenticator;
+  private final Admission<HttpUser> admission;
   private final SecureRandom random = new SecureRandom();
 
   /// The `Authorization` header of each session's login.
@@ -47,23 +43,22 @@ public final class Logins {
   /// An authenticated sender.
   ///
   /// @param authorization a header with its password or token; null if it has neither
-  public record Identity(Caller caller, @Nullable Secret authorization) {}
+  public record Identity(HttpUser caller, @Nullable Secret authorization) {}
 
-  /// @param authenticator null without authentication
-  public Logins(@Nullable Authenticator authenticator) {
-    this.authenticator = authenticator;
+  public Logins(Admission<HttpUser> admission) {
+    this.admission = admission;
   }
 
   public boolean isRequired() {
-    return authenticator != null;
+    return admission.users().needsLogin();
   }
 
-  public Identity identify(Request request) {
-    String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
-    if (authenticator == null) {
-      return new Identity(Caller.anonymous(Authenticator.sender(request)), null);
+  public Identity identify(Exchange request) {
+    String header = request.header("Authorization");
+    if (!isRequired()) {
+      return check(request, null, false);
     } else if (header == null || !header.startsWith(SCHEME)) {
-      return check(authenticator, request, header, true);
+      return check(request, header, true);
     }
     String token = header.substring(SCHEME.length());
     Secret login = sessions.getIfPresent(token);
@@ -71,25 +66,23 @@ public final class Logins {
       throw new ApiError(401, "The session has ended. Log in again.");
     }
     try {
-      return check(authenticator, request, login.reveal(), false);
-    } catch (ApiError e) {
-      sessions.invalidate(token);
+      return check(request, login.reveal(), false);
+    } catch (HttpError e) {
+      if (e.status() == 401) {
+        sessions.invalidate(token);
+      }
       throw e;
     }
   }
 
   /// @param name empty if the password is an OAuth token
   /// @return the session's token
-  public String logIn(Request request, String name, String password) {
-    if (authenticator == null) {
+  public String logIn(Exchange request, String name, String password) {
+    if (!isRequired()) {
       throw ApiError.invalid("This cluster has no authentication.");
     }
-    String header =
-        name.isEmpty()
-            ? "Bearer " + password
-            : "Basic "
-                + Base64.getEncoder().encodeToString((name + ":" + password).getBytes(UTF_8));
-    check(authenticator, request, header, true);
+    String header = name.isEmpty() ? "Bearer " + password : Credentials.basic(name, password);
+    check(request, header, true);
     byte[] bytes = new byte[TOKEN_BYTES];
     random.nextBytes(bytes);
     String token = HexFormat.of().formatHex(bytes);
@@ -97,23 +90,16 @@ public final class Logins {
     return token;
   }
 
-  public void logOut(Request request) {
-    String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
+  public void logOut(Exchange request) {
+    String header = request.header("Authorization");
     if (header != null && header.startsWith(SCHEME)) {
       sessions.invalidate(header.substring(SCHEME.length()));
     }
   }
 
-  private static Identity check(
-      Authenticator authenticator, Request request, @Nullable String header, boolean audited) {
-    try {
-      return new Identity(
-          authenticator.caller(request, header, audited),
-          header == null ? null : Secret.of(header));
-    } catch (RegistryRefusal e) {
-      if (e.error() != RegistryError.UNAUTHENTICATED) {
-        throw e;
-      }
+  private Identity check(Exchange request, @Nullable String header, boolean audited) {
+    HttpUser user = admission.login(request, header, audited);
+    if (user == null) {
       throw new ApiError(
           401,
           header == null
@@ -122,5 +108,6 @@ public final class Logins {
                   ? "The token has expired, or is not valid for this cluster."
                   : "The name or the password is wrong.");
     }
+    return new Identity(user, header == null ? null : Secret.of(header));
   }
 }

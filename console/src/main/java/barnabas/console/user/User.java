@@ -5,14 +5,13 @@ import barnabas.admin.connection.Lookups;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.connection.RecordSender;
 import barnabas.admin.facts.Activity;
-import barnabas.broker.HttpAccess;
 import barnabas.client.ProducerRecord;
 import barnabas.client.Topology;
+import barnabas.host.http.HttpUser;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
-import barnabas.schemas.rest.Caller;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -25,7 +24,7 @@ public record User(Logins.Identity identity, Clients clients, ClusterImage image
     this(identity, clients, clients.image());
   }
 
-  public Caller caller() {
+  public HttpUser caller() {
     return identity.caller();
   }
 
@@ -48,10 +47,7 @@ public record User(Logins.Identity identity, Clients clients, ClusterImage image
 
   /// Audits a refusal.
   public void require(Operation operation, Resource resource) {
-    if (!may(operation, resource)) {
-      if (caller().access() instanceof HttpAccess access) {
-        access.refused(caller().from(), caller().principal(), "Console", operation, resource);
-      }
+    if (!caller().allows("Console", operation, resource)) {
       throw ApiError.forbidden(
           "%s needs the permission %s on %s.".formatted(caller().principal(), operation, resource));
     }

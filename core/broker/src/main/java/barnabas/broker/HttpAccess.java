@@ -43,20 +43,22 @@ public final class HttpAccess {
     this.policy = AccessPolicy.of(node.settings().configs().fixed());
   }
 
-  /// @param token a name and a password, as PLAIN sends them
-  /// @param then also gets the principal; empty if authentication failed
-  public void byPassword(
-      Address from, byte[] token, RequiredPermission need, BiConsumer<Verdict, String> then) {
-    check(from, token, principal -> authorize(from, principal, need, then), then);
-  }
-
   /// Authenticates a user, without checking permissions.
   ///
+  /// @param token a name and a password, as PLAIN sends them
   /// @param audited whether a success is audited, which it is not for a session that is already
   ///   authenticated. A failure always is.
   /// @param then also gets the principal; empty unless the verdict is ALLOWED
   public void login(Address from, byte[] token, boolean audited, BiConsumer<Verdict, String> then) {
-    check(from, token, loggingIn(from, PlainServer.NAME, audited, then), then);
+    Consumer<String> accepted = loggingIn(from, PlainServer.NAME, audited, then);
+    Consumer<Verdict> refused = verdict -> then.accept(verdict, "");
+    ServerMechanism plain = Objects.requireNonNull(security.offer(PlainServer.NAME)).mechanism();
+    loop.post(
+        () ->
+            authenticationContext
+                .logins()
+                .begin(plain, security.limits(), from.host())
+                .evaluate(token, step -> checked(from, step, accepted, refused)));
   }
 
   /// @param principal as returned by [#login]
@@ -96,20 +98,22 @@ public final class HttpAccess {
     loop.post(() -> authenticationContext.audit().administered(who(principal, from), api, change));
   }
 
-  /// @param certificate that TLS has verified
-  /// @param then as for [#byPassword]
-  public void byCertificate(
-      Address from,
-      Certificate certificate,
-      RequiredPermission need,
-      BiConsumer<Verdict, String> then) {
-    check(from, certificate, principal -> authorize(from, principal, need, then), then);
-  }
-
-  /// As [#login], by a certificate that a child's TLS has verified.
+  /// As [#login], by a certificate that TLS has verified.
   public void loginByCertificate(
       Address from, Certificate certificate, boolean audited, BiConsumer<Verdict, String> then) {
-    check(from, certificate, loggingIn(from, "SSL", audited, then), then);
+    Principal principal = security.principalRules().principal(certificate);
+    Consumer<Verdict> refused = verdict -> then.accept(verdict, "");
+    loop.post(
+        () -> {
+          if (principal != null) {
+            loggingIn(from, "SSL", audited, then).accept(principal.toString());
+          } else if (PasswordLogin.acceptsCertificates(security)) {
+            fail(who("", from), "SSL", PrincipalRules.refusal(certificate.subject()), refused);
+          } else {
+            // Here a certificate is no attempt to log in.
+            refused.accept(Verdict.UNKNOWN);
+          }
+        });
   }
 
   private Consumer<String> loggingIn(
@@ -120,41 +124,6 @@ public final class HttpAccess {
       }
       then.accept(Verdict.ALLOWED, principal);
     };
-  }
-
-  private void check(
-      Address from,
-      Certificate certificate,
-      Consumer<String> accepted,
-      BiConsumer<Verdict, String> otherwise) {
-    Principal principal = security.principalRules().principal(certificate);
-    Consumer<Verdict> refused = verdict -> otherwise.accept(verdict, "");
-    loop.post(
-        () -> {
-          if (principal != null) {
-            accepted.accept(principal.toString());
-          } else if (PasswordLogin.acceptsCertificates(security)) {
-            fail(who("", from), "SSL", PrincipalRules.refusal(certificate.subject()), refused);
-          } else {
-            // Here a certificate is no attempt to log in.
-            refused.accept(Verdict.UNKNOWN);
-          }
-        });
-  }
-
-  private void check(
-      Address from,
-      byte[] token,
-      Consumer<String> accepted,
-      BiConsumer<Verdict, String> otherwise) {
-    Consumer<Verdict> refused = verdict -> otherwise.accept(verdict, "");
-    ServerMechanism plain = Objects.requireNonNull(security.offer(PlainServer.NAME)).mechanism();
-    loop.post(
-        () ->
-            authenticationContext
-                .logins()
-                .begin(plain, security.limits(), from.host())
-                .evaluate(token, step -> checked(from, step, accepted, refused)));
   }
 
   private void checked(
@@ -172,11 +141,6 @@ public final class HttpAccess {
   private void fail(Audit.Actor who, String mechanism, String reason, Consumer<Verdict> then) {
     authenticationContext.audit().loginFailed(who, mechanism, reason);
     loop.after(security.limits().failureDelayMs(), () -> then.accept(Verdict.UNKNOWN));
-  }
-
-  private void authorize(
-      Address from, String principal, RequiredPermission need, BiConsumer<Verdict, String> then) {
-    then.accept(decide(from, principal, need.operation(), Resource.CLUSTER, need.api()), principal);
   }
 
   /// As in Kafka, who may create in the cluster may create any topic.
@@ -230,15 +194,6 @@ public final class HttpAccess {
   /// A principal's permissions. Immutable, and checks without an audit event.
   public interface Permissions {
     boolean allow(Operation operation, Resource resource);
-  }
-
-  /// A permission that a request needs.
-  ///
-  /// @param api its name in the audit log
-  /// @param operation on the cluster
-  public record RequiredPermission(String api, Operation operation) {
-    public static final RequiredPermission METRICS =
-        new RequiredPermission("Metrics", Operation.DESCRIBE);
   }
 
   /// A topic permission that a statement needs.

@@ -281,10 +281,10 @@ class LoginTest {
     Node node = nodes.node(1);
     List<HttpAccess.Verdict> verdicts = new ArrayList<>();
     new HttpAccess(node, "METRICS", node.settings().listeners().getLast().security())
-        .byPassword(
+        .login(
             new Network.Address("client", 1),
             Bytes.copy(token("\0alice\0pencil").authBytes()),
-            HttpAccess.RequiredPermission.METRICS,
+            false,
             (verdict, _) -> verdicts.add(verdict));
     nodes.world.runFor(500);
     return verdicts;

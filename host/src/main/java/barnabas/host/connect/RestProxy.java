@@ -2,15 +2,22 @@ package barnabas.host.connect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import barnabas.broker.HttpAccess.RequiredPermission;
 import barnabas.broker.Node;
 import barnabas.connect.AuditSubject;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.http.HttpGuard;
-import barnabas.host.http.HttpServers;
-import barnabas.metadata.acl.Operation;
-import barnabas.process.Parent;
+import barnabas.host.http.HttpUser;
+import barnabas.http.Admission;
+import barnabas.http.Endpoint;
+import barnabas.http.Exchange;
+import barnabas.http.HttpError;
 import barnabas.http.HttpRules;
+import barnabas.http.Permit;
+import barnabas.http.jdk.JdkExchange;
+import barnabas.http.jdk.JdkServer;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.process.Parent;
 import barnabas.sockets.HostNetwork;
 import barnabas.world.Network;
 import com.sun.net.httpserver.Headers;
@@ -28,22 +35,17 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A reverse proxy for Connect's REST API. It authenticates and authorizes requests, then forwards
 /// them to the worker. The API thus uses the broker's certificates, users, ACLs and audit log, and
 /// keeps its port while the worker restarts. Shared by its virtual threads.
-final class RestProxy implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RestProxy.class);
+final class RestProxy implements Endpoint<JdkExchange>, AutoCloseable {
+  private static final String API = "Connect";
 
   /// Connect stores a connector's settings in one record, which is no larger.
   private static final int BODY_BYTES_MAX = 1 << 20;
 
   private static final int REQUESTS_MAX = 16;
-  private static final long TURN_MS_MAX = 5_000;
 
   /// Connect gives up after 90 s.
   private static final Duration ANSWER_TIME_MAX = Duration.ofSeconds(100);
@@ -65,9 +67,9 @@ final class RestProxy implements AutoCloseable {
           "upgrade");
 
   private final HttpServer server;
-  private final @Nullable HttpGuard guard;
+  private final HttpGuard guard;
   private final Network.Address advertised;
-  private final HttpRules rules;
+  private final Admission<HttpUser> admission;
   private final String token = UUID.randomUUID().toString();
   private final Semaphore turns = new Semaphore(REQUESTS_MAX);
   private final HttpClient client =
@@ -78,27 +80,26 @@ final class RestProxy implements AutoCloseable {
           .build();
   private volatile int workerPort;
 
-  private RestProxy(HttpServer server, @Nullable HttpGuard guard, ListenerSetting listener) {
+  private RestProxy(HttpServer server, HttpGuard guard, ListenerSetting listener) {
     this.server = server;
     this.guard = guard;
     this.advertised =
         new Network.Address(listener.advertised().host(), server.getAddress().getPort());
     Set<String> own = new HashSet<>(listener.hosts().values());
     own.add(advertised.host());
-    this.rules = HttpServers.rules(server, own);
+    this.admission = new Admission<>(new HttpRules(own, server.getAddress())::admitsHost, guard);
   }
 
   static RestProxy open(ListenerSetting listener, Node node) throws IOException {
-    // A worker signs its own requests, and may have no certificate.
-    HttpGuard guard = HttpGuard.of(listener, node, true);
     HttpServer server;
     try {
-      server = HttpServers.listen(HostNetwork.socketAddress(listener.bind()), guard);
+      // A worker signs its own requests, and may have no certificate.
+      server = JdkServer.listen(HostNetwork.socketAddress(listener.bind()), listener.tls(), true);
     } catch (IOException e) {
       throw new IOException("connect.listener " + listener.bind() + ": " + e.getMessage(), e);
     }
-    var front = new RestProxy(server, guard, listener);
-    HttpServers.serve(server, front::handle);
+    var front = new RestProxy(server, HttpGuard.of(listener, node), listener);
+    JdkServer.serve(server, front);
     return front;
   }
 
@@ -122,84 +123,44 @@ final class RestProxy implements AutoCloseable {
     client.shutdownNow();
   }
 
-  private void handle(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      if (!isFromWebPage(exchange)) {
-        passOnIfAllowed(exchange);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    } catch (RuntimeException bug) {
-      LOG.error("failed to forward a request to Kafka Connect", bug);
-    }
-  }
-
-  /// Refuses a request that any web page could have made a browser send.
-  private boolean isFromWebPage(HttpExchange exchange) throws IOException {
-    HttpRules.Headers headers = exchange.getRequestHeaders()::getFirst;
-    if (HttpRules.isCrossSitePost(exchange.getRequestMethod(), headers, "application/json")) {
-      refuse(exchange, 403, "a POST from a web page needs the content type application/json");
-      return true;
-    }
-    if (guard == null && !rules.admitsHost(headers)) {
-      refuse(exchange, 403, "unknown Host; ask by address, as localhost or by an advertised name");
-      return true;
-    }
-    return false;
-  }
-
-  private void passOnIfAllowed(HttpExchange exchange) throws IOException, InterruptedException {
-    String method = exchange.getRequestMethod();
-    String path = String.valueOf(exchange.getRequestURI().getRawPath());
-    var action = new RestAction(method, path);
-    boolean signed = exchange.getRequestHeaders().containsKey("X-Connect-Authorization");
-    RequiredPermission need = RestRules.need(method, path, signed);
-    if (guard == null || need == null) {
-      passOnInTurn(exchange, action);
-      return;
-    }
-    Network.Address sender = HttpGuard.sender(exchange);
-    HttpGuard.Decision decision = guard.judge(exchange, need);
-    switch (decision.verdict()) {
-      case ALLOWED -> {
-        try {
-          passOnInTurn(exchange, action);
-        } finally {
-          if (need.operation() == Operation.ALTER_CONFIGS) {
-            String line = action.withOutcome(exchange.getResponseCode());
-            guard.access().administered(sender, decision.principal(), need.api(), line);
-          }
-        }
-      }
-      case UNKNOWN -> {
-        HttpServers.askForLogin(exchange, "connect");
-        String message = "Kafka Connect needs the name and password of a user of the broker";
-        String certificate =
-            ", and a client certificate; workers forward requests with the one in connect.client.config";
-        refuse(exchange, 401, guard.requiresCertificate() ? message + certificate : message);
-      }
-      case FORBIDDEN -> refuse(exchange, 403, "this needs " + need.operation() + " on the cluster");
-      case UNAVAILABLE ->
-          refuse(exchange, 503, "authentication and authorization are temporarily unavailable");
-    }
-  }
-
-  private void passOnInTurn(HttpExchange exchange, RestAction action)
-      throws IOException, InterruptedException {
-    if (!turns.tryAcquire(TURN_MS_MAX, TimeUnit.MILLISECONDS)) {
-      refuse(exchange, 503, "too many concurrent requests");
-      return;
-    }
-    try {
-      byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
-      if (body.length > BODY_BYTES_MAX) {
-        refuse(exchange, 413, "the request body exceeds " + BODY_BYTES_MAX + " bytes");
-      } else {
-        passOn(exchange, body, action);
-      }
+  @Override
+  public void serve(JdkExchange exchange) throws IOException, InterruptedException {
+    admission.refuseWebPages(exchange, "application/json");
+    var action = new RestAction(exchange.method(), exchange.path());
+    boolean signed = exchange.header("X-Connect-Authorization") != null;
+    Operation need = RestRules.need(exchange.method(), exchange.path(), signed);
+    HttpUser user = need == null ? null : authorize(exchange, need);
+    try (var _ = Permit.take(turns, 1)) {
+      passOn(exchange.jdk(), exchange.body(BODY_BYTES_MAX).readAllBytes(), action);
+    } catch (HttpError refusal) {
+      // Sent here, so that the audit log has its status.
+      exchange.send(refusal.status(), errorBody(exchange, refusal));
     } finally {
-      turns.release();
+      if (user != null && need == Operation.ALTER_CONFIGS) {
+        user.changed(API, action.withOutcome(exchange.jdk().getResponseCode()));
+      }
     }
+  }
+
+  /// In the form of Connect's own errors. No message has a character that needs an escape.
+  @Override
+  public byte[] errorBody(JdkExchange exchange, HttpError error) {
+    exchange.setHeader("Content-Type", "application/json");
+    return ("{\"error_code\":" + error.status() + ",\"message\":\"" + error.getMessage() + "\"}")
+        .getBytes(UTF_8);
+  }
+
+  private HttpUser authorize(Exchange exchange, Operation need) {
+    String message = "Kafka Connect needs the name and password of a user of the broker";
+    String certificate =
+        ", and a client certificate; workers forward requests with the one in connect.client.config";
+    HttpUser user =
+        admission.authenticate(
+            exchange, "connect", guard.needsCertificate() ? message + certificate : message);
+    if (!user.allows(API, need, Resource.CLUSTER)) {
+      throw new HttpError(403, "this needs " + need + " on the cluster");
+    }
+    return user;
   }
 
   private void passOn(HttpExchange exchange, byte[] body, RestAction action)
@@ -207,8 +168,7 @@ final class RestProxy implements AutoCloseable {
     int port = workerPort;
     if (port == 0) {
       exchange.getResponseHeaders().set("Retry-After", "1");
-      refuse(exchange, 503, "the worker is not running; see the broker's log");
-      return;
+      throw new HttpError(503, "the worker is not running; see the broker's log");
     }
     String worker = "http://127.0.0.1:" + port;
     HttpResponse<InputStream> response;
@@ -216,11 +176,9 @@ final class RestProxy implements AutoCloseable {
       response =
           client.send(request(exchange, worker, body), HttpResponse.BodyHandlers.ofInputStream());
     } catch (IllegalArgumentException _) {
-      refuse(exchange, 400, "the method, the path or a header is malformed");
-      return;
+      throw new HttpError(400, "the method, the path or a header is malformed");
     } catch (IOException _) {
-      refuse(exchange, 502, "the worker did not answer; the request may have been carried out");
-      return;
+      throw new HttpError(502, "the worker did not answer; the request may have been carried out");
     }
     action.answeredWith(response.headers());
     answer(exchange, response, worker);
@@ -272,17 +230,10 @@ final class RestProxy implements AutoCloseable {
   }
 
   private String scheme() {
-    return guard != null && guard.tls() != null ? "https://" : "http://";
+    return guard.tls() != null ? "https://" : "http://";
   }
 
   private static boolean isPassed(String header) {
     return !NOT_PASSED.contains(header.toLowerCase(Locale.ROOT));
-  }
-
-  /// In the form of Connect's own errors.
-  private static void refuse(HttpExchange exchange, int status, String message) throws IOException {
-    exchange.getResponseHeaders().set("Content-Type", "application/json");
-    String json = "{\"error_code\":" + status + ",\"message\":\"" + message + "\"}";
-    HttpServers.send(exchange, status, json.getBytes(UTF_8));
   }
 }

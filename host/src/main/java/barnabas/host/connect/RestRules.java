@@ -1,13 +1,11 @@
 package barnabas.host.connect;
 
-import barnabas.broker.HttpAccess.RequiredPermission;
 import barnabas.metadata.acl.Operation;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Determines the permission that a request to Connect's REST API requires.
 final class RestRules {
-  private static final String API = "Connect";
   private static final String NAME = "/connectors/(?!\\.\\.?/)[^/;]+";
 
   /// Requests between workers. Connect itself checks their signature (KIP-507).
@@ -16,17 +14,16 @@ final class RestRules {
 
   private RestRules() {}
 
-  /// Null if it needs no authentication.
+  /// The operation on the cluster; null if the request needs no authentication.
   ///
   /// @param path as it was sent
   /// @param signed whether it has the header with a worker's signature
-  static @Nullable RequiredPermission need(String method, String path, boolean signed) {
+  static @Nullable Operation need(String method, String path, boolean signed) {
     String request = method + " " + path;
     if ((signed && OF_WORKERS.matcher(request).matches()) || request.equals("GET /health")) {
       return null;
     }
     boolean reads = method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
-    return new RequiredPermission(
-        API, reads ? Operation.DESCRIBE_CONFIGS : Operation.ALTER_CONFIGS);
+    return reads ? Operation.DESCRIBE_CONFIGS : Operation.ALTER_CONFIGS;
   }
 }

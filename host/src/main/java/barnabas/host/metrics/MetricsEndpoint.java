@@ -1,14 +1,21 @@
 package barnabas.host.metrics;
 
-import barnabas.broker.HttpAccess.RequiredPermission;
-import barnabas.broker.HttpAccess.Verdict;
 import barnabas.broker.measure.MetricsQuery;
 import barnabas.broker.measure.NodeMetrics;
 import barnabas.broker.shard.TelemetrySink;
 import barnabas.host.http.HttpGuard;
-import barnabas.host.http.HttpServers;
+import barnabas.host.http.HttpUser;
 import barnabas.host.os.HostMeter;
+import barnabas.http.Admission;
+import barnabas.http.Endpoint;
+import barnabas.http.Exchange;
+import barnabas.http.HttpError;
 import barnabas.http.HttpRules;
+import barnabas.http.Permit;
+import barnabas.http.jdk.JdkExchange;
+import barnabas.http.jdk.JdkServer;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -40,8 +47,6 @@ import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The HTTP endpoint that serves `/metrics` in the Prometheus or OpenMetrics format, and the
 /// unauthenticated probes `/health` and `/ready`. The state that its virtual threads share is
@@ -50,8 +55,7 @@ import org.slf4j.LoggerFactory;
 /// Frequent scrapes are cheap: the node is polled at most once a second for each kind of page, all
 /// clients get the same values, and connections are few and closed when slow. A page's text is
 /// streamed, and never in memory as a whole.
-public final class MetricsEndpoint implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
+public final class MetricsEndpoint implements Endpoint<JdkExchange>, AutoCloseable {
 
   private static final long READING_TIMEOUT_MS = 10_000;
   private static final long PAGE_NANOS = 1_000_000_000;
@@ -59,13 +63,10 @@ public final class MetricsEndpoint implements AutoCloseable {
   /// Pages being built or sent concurrently; each holds its values until it is sent.
   private static final int ANSWERS_MAX = 4;
 
-  private static final long TURN_TIMEOUT_MS = 5_000;
-
   private final HttpServer server;
-  private final @Nullable HttpGuard guard;
+  private final Admission<HttpUser> admission;
   private final BiConsumer<MetricsQuery, Consumer<NodeMetrics>> node;
   private final Consumer<Consumer<String>> readiness;
-  private final HttpRules rules;
   private final HostMeter meter;
   private final long pageNanos;
   private final ClientMetrics clients = new ClientMetrics();
@@ -78,16 +79,12 @@ public final class MetricsEndpoint implements AutoCloseable {
   private final Map<Boolean, SoftReference<Page>> pages = new HashMap<>();
 
   private MetricsEndpoint(
-      HttpServer server,
-      @Nullable HttpGuard guard,
-      Subject subject,
-      HostMeter meter,
-      long pageNanos) {
+      HttpServer server, HttpGuard guard, Subject subject, HostMeter meter, long pageNanos) {
     this.server = server;
-    this.guard = guard;
     this.node = subject.snapshot();
     this.readiness = subject.readiness();
-    this.rules = HttpServers.rules(server, subject.hosts());
+    var rules = new HttpRules(subject.hosts(), server.getAddress());
+    this.admission = new Admission<>(rules::admitsScrape, guard);
     this.meter = meter;
     this.pageNanos = pageNanos;
   }
@@ -103,25 +100,19 @@ public final class MetricsEndpoint implements AutoCloseable {
       Set<String> hosts) {}
 
   /// Starts serving metrics.
-  ///
-  /// @param guard null for plain HTTP without authentication
   public static MetricsEndpoint start(
-      InetSocketAddress address, @Nullable HttpGuard guard, Subject node, HostMeter meter)
+      InetSocketAddress address, HttpGuard guard, Subject node, HostMeter meter)
       throws IOException {
     return start(address, guard, node, meter, PAGE_NANOS);
   }
 
   /// @param pageNanos for how long a page is good
   static MetricsEndpoint start(
-      InetSocketAddress address,
-      @Nullable HttpGuard guard,
-      Subject node,
-      HostMeter meter,
-      long pageNanos)
+      InetSocketAddress address, HttpGuard guard, Subject node, HostMeter meter, long pageNanos)
       throws IOException {
-    HttpServer server = HttpServers.listen(address, guard);
+    HttpServer server = JdkServer.listen(address, guard.tls(), false);
     var endpoint = new MetricsEndpoint(server, guard, node, meter, pageNanos);
-    HttpServers.serve(server, endpoint::handle);
+    JdkServer.serve(server, endpoint);
     return endpoint;
   }
 
@@ -140,89 +131,52 @@ public final class MetricsEndpoint implements AutoCloseable {
     server.stop(0);
   }
 
-  /// An exchange that fails is not closed, since that would send the last chunk of a page that is
-  /// cut short. The server drops the connection of a handler that throws.
-  private void handle(HttpExchange exchange) throws IOException {
-    try {
-      route(exchange);
-    } catch (RuntimeException bug) {
-      LOG.error("failed to serve metrics", bug);
-      throw bug;
-    }
-    exchange.close();
-  }
-
-  private void route(HttpExchange exchange) throws IOException {
-    String method = exchange.getRequestMethod();
-    boolean reads = method.equals("GET") || method.equals("HEAD");
-    String path = exchange.getRequestURI().getPath();
-    if (!reads) {
-      exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-      say(exchange, 405, "only GET\n");
-    } else if ("/health".equals(path) || "/ready".equals(path)) {
+  @Override
+  public void serve(JdkExchange exchange) throws IOException, InterruptedException {
+    String path = exchange.path();
+    if (!exchange.method().matches("GET|HEAD")) {
+      exchange.setHeader("Allow", "GET, HEAD");
+      throw new HttpError(405, "only GET");
+    } else if (path.equals("/health") || path.equals("/ready")) {
       answerProbe(exchange, path.equals("/ready"));
-    } else if (guard == null && !rules.admitsScrape(exchange.getRequestHeaders()::getFirst)) {
-      say(exchange, 403, "unknown Host; ask by address, as localhost or by an advertised name\n");
-    } else if ("/metrics".equals(path)) {
-      answerIfAllowed(exchange);
-    } else {
-      say(exchange, 404, "metrics are at /metrics\n");
+      return;
+    }
+    admission.refuseUnknownHost(exchange);
+    if (!path.equals("/metrics")) {
+      throw new HttpError(404, "metrics are at /metrics");
+    }
+    HttpUser user =
+        admission.authenticate(exchange, "metrics", "metrics need a user's name and password");
+    if (!user.allows("Metrics", Operation.DESCRIBE, Resource.CLUSTER)) {
+      throw new HttpError(403, "metrics require the DESCRIBE permission on the cluster");
+    }
+    try (var _ = Permit.take(turns, 1)) {
+      answer(exchange.jdk());
     }
   }
 
-  private static void say(HttpExchange exchange, int status, String message) throws IOException {
-    byte[] body = message.getBytes(StandardCharsets.UTF_8);
-    exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-    HttpServers.send(exchange, status, body);
+  @Override
+  public byte[] errorBody(JdkExchange exchange, HttpError error) {
+    return line(exchange, String.valueOf(error.getMessage()));
+  }
+
+  private static byte[] line(Exchange exchange, String text) {
+    exchange.setHeader("Content-Type", "text/plain; charset=utf-8");
+    return (text + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
   /// A node is healthy if its quorum's loop runs, which no disk and no other node can block.
-  private void answerProbe(HttpExchange exchange, boolean needsReady) throws IOException {
+  private void answerProbe(Exchange exchange, boolean needsReady) throws IOException {
     String obstacle;
     try {
       obstacle = await(readiness);
     } catch (TimeoutException _) {
-      say(exchange, 503, "the node did not answer in time\n");
-      return;
+      throw new HttpError(503, "the node did not answer in time");
     }
     if (needsReady && !obstacle.isEmpty()) {
-      say(exchange, 503, obstacle + "\n");
-    } else {
-      say(exchange, 200, "ok\n");
+      throw new HttpError(503, obstacle);
     }
-  }
-
-  private void answerIfAllowed(HttpExchange exchange) throws IOException {
-    switch (guard == null
-        ? Verdict.ALLOWED
-        : guard.judge(exchange, RequiredPermission.METRICS).verdict()) {
-      case ALLOWED -> answerInTurn(exchange);
-      case UNKNOWN -> {
-        HttpServers.askForLogin(exchange, "metrics");
-        say(exchange, 401, "metrics need a user's name and password\n");
-      }
-      case FORBIDDEN ->
-          say(exchange, 403, "metrics require the DESCRIBE permission on the cluster\n");
-      case UNAVAILABLE ->
-          say(exchange, 503, "authentication and authorization are temporarily unavailable\n");
-    }
-  }
-
-  private void answerInTurn(HttpExchange exchange) throws IOException {
-    try {
-      if (!turns.tryAcquire(TURN_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-        say(exchange, 503, "too many concurrent requests for metrics\n");
-        return;
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return;
-    }
-    try {
-      answer(exchange);
-    } finally {
-      turns.release();
-    }
+    exchange.send(200, line(exchange, "ok"));
   }
 
   private void answer(HttpExchange exchange) throws IOException {
@@ -232,15 +186,13 @@ public final class MetricsEndpoint implements AutoCloseable {
             .filter(parameter -> parameter.startsWith("partitions="))
             .toList();
     if (!selections.stream().allMatch("partitions=all"::equals)) {
-      say(exchange, 400, "the only value of the parameter partitions is all\n");
-      return;
+      throw new HttpError(400, "the only value of the parameter partitions is all");
     }
     Page page;
     try {
       page = page(!selections.isEmpty());
     } catch (TimeoutException _) {
-      say(exchange, 503, "the broker did not answer in time\n");
-      return;
+      throw new HttpError(503, "the broker did not answer in time");
     }
     send(exchange, page);
   }

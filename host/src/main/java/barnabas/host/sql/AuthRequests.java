@@ -1,9 +1,9 @@
 package barnabas.host.sql;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import barnabas.broker.HttpAccess;
 import barnabas.broker.HttpAccess.RequiredTopicPermission;
+import barnabas.host.http.HttpGuard;
+import barnabas.http.Credentials;
 import barnabas.metadata.acl.Operation;
 import barnabas.process.Message;
 import barnabas.process.Message.Kind;
@@ -23,18 +23,16 @@ record AuthRequests(HttpAccess access) {
   /// @return false if the message is not such a request
   boolean answer(Message question, Consumer<Message> reply) {
     if (question.kind() == Kind.LOGIN) {
-      byte[] token = ("\0" + question.field(3) + "\0" + question.field(4)).getBytes(UTF_8);
       BiConsumer<HttpAccess.Verdict, String> then =
           (verdict, principal) -> reply.accept(verdict(question, verdict, principal));
       boolean audited = Boolean.parseBoolean(question.field(5));
       List<String> names = question.fields().subList(SUBJECT_FIELD, question.fields().size());
-      if (!names.isEmpty()) {
-        var certificate =
-            new Certificate(names.getFirst(), names.subList(1, names.size()), List.of());
-        access.loginByCertificate(from(question), certificate, audited, then);
-      } else {
-        access.login(from(question), token, audited, then);
-      }
+      Credentials given =
+          names.isEmpty()
+              ? Credentials.of(question.field(3), question.field(4))
+              : Credentials.of(
+                  new Certificate(names.getFirst(), names.subList(1, names.size()), List.of()));
+      HttpGuard.ask(access, from(question), given, audited, then);
     } else if (question.kind() == Kind.RIGHT) {
       var need =
           new RequiredTopicPermission(

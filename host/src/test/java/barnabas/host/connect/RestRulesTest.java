@@ -2,7 +2,7 @@ package barnabas.host.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.broker.HttpAccess.RequiredPermission;
+import barnabas.metadata.acl.Operation;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,8 +25,8 @@ class RestRulesTest {
   })
   void onlyHealthAndTheWorkersSignedRequestsNeedNoRight(
       String method, String path, boolean signed, String right) {
-    RequiredPermission need = RestRules.need(method, path, signed);
+    Operation need = RestRules.need(method, path, signed);
 
-    assertThat(need == null ? "nothing" : need.operation().name()).isEqualTo(right);
+    assertThat(need == null ? "nothing" : need.name()).isEqualTo(right);
   }
 }

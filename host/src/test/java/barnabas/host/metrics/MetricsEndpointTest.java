@@ -9,6 +9,7 @@ import barnabas.broker.measure.NodeMetrics;
 import barnabas.broker.measure.ShardMetrics;
 import barnabas.broker.measure.TopicMetrics;
 import barnabas.broker.measure.TransactionReport;
+import barnabas.host.http.HttpGuard;
 import barnabas.host.os.HostMeter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +53,7 @@ class MetricsEndpointTest {
     endpoint =
         MetricsEndpoint.start(
             new InetSocketAddress(address, 0),
-            null,
+            HttpGuard.OPEN,
             new MetricsEndpoint.Subject(
                 (query, answer) -> {
                   queries.add(query);

@@ -1,5 +1,6 @@
-/// The security rules that all HTTP endpoints share, independent of the HTTP server.
+/// The rules that all HTTP endpoints share, whichever server runs them, and the client for REST
+/// APIs.
 ///
-/// Start with [HttpRules].
+/// Start with [Endpoint] and [Admission].
 @org.jspecify.annotations.NullMarked
 package barnabas.http;

@@ -1,6 +1,5 @@
 package barnabas.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
@@ -81,6 +80,9 @@ class HttpRulesTest {
     "Digest YTpi, ''"
   })
   void onlyAWellFormedBasicOrBearerHeaderHasCredentials(String header, String credentials) {
-    assertThat(new String(HttpRules.credentials(header), UTF_8)).isEqualTo(credentials);
+    String[] pair = credentials.split(":", 2);
+
+    assertThat(Credentials.parse(header))
+        .isEqualTo(pair.length == 2 ? Credentials.of(pair[0], pair[1]) : Credentials.NONE);
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.ToolFailure;
+import barnabas.http.RestClient;
 import barnabas.tools.connection.RestEndpoint;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonValue;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
-import java.net.URLEncoder;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +23,7 @@ final class ConnectRest {
   private static final String BAD_SETTING = "org.apache.kafka.common.config.ConfigException: ";
 
   private final RestEndpoint endpoint;
+  private final RestClient http;
   private final BlockingAdmin admin;
 
   private record Response(int status, JsonValue body) {
@@ -40,12 +41,13 @@ final class ConnectRest {
 
   ConnectRest(String url, BlockingAdmin admin, Map<String, String> client) {
     this.endpoint = new RestEndpoint(url, admin.passwordLogin(), client);
+    this.http = endpoint.client(Map.of("Accept", "application/json"));
     this.admin = admin;
   }
 
   /// The path of a connector.
   static String path(String connector) {
-    return "/connectors/" + URLEncoder.encode(connector, UTF_8).replace("+", "%20");
+    return "/connectors/" + RestClient.segment(connector);
   }
 
   JsonValue get(String path) {
@@ -88,19 +90,14 @@ final class ConnectRest {
 
   private Response once(String method, String path, @Nullable Map<String, ?> body) {
     try {
-      HttpURLConnection http = endpoint.open(path);
-      http.setReadTimeout(ANSWER_MS_MAX);
-      http.setRequestProperty("Accept", "application/json");
-      http.setRequestMethod(method);
-      if (!method.equals("GET") && !method.equals("DELETE")) {
-        RestEndpoint.sendJson(http, (body == null ? "" : Json.of(body)).getBytes(UTF_8));
-      }
-      int status = http.getResponseCode();
-      try (InputStream in = status < 400 ? http.getInputStream() : http.getErrorStream()) {
-        String text = in == null ? "" : new String(in.readAllBytes(), UTF_8);
-        boolean json = String.valueOf(http.getContentType()).contains("json");
+      RestClient.Response response =
+          http.send(
+              method, endpoint.url() + path, body == null ? "" : Json.of(body), ANSWER_MS_MAX);
+      try (InputStream in = response.body()) {
+        String text = new String(in.readAllBytes(), UTF_8);
+        boolean json = response.contentType().contains("json");
         return new Response(
-            status, json ? JsonValue.of(text) : new JsonValue(Map.of("message", text)));
+            response.status(), json ? JsonValue.of(text) : new JsonValue(Map.of("message", text)));
       }
     } catch (ConnectException e) {
       throw new ToolFailure(

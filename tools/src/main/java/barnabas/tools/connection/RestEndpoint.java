@@ -1,27 +1,20 @@
 package barnabas.tools.connection;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import barnabas.admin.text.ToolFailure;
 import barnabas.auth.PlainClient;
+import barnabas.auth.Secret;
+import barnabas.http.Credentials;
+import barnabas.http.RestClient;
 import barnabas.security.ClientSecurity;
 import barnabas.security.tls.TlsContext;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
-import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// The REST API of Connect, SQL or a schema registry, with the trust store and the password of the
 /// Kafka client's properties. Thread-safe.
 public final class RestEndpoint {
-  private static final int CONNECT_MS_MAX = 5_000;
   private static final String HOST = "([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?";
 
   private final String url;
@@ -67,34 +60,13 @@ public final class RestEndpoint {
 
   /// The value of the `Authorization` header; null without a password.
   public @Nullable String authorization() {
-    if (login == null) {
-      return null;
-    }
-    byte[] pair = (login.user() + ":" + login.password().reveal()).getBytes(UTF_8);
-    return "Basic " + Base64.getEncoder().encodeToString(pair);
+    return login == null ? null : Credentials.basic(login.user(), login.password().reveal());
   }
 
-  /// Uses no proxy and follows no redirect, so that only this URL receives the password.
-  public HttpURLConnection open(String path) throws IOException {
-    var http = (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
-    if (tls != null && http instanceof HttpsURLConnection https) {
-      https.setSSLSocketFactory(socketFactory());
-    }
-    http.setConnectTimeout(CONNECT_MS_MAX);
-    http.setInstanceFollowRedirects(false);
-    if (login != null) {
-      http.setRequestProperty("Authorization", authorization());
-    }
-    return http;
-  }
-
-  /// Writes the body of a request.
-  public static void sendJson(HttpURLConnection http, byte[] json) throws IOException {
-    http.setRequestProperty("Content-Type", "application/json");
-    http.setDoOutput(true);
-    try (OutputStream out = http.getOutputStream()) {
-      out.write(json);
-    }
+  /// @param headers for each request
+  public RestClient client(Map<String, String> headers) {
+    String header = authorization();
+    return new RestClient(socketFactory(), header == null ? null : Secret.of(header), headers);
   }
 
   /// The message for status 401.

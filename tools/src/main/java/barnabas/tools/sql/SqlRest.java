@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.auth.PlainClient;
+import barnabas.http.RestClient;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.RestEndpoint;
 import barnabas.tools.connection.WrongPort;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.ConnectException;
-import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
 import java.util.Map;
@@ -28,12 +28,16 @@ final class SqlRest {
   private static final int ERROR_BYTES_MAX = 4 << 20;
 
   private final RestEndpoint endpoint;
+  private final RestClient http;
   private final String postgres;
   private volatile boolean hasAnswered;
 
   /// @param postgres where the same server speaks PostgreSQL's protocol; empty if that is unknown
   SqlRest(String url, String postgres, @Nullable PlainClient login, Map<String, String> client) {
     this.endpoint = new RestEndpoint(RestEndpoint.checkedUrl("--url", url), login, client);
+    this.http =
+        endpoint.client(
+            Map.of("Accept", "*/*", "Barnabas-Problems", "true", "Barnabas-Shell", "true"));
     this.postgres = postgres;
   }
 
@@ -47,12 +51,8 @@ final class SqlRest {
 
   /// The server's response to `/info`.
   JsonValue info() {
-    try {
-      HttpURLConnection http = open("/info");
-      http.setReadTimeout(INFO_MS_MAX);
-      try (BufferedReader in = answer(http)) {
-        return JsonValue.of(in.readAllAsString()).at("KsqlServerInfo");
-      }
+    try (BufferedReader in = answer(http.send("GET", url() + "/info", "", INFO_MS_MAX))) {
+      return JsonValue.of(in.readAllAsString()).at("KsqlServerInfo");
     } catch (IOException e) {
       throw failure(e);
     }
@@ -62,12 +62,7 @@ final class SqlRest {
   ///
   /// @throws ToolFailure with the server's error message
   BufferedReader post(String path, Map<String, ?> body) throws IOException {
-    byte[] bytes = Json.of(body).getBytes(UTF_8);
-    HttpURLConnection http = open(path);
-    // Otherwise the JDK resends a request whose response was lost.
-    http.setFixedLengthStreamingMode(bytes.length);
-    RestEndpoint.sendJson(http, bytes);
-    return answer(http);
+    return answer(http.send("POST", url() + path, Json.of(body), 0));
   }
 
   ToolFailure failure(IOException problem) {
@@ -78,9 +73,6 @@ final class SqlRest {
     }
     return new ToolFailure(
         switch (problem) {
-          case HttpRetryException retry
-              when retry.responseCode() == HttpURLConnection.HTTP_UNAUTHORIZED ->
-              endpoint.unauthorized();
           case SSLHandshakeException _ ->
               "TLS with %s failed (%s); %s sets the trust store"
                   .formatted(url, problem.getMessage(), ConnectionOptions.CONFIG);
@@ -91,33 +83,22 @@ final class SqlRest {
         });
   }
 
-  private BufferedReader answer(HttpURLConnection http) throws IOException {
-    int status = http.getResponseCode();
-    if (status < 0) {
-      throw new IOException("the response is not HTTP");
-    }
+  private BufferedReader answer(RestClient.Response response) throws IOException {
+    int status = response.status();
     hasAnswered = true;
-    boolean ours = String.valueOf(http.getContentType()).matches(".*(json|ksql).*");
+    boolean ours = response.contentType().matches(".*(json|ksql).*");
     if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
       throw new ToolFailure(endpoint.unauthorized());
-    } else if (status == HttpURLConnection.HTTP_OK && (ours || http.getContentLength() == 0)) {
-      return new BufferedReader(new InputStreamReader(http.getInputStream(), UTF_8));
+    } else if (status == HttpURLConnection.HTTP_OK && (ours || response.length() == 0)) {
+      return new BufferedReader(new InputStreamReader(response.body(), UTF_8));
     }
-    try (InputStream in = http.getErrorStream()) {
-      String text = in == null || !ours ? "" : new String(in.readNBytes(ERROR_BYTES_MAX), UTF_8);
+    try (InputStream in = response.body()) {
+      String text = !ours ? "" : new String(in.readNBytes(ERROR_BYTES_MAX), UTF_8);
       String message = JsonValue.of(text).at("message").text();
       throw new ToolFailure(
           message.isEmpty()
               ? "%s does not answer as a SQL server (HTTP %d)".formatted(url(), status)
               : message);
     }
-  }
-
-  private HttpURLConnection open(String path) throws IOException {
-    HttpURLConnection http = endpoint.open(path);
-    http.setRequestProperty("Accept", "*/*");
-    http.setRequestProperty("Barnabas-Problems", "true");
-    http.setRequestProperty("Barnabas-Shell", "true");
-    return http;
   }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.auth.PlainClient;
 import barnabas.auth.Secret;
+import barnabas.http.RestClient;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,10 +35,9 @@ class RestEndpointTest {
     try {
       String url = "http://127.0.0.1:" + server.getAddress().getPort();
 
-      HttpURLConnection http = new RestEndpoint(url, ALICE, TLS).open("/connectors");
-      RestEndpoint.sendJson(http, "{}".getBytes(UTF_8));
+      RestClient client = new RestEndpoint(url, ALICE, TLS).client(Map.of());
 
-      assertThat(http.getResponseCode()).isEqualTo(302);
+      assertThat(client.send("POST", url + "/connectors", "{}", 0).status()).isEqualTo(302);
       assertThat(seen).containsExactly("Basic YWxpY2U6cGVuY2ls", "{}");
     } finally {
       server.stop(0);

@@ -118,6 +118,18 @@ class PackageOrderTest {
         .check(Packages.classes());
   }
 
+  /// The broker's start must load no Jetty, and the testkit's jar can't name its relocated classes.
+  @Test
+  void onlyItsAdapterAndSqlsStreamsUseJetty() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("barnabas.http.jetty", "barnabas.sql.rest")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("org.eclipse.jetty..", "barnabas.shaded.jetty..")
+        .check(Packages.classes());
+  }
+
   private static String info(String name) {
     Path file = FILES.get(name).getFirst().resolveSibling("package-info.java");
     return Sources.read(file).replaceAll("\\s*\\n/// ", " ");

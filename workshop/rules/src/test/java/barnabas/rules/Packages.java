@@ -103,6 +103,8 @@ final class Packages {
           "barnabas.security.kerberos",
           "barnabas.security",
           "barnabas.http",
+          "barnabas.http.jdk",
+          "barnabas.http.jetty",
           "barnabas.process.text",
           "barnabas.process",
           "barnabas.host.os",

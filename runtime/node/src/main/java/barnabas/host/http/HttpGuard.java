@@ -1,113 +1,128 @@
 package barnabas.host.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import barnabas.broker.HttpAccess;
-import barnabas.broker.HttpAccess.RequiredPermission;
+import barnabas.broker.HttpAccess.Permissions;
 import barnabas.broker.HttpAccess.Verdict;
 import barnabas.broker.Node;
 import barnabas.host.config.ListenerSetting;
+import barnabas.http.Admission;
+import barnabas.http.CredentialCheck;
+import barnabas.http.Credentials;
+import barnabas.http.HttpError;
+import barnabas.http.LoginCache;
 import barnabas.security.ServerSecurity;
-import barnabas.http.HttpRules;
-import barnabas.security.tls.CertificateNames;
 import barnabas.security.tls.TlsContext;
 import barnabas.world.Certificate;
-import barnabas.world.Network;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsExchange;
-import com.sun.net.httpserver.HttpsParameters;
-import com.sun.net.httpserver.HttpsServer;
-import java.io.IOException;
+import barnabas.world.Network.Address;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import javax.net.ssl.SSLParameters;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// TLS and authentication for one of the broker's HTTP endpoints. A client authenticates with a
-/// name and password (RFC 7617), or else with a certificate. Shared by the endpoint's threads.
+/// The TLS and the users of an HTTP listener in the broker's process. Shared by its threads.
 ///
-/// @param tls null for authentication without encryption
-/// @param certificateAtLogin whether a missing client certificate is rejected by [#judge], not in
-///   the handshake, so that public routes need none
-public record HttpGuard(@Nullable TlsContext tls, HttpAccess access, boolean certificateAtLogin) {
+/// @param check null without authentication
+public record HttpGuard(@Nullable TlsContext tls, @Nullable CredentialCheck<HttpUser> check)
+    implements Admission.Users<HttpUser> {
+  public static final HttpGuard OPEN = new HttpGuard(null, null);
+
   private static final long VERDICT_TIMEOUT_MS = 10_000;
 
-  /// Null for a listener without authentication.
-  public static @Nullable HttpGuard of(ListenerSetting listener, Node node) {
-    return of(listener, node, false);
+  private record Login(Verdict verdict, String principal) {}
+
+  /// Checks the credentials of each request, and so audits only failures.
+  public static HttpGuard of(ListenerSetting listener, Node node) {
+    return of(listener, node, broker -> (from, given, _) -> broker.login(from, given, false));
   }
 
-  /// Null for a listener without authentication.
-  public static @Nullable HttpGuard of(
-      ListenerSetting listener, Node node, boolean certificateAtLogin) {
-    ServerSecurity security = listener.security();
-    return security == null
-        ? null
-        : new HttpGuard(
-            security.tls(),
-            new HttpAccess(node, listener.name(), security.sessions()),
-            certificateAtLogin);
+  /// Caches logins, and audits them.
+  public static HttpGuard caching(ListenerSetting listener, Node node) {
+    return of(listener, node, broker -> new LoginCache(broker, System::nanoTime));
   }
 
-  HttpServer listen(InetSocketAddress address, int backlog) throws IOException {
-    if (tls == null) {
-      return HttpServer.create(address, backlog);
+  /// Has the node check credentials, without waiting.
+  public static void ask(
+      HttpAccess access,
+      Address from,
+      Credentials given,
+      boolean audited,
+      BiConsumer<Verdict, String> then) {
+    if (given.certificate() instanceof Certificate certificate) {
+      access.loginByCertificate(from, certificate, audited, then);
+    } else {
+      String plain = "\0" + given.user() + "\0" + given.password().reveal();
+      access.login(from, plain.getBytes(UTF_8), audited, then);
     }
-    HttpsServer server = HttpsServer.create(address, backlog);
-    TlsContext context = tls;
-    server.setHttpsConfigurator(
-        new HttpsConfigurator(tls.sslContext()) {
-          @Override
-          public void configure(HttpsParameters parameters) {
-            SSLParameters own = context.serverParameters();
-            if (certificateAtLogin && own.getNeedClientAuth()) {
-              own.setWantClientAuth(true);
-            }
-            parameters.setSSLParameters(own);
-          }
-        });
-    return server;
   }
 
-  /// The node's access decision for a request.
-  ///
-  /// @param principal empty unless the sender is authenticated
-  public record Decision(Verdict verdict, String principal) {}
+  @Override
+  public boolean needsLogin() {
+    return check != null;
+  }
 
-  public boolean requiresCertificate() {
+  @Override
+  public boolean needsCertificate() {
     return tls != null && tls.requiresClientCertificate();
   }
 
-  /// Where a request comes from.
-  public static Network.Address sender(HttpExchange exchange) {
-    InetSocketAddress remote = exchange.getRemoteAddress();
-    return new Network.Address(remote.getAddress().getHostAddress(), remote.getPort());
+  @Override
+  public @Nullable HttpUser login(InetSocketAddress from, Credentials given, boolean audited) {
+    return check == null
+        ? new HttpUser(address(from), "User:ANONYMOUS", (_, _) -> true, null)
+        : check.login(from, given, audited);
   }
 
-  /// Waits for the node's decision.
-  public Decision judge(HttpExchange exchange, RequiredPermission need) {
-    Network.Address from = sender(exchange);
-    String header = exchange.getRequestHeaders().getFirst("Authorization");
-    Certificate certificate =
-        exchange instanceof HttpsExchange secure
-            ? CertificateNames.ofPeer(secure.getSSLSession())
-            : null;
-    if (certificate == null && requiresCertificate()) {
-      return new Decision(Verdict.UNKNOWN, "");
+  private static HttpGuard of(
+      ListenerSetting listener, Node node, UnaryOperator<CredentialCheck<String>> policy) {
+    ServerSecurity security = listener.security();
+    if (security == null) {
+      return OPEN;
     }
-    var decision = new CompletableFuture<Decision>();
-    BiConsumer<Verdict, String> decided =
-        (verdict, principal) -> decision.complete(new Decision(verdict, principal));
-    if (header != null) {
-      access.byPassword(from, HttpRules.plainMessage(header), need, decided);
-    } else if (certificate != null) {
-      access.byCertificate(from, certificate, need, decided);
-    } else {
-      return new Decision(Verdict.UNKNOWN, "");
+    var access = new HttpAccess(node, listener.name(), security.sessions());
+    CredentialCheck<String> principals =
+        policy.apply((from, given, audited) -> principal(access, address(from), given, audited));
+    return new HttpGuard(
+        security.tls(),
+        (from, given, audited) -> {
+          String principal = principals.login(from, given, audited);
+          return principal == null ? null : user(access, address(from), principal);
+        });
+  }
+
+  private static @Nullable String principal(
+      HttpAccess access, Address from, Credentials given, boolean audited) {
+    var result = new CompletableFuture<@Nullable Login>();
+    ask(
+        access,
+        from,
+        given,
+        audited,
+        (verdict, name) ->
+            result.complete(verdict == Verdict.UNAVAILABLE ? null : new Login(verdict, name)));
+    Login login = await(result);
+    return login.verdict == Verdict.ALLOWED ? login.principal : null;
+  }
+
+  private static HttpUser user(HttpAccess access, Address from, String principal) {
+    var snapshot = new CompletableFuture<@Nullable Permissions>();
+    access.permissions(from, principal, snapshot::complete);
+    return new HttpUser(from, principal, await(snapshot), access);
+  }
+
+  /// @param answer null if the node can't decide
+  private static <T> T await(CompletableFuture<@Nullable T> answer) {
+    T value = answer.completeOnTimeout(null, VERDICT_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+    if (value == null) {
+      throw new HttpError(503, "Authentication and authorization are temporarily unavailable.");
     }
-    var undecided = new Decision(Verdict.UNAVAILABLE, "");
-    return decision.completeOnTimeout(undecided, VERDICT_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+    return value;
+  }
+
+  private static Address address(InetSocketAddress peer) {
+    return new Address(peer.getAddress().getHostAddress(), peer.getPort());
   }
 }

@@ -1,5 +1,5 @@
-/// The server setup, authentication and limits shared by the broker's HTTP endpoints.
+/// The broker's users, ACLs and audit log for its HTTP endpoints.
 ///
-/// Start with [HttpServers].
+/// Start with [HttpGuard].
 @org.jspecify.annotations.NullMarked
 package barnabas.host.http;

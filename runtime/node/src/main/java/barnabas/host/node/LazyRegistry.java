@@ -1,6 +1,5 @@
 package barnabas.host.node;
 
-import barnabas.broker.HttpAccess;
 import barnabas.broker.Node;
 import barnabas.host.config.GivenSettings;
 import barnabas.host.config.HttpSetting;
@@ -11,8 +10,6 @@ import barnabas.host.os.HostNames;
 import barnabas.record.BatchVerdict;
 import barnabas.record.RecordBatch;
 import barnabas.replica.model.SchemaValidator;
-import barnabas.security.ServerSecurity;
-import barnabas.http.HttpRules;
 import barnabas.sockets.HostNetwork;
 import barnabas.wire.DescribeNodeResponse.SchemaRegistry;
 import barnabas.wire.ErrorCode;
@@ -29,7 +26,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +51,7 @@ public final class LazyRegistry implements SchemaValidator {
   private volatile String reason = "it was not started";
   private volatile @Nullable RegistryService registry;
   private volatile ConsoleMode consoleMode = ConsoleMode.OFF;
+  private @Nullable SharedPort served;
   private boolean closed;
 
   /// @param selector waits for the first connection
@@ -78,8 +75,8 @@ public final class LazyRegistry implements SchemaValidator {
   }
 
   /// To be called before the node starts.
-  public void attach(Node served) {
-    node = served;
+  public void attach(Node attached) {
+    node = attached;
   }
 
   /// Binds the port; connections wait until [#accept]. A failure is logged, and leaves the broker
@@ -161,6 +158,9 @@ public final class LazyRegistry implements SchemaValidator {
 
   public synchronized void close() {
     closed = true;
+    if (served != null) {
+      served.close();
+    }
     RegistryService loaded = registry;
     if (loaded != null) {
       loaded.close();
@@ -212,24 +212,13 @@ public final class LazyRegistry implements SchemaValidator {
     if (closed) {
       return;
     }
-    ListenerSetting listener = on.listener;
-    ServerSecurity security = listener.security();
-    boolean loopback = on.socket.socket().getInetAddress().isLoopbackAddress();
-    load()
-        .serve(
-            on.socket,
-            new HttpRules(Set.copyOf(listener.hosts().values()), loopback),
-            listener.tls(),
-            security == null
-                ? null
-                : new HttpAccess(Objects.requireNonNull(node), NAME, security.sessions()),
-            consoleMode != ConsoleMode.OFF
-                ? new ConsoleSettings(
-                    Objects.requireNonNull(node),
-                    heap(),
-                    consoleMode == ConsoleMode.READ_ONLY,
-                    Release.RUNNING.name())
-                : null);
+    Node own = Objects.requireNonNull(node);
+    boolean readOnly = consoleMode == ConsoleMode.READ_ONLY;
+    var console =
+        consoleMode == ConsoleMode.OFF
+            ? null
+            : new ConsoleSettings(own, heap(), readOnly, Release.RUNNING.name());
+    served = new SharedPort(on.socket, on.listener, own, load(), console);
   }
 
   private synchronized SchemaValidator validatorOrRefusal() {

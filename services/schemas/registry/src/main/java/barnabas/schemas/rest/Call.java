@@ -5,9 +5,9 @@ import barnabas.schemas.store.Subject;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.eclipse.jetty.util.Fields;
 import org.jspecify.annotations.Nullable;
 
 /// An authenticated request.
@@ -19,7 +19,7 @@ record Call(
     Caller caller,
     @Nullable String pathContext,
     List<String> variables,
-    Fields query,
+    Map<String, List<String>> query,
     ObjectNode body) {
   private static final int NAME_LENGTH_MAX = 1_000;
   private static final String ALL_CONTEXTS = ":*:";
@@ -70,8 +70,11 @@ record Call(
 
   /// Empty if the parameter is missing.
   String text(String parameter) {
-    String value = query.getValue(parameter);
-    return value == null ? "" : value;
+    return values(parameter).isEmpty() ? "" : values(parameter).getFirst();
+  }
+
+  List<String> values(String parameter) {
+    return query.getOrDefault(parameter, List.of());
   }
 
   boolean flag(String parameter) {

@@ -1,7 +1,6 @@
 package barnabas.schemas.rest;
 
-import barnabas.broker.HttpAccess;
-import barnabas.broker.HttpAccess.Permissions;
+import barnabas.host.http.HttpUser;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.schemas.format.SubjectNames;
@@ -11,30 +10,21 @@ import barnabas.schemas.store.RegistryState;
 import barnabas.schemas.store.SchemaVersion;
 import barnabas.schemas.store.Subject;
 import barnabas.schemas.store.VersionKey;
-import barnabas.world.Network.Address;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The sender of a request, and its permissions. Kafka has no ACLs for subjects, so those of topics
 /// apply ([SubjectNames#aclTopic]).
-///
-/// @param access null without authentication
-public record Caller(
-    Address from, String principal, Permissions permissions, @Nullable HttpAccess access) {
+record Caller(HttpUser user) {
   private static final Logger LOG = LoggerFactory.getLogger(Caller.class);
   private static final String API = "SchemaRegistry";
 
-  public static Caller anonymous(Address from) {
-    return new Caller(from, "User:ANONYMOUS", (_, _) -> true, null);
-  }
-
   boolean mayDescribe(Subject subject) {
-    return permissions.allow(Operation.DESCRIBE, resourceOf(subject));
+    return user.permissions().allow(Operation.DESCRIBE, resourceOf(subject));
   }
 
   /// The permission to read a schema includes the schemas that it refers to.
@@ -65,7 +55,7 @@ public record Caller(
   /// A context as a whole needs the permission on the cluster.
   void require(Operation operation, Subject subject) {
     Resource resource = resourceOf(subject);
-    if (!permissions.allow(operation, resource)) {
+    if (!user.permissions().allow(operation, resource)) {
       throw refuse(operation, subject, operation + " on " + resource);
     }
   }
@@ -73,7 +63,7 @@ public record Caller(
   /// The refusal does not name the subject, which the caller may not know.
   void requireAll(Operation operation, List<Subject> subjects) {
     for (Subject subject : subjects) {
-      if (!permissions.allow(operation, resourceOf(subject))) {
+      if (!user.permissions().allow(operation, resourceOf(subject))) {
         throw refuse(operation, subject, operation + " on the topics of all affected subjects");
       }
     }
@@ -83,18 +73,16 @@ public record Caller(
   ///
   /// @param needed what the response says is missing
   RegistryRefusal refuse(Operation operation, Subject subject, String needed) {
-    if (access != null) {
-      access.refused(from, principal, API, operation, resourceOf(subject));
-    }
-    return RegistryError.FORBIDDEN.refusal("%s needs the permission %s.", principal, needed);
+    user.refused(API, operation, resourceOf(subject));
+    return RegistryError.FORBIDDEN.refusal("%s needs the permission %s.", user.principal(), needed);
   }
 
   /// Logs a change, in the audit log if there is authentication.
   void changed(String change) {
-    if (access == null) {
-      LOG.info("schema registry: {}, requested by {}", change, from);
+    if (user.access() == null) {
+      LOG.info("schema registry: {}, requested by {}", change, user.from());
     } else {
-      access.administered(from, principal, API, change);
+      user.changed(API, change);
     }
   }
 

@@ -2,6 +2,14 @@ package barnabas.schemas.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.host.http.HttpUser;
+import barnabas.http.Admission;
+import barnabas.http.Endpoint;
+import barnabas.http.Exchange;
+import barnabas.http.HttpError;
+import barnabas.http.Permit;
+import barnabas.http.Router;
+import barnabas.http.jetty.JettyExchange;
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.Limits;
 import barnabas.schemas.format.ParsedSchema;
@@ -9,43 +17,26 @@ import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.store.Json;
 import barnabas.schemas.store.RegistryError;
 import barnabas.schemas.store.RegistryRefusal;
-import barnabas.http.HttpRules;
 import barnabas.world.Meter;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URLDecoder;
-import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpStatus;
-import org.eclipse.jetty.io.Content;
-import org.eclipse.jetty.server.Handler;
-import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.Fields;
-import org.eclipse.jetty.util.UrlEncoded;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Turns HTTP requests into calls of the [Routes], and their results and refusals into responses.
 /// It blocks its virtual thread.
-public final class RestHandler extends Handler.Abstract {
-  private static final Logger LOG = LoggerFactory.getLogger(RestHandler.class);
-
+public final class RestHandler implements Endpoint<JettyExchange>, SchemaAccess {
   private static final String V1_JSON = "application/vnd.schemaregistry.v1+json";
   private static final List<String> JSON_TYPES =
       List.of(V1_JSON, "application/vnd.schemaregistry+json", "application/json");
@@ -66,161 +57,129 @@ public final class RestHandler extends Handler.Abstract {
   /// A list is streamed, and counts as this much.
   private static final int LIST_BYTES = UNREAD_BYTES_MAX / 8;
 
-  private static final long WAIT_MS = 5_000;
-
   private final Routes routes;
-  private final HttpRules rules;
-  private final @Nullable Authenticator authenticator;
+  private final Admission<HttpUser> admission;
   private final Meter meter;
   private final Semaphore bodyBytes = new Semaphore(ALL_BODIES_BYTES_MAX);
   private final Semaphore parsing = new Semaphore(PARSING_MAX, true);
   private final Semaphore unreadBytes = new Semaphore(UNREAD_BYTES_MAX);
 
-  /// @param authenticator null without authentication
-  public RestHandler(
-      Routes routes, HttpRules rules, @Nullable Authenticator authenticator, Meter meter) {
+  public RestHandler(Routes routes, Admission<HttpUser> admission, Meter meter) {
     this.routes = routes;
-    this.rules = rules;
-    this.authenticator = authenticator;
+    this.admission = admission;
     this.meter = meter;
   }
 
   @Override
   @SuppressWarnings("ReferenceEquality") // NO_CONTENT is a sentinel.
-  public boolean handle(Request request, Response response, Callback callback) {
-    Object result;
-    try {
-      result = call(request);
-      result = result == Routes.NO_CONTENT ? result : admitted(result);
-    } catch (RegistryRefusal refusal) {
-      result = error(response, refusal.error(), refusal.getMessage());
-    } catch (InvalidSchemaException e) {
-      result = error(response, RegistryError.INVALID_SCHEMA, "Invalid schema: " + e.getMessage());
-    } catch (IOException | InterruptedException e) {
-      callback.failed(e);
-      return true;
-    } catch (RuntimeException bug) {
-      LOG.error("failed to serve a request to the schema registry", bug);
+  public void serve(JettyExchange exchange) throws IOException, InterruptedException {
+    Object result = resultOf(exchange);
+    if (result == Routes.NO_CONTENT) {
+      begin(exchange, 204);
+      exchange.send(204, new byte[0]);
+    } else if (result instanceof Iterator<?>) {
+      try (var _ = Permit.take(unreadBytes, LIST_BYTES)) {
+        begin(exchange, 200);
+        Json.write(result, exchange.output());
+      }
+    } else {
+      // Only the counted bytes stay on the heap while a slow client reads.
       result =
-          error(response, RegistryError.INTERNAL_ERROR, "Internal error, see the broker's log.");
+          result instanceof Routes.Text(String text) ? text.getBytes(UTF_8) : Json.bytes(result);
+      send(exchange, (byte[]) result);
     }
-    int permits = permits(result);
-    send(request, response, result, Callback.from(() -> unreadBytes.release(permits), callback));
-    return true;
   }
 
-  /// Answers a request that Jetty has refused.
-  public boolean handleError(Request request, Response response, Callback callback) {
-    int status = response.getStatus();
-    ObjectNode error =
-        Json.object().put("error_code", status).put("message", HttpStatus.getMessage(status));
-    send(request, response, error, callback);
-    return true;
+  @Override
+  public byte[] errorBody(JettyExchange exchange, HttpError error) {
+    begin(exchange, error.status());
+    int code =
+        error instanceof RegistryRefusal refusal
+            ? refusal.error().code()
+            : switch (error.status()) {
+              case 401 -> RegistryError.UNAUTHENTICATED.code();
+              case 403 -> RegistryError.FORBIDDEN.code();
+              default -> error.status();
+            };
+    String message = code == 405 ? "HTTP 405 Method Not Allowed" : error.getMessage();
+    return Json.bytes(Json.object().put("error_code", code).put("message", message));
   }
 
-  /// Calls a route from within the process, with the limits of a request.
-  ///
-  /// @param body null for none
-  /// @throws RegistryRefusal as for a request
+  @Override
   public JsonNode call(
-      Caller caller,
+      HttpUser user,
       String method,
       List<String> path,
       Map<String, String> query,
       @Nullable ObjectNode body)
       throws InterruptedException {
-    var fields = new Fields(true);
-    query.forEach(fields::add);
+    Map<String, List<String>> values = new HashMap<>();
+    query.forEach((name, value) -> values.put(name, List.of(value)));
+    Object result =
+        apply(
+            routes.match(method, path),
+            user,
+            values,
+            body != null,
+            () -> body == null ? Json.object() : body);
     try {
-      Object result =
-          apply(
-              routes.match(method, path),
-              caller,
-              fields,
-              body == null ? 0 : 1,
-              () -> body == null ? Json.object() : body);
       return Json.parse(Json.bytes(Map.of("result", result))).path("result");
-    } catch (InvalidSchemaException e) {
-      throw RegistryError.INVALID_SCHEMA.refusal(
-          "Invalid schema: %s", String.valueOf(e.getMessage()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /// The schema with an id, as `GET /schemas/ids/ID?subject=SUBJECT` finds it.
-  ///
-  /// @param latest whether to ask the leader if this node does not know the id
-  /// @throws RegistryRefusal if there is none, or the caller may not read it
-  public ParsedSchema schema(Caller caller, SchemaId id, String subject, boolean latest) {
-    return routes.schemas().parsed(caller, id, subject, latest);
+  @Override
+  public ParsedSchema schema(HttpUser user, SchemaId id, String subject, boolean latest) {
+    return routes.schemas().parsed(new Caller(user), id, subject, latest);
   }
 
-  /// @param permits 1 if it may parse a schema
+  /// @param parses whether it may parse a schema
   private Object apply(
-      Routes.Match match, Caller caller, Fields query, int permits, Supplier<ObjectNode> body)
+      Routes.Match match,
+      HttpUser user,
+      Map<String, List<String>> query,
+      boolean parses,
+      Supplier<ObjectNode> body)
       throws InterruptedException {
-    acquire(parsing, permits);
-    try {
-      ObjectNode json = body.get();
-      return match
-          .action()
-          .apply(new Call(caller, match.context(), match.variables(), query, json));
-    } finally {
-      parsing.release(permits);
+    try (var _ = Permit.take(parsing, parses ? 1 : 0)) {
+      var call = new Call(new Caller(user), match.context(), match.variables(), query, body.get());
+      return match.action().apply(call);
+    } catch (InvalidSchemaException e) {
+      throw RegistryError.INVALID_SCHEMA.refusal(
+          "Invalid schema: %s", String.valueOf(e.getMessage()));
     }
   }
 
-  private Object call(Request request) throws IOException, InterruptedException {
-    HttpRules.Headers headers = request.getHeaders()::get;
-    if (HttpRules.isCrossSitePost(
-        request.getMethod(), headers, JSON_TYPES.toArray(String[]::new))) {
-      throw RegistryError.FORBIDDEN.refusal("A POST from a web page needs a JSON content type.");
-    }
-    if (authenticator == null && !rules.admitsHost(headers)) {
-      throw RegistryError.FORBIDDEN.refusal(
-          "Unknown Host; ask by address, as localhost or by an advertised name.");
-    }
-    Caller caller = caller(request);
-    List<String> segments;
-    Fields query;
+  private Object resultOf(JettyExchange exchange) throws IOException, InterruptedException {
+    admission.refuseWebPages(exchange, JSON_TYPES.toArray(String[]::new));
+    HttpUser user =
+        admission.authenticate(
+            exchange,
+            "schema registry",
+            "The schema registry needs the name and password of a user of the broker.");
+    List<String> segments = Router.segments(exchange.path());
+    Map<String, List<String>> query = exchange.query();
+    Routes.Match match = routes.match(exchange.method(), segments);
+    boolean hasBody = !segments.isEmpty() && exchange.method().matches("POST|PUT");
+    byte[] body = hasBody ? readBody(exchange.body(BODY_BYTES_MAX)) : new byte[0];
+    boolean parses = hasBody || query.containsKey("format");
     try {
-      segments = segments(request.getHttpURI().getPath());
-      query = query(request);
-    } catch (IllegalArgumentException _) {
-      throw RegistryError.BAD_REQUEST.refusal("The URL has a malformed escape sequence.");
-    }
-    Routes.Match match = routes.match(request.getMethod(), segments);
-    boolean hasBody = !segments.isEmpty() && request.getMethod().matches("POST|PUT");
-    byte[] body = hasBody ? readBody(request) : new byte[0];
-    int permits = hasBody || query.get("format") != null ? 1 : 0;
-    try {
-      return apply(match, caller, query, permits, () -> hasBody ? parse(body) : Json.object());
+      return apply(match, user, query, parses, () -> hasBody ? parse(body) : Json.object());
     } finally {
       bodyBytes.release(body.length);
     }
   }
 
-  private Caller caller(Request request) {
-    return authenticator == null
-        ? Caller.anonymous(Authenticator.sender(request))
-        : authenticator.caller(request, request.getHeaders().get(HttpHeader.AUTHORIZATION), true);
-  }
-
   /// Takes a permit of [#bodyBytes] for each byte as it arrives, so that a slow client holds only
   /// what it has sent.
-  private byte[] readBody(Request request) throws IOException, InterruptedException {
+  private byte[] readBody(InputStream in) throws IOException, InterruptedException {
     var body = new ByteArrayOutputStream();
     byte[] piece = new byte[8 << 10];
     boolean whole = false;
     try {
-      var in = Content.Source.asInputStream(request);
       for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-        if (body.size() + count > BODY_BYTES_MAX) {
-          throw RegistryError.BODY_TOO_LARGE.refusal(
-              "The request has more than %d bytes.", BODY_BYTES_MAX);
-        }
-        acquire(bodyBytes, count);
+        Permit.take(bodyBytes, count);
         body.write(piece, 0, count);
       }
       whole = true;
@@ -230,38 +189,16 @@ public final class RestHandler extends Handler.Abstract {
     }
   }
 
-  private static void acquire(Semaphore limit, int permits) throws InterruptedException {
-    if (permits > 0 && !limit.tryAcquire(permits, WAIT_MS, TimeUnit.MILLISECONDS)) {
-      throw overloaded();
-    }
-  }
-
-  private static RegistryRefusal overloaded() {
-    return RegistryError.UNAVAILABLE.refusal("Too many large requests are in progress.");
-  }
-
-  /// Encodes a result, and takes permits of [#unreadBytes] for it.
-  private Object admitted(Object result) throws InterruptedException {
-    if (result instanceof Iterator<?>) {
-      acquire(unreadBytes, LIST_BYTES);
-      return result;
-    }
-    byte[] body =
-        result instanceof Routes.Text(String text) ? text.getBytes(UTF_8) : Json.bytes(result);
+  private void send(Exchange exchange, byte[] body) throws IOException {
+    int permits = body.length > SMALL_RESPONSE_BYTES ? Math.min(body.length, UNREAD_BYTES_MAX) : 0;
     // A wait would hold the bytes that are not counted.
-    if (!unreadBytes.tryAcquire(permits(body))) {
-      throw overloaded();
+    if (!unreadBytes.tryAcquire(permits)) {
+      throw RegistryError.UNAVAILABLE.refusal("Too many large requests are in progress.");
     }
-    return body;
-  }
-
-  private static int permits(Object response) {
-    return switch (response) {
-      case Iterator<?> _ -> LIST_BYTES;
-      case byte[] body when body.length > SMALL_RESPONSE_BYTES ->
-          Math.min(body.length, UNREAD_BYTES_MAX);
-      default -> 0;
-    };
+    try (var _ = new Permit(unreadBytes, permits)) {
+      begin(exchange, 200);
+      exchange.send(200, body);
+    }
   }
 
   private static ObjectNode parse(byte[] body) {
@@ -275,60 +212,12 @@ public final class RestHandler extends Handler.Abstract {
     }
   }
 
-  /// @throws IllegalArgumentException if an escape sequence is malformed
-  public static Fields query(Request request) {
-    var query = new Fields(true);
-    String text = Objects.requireNonNullElse(request.getHttpURI().getQuery(), "");
-    UrlEncoded.decodeUtf8To(text, 0, text.length(), query);
-    return query;
-  }
-
-  /// A subject may contain an escaped slash, so the path is split first.
-  public static List<String> segments(String rawPath) {
-    return Stream.of(rawPath.split("/"))
-        .filter(segment -> !segment.isEmpty())
-        .map(segment -> URLDecoder.decode(segment.replace("+", "%2B"), UTF_8))
-        .toList();
-  }
-
-  private static ObjectNode error(
-      Response response, RegistryError error, @Nullable String message) {
-    response.setStatus(error.status());
-    if (error == RegistryError.UNAUTHENTICATED) {
-      response
-          .getHeaders()
-          .put(HttpHeader.WWW_AUTHENTICATE, "Basic realm=\"schema registry\", charset=\"UTF-8\"");
-    }
-    return Json.object().put("error_code", error.code()).put("message", message);
-  }
-
-  @SuppressWarnings("ReferenceEquality") // NO_CONTENT is a sentinel.
-  private void send(Request request, Response response, Object result, Callback callback) {
-    if (result == Routes.NO_CONTENT) {
-      response.setStatus(HttpStatus.NO_CONTENT_204);
-    }
-    int status = response.getStatus() == 0 ? HttpStatus.OK_200 : response.getStatus();
+  /// Counts a response, and sets its headers.
+  private void begin(Exchange exchange, int status) {
     meter.counter("schema_registry_responses", "status", Integer.toString(status)).add(1);
-    response.getHeaders().put(HttpHeader.CONTENT_TYPE, contentType(request));
-    response.getHeaders().put("X-Content-Type-Options", "nosniff");
-    if (result == Routes.NO_CONTENT) {
-      callback.succeeded();
-    } else if (result instanceof Iterator<?>) {
-      try {
-        Json.write(result, Response.asBufferedOutputStream(request, response));
-        callback.succeeded();
-      } catch (IOException | RuntimeException e) {
-        callback.failed(e);
-      }
-    } else {
-      byte[] body = result instanceof byte[] encoded ? encoded : Json.bytes(result);
-      response.write(true, ByteBuffer.wrap(body), callback);
-    }
-  }
-
-  private static String contentType(Request request) {
-    String accepted =
-        String.valueOf(request.getHeaders().get(HttpHeader.ACCEPT)).toLowerCase(Locale.ROOT);
-    return JSON_TYPES.stream().filter(accepted::contains).findFirst().orElse(V1_JSON);
+    String accepted = String.valueOf(exchange.header("Accept")).toLowerCase(Locale.ROOT);
+    exchange.setHeader(
+        "Content-Type", JSON_TYPES.stream().filter(accepted::contains).findFirst().orElse(V1_JSON));
+    exchange.setHeader("X-Content-Type-Options", "nosniff");
   }
 }

@@ -1,11 +1,10 @@
 package barnabas.schemas.rest;
 
+import barnabas.http.Router;
 import barnabas.schemas.format.SchemaType;
 import barnabas.schemas.registry.ParsedSchemas;
 import barnabas.schemas.store.Json;
-import barnabas.schemas.store.RegistryError;
 import barnabas.schemas.store.SchemaStore;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +14,8 @@ public final class Routes {
   /// The result of a route that answers with status 204.
   static final Object NO_CONTENT = new Object();
 
-  private static final String VARIABLE = "{}";
-
   private final SchemaRoutes schemas;
-  private final List<Route> routes = new ArrayList<>();
+  private final Router<Function<Call, Object>> routes = new Router<>("HTTP 404 Not Found");
 
   /// A result that is sent as it is, and not as a JSON string.
   record Text(String text) {}
@@ -29,66 +26,48 @@ public final class Routes {
   /// @param action returns a [Text], [#NO_CONTENT], or what Jackson can write
   record Match(@Nullable String context, List<String> variables, Function<Call, Object> action) {}
 
-  private record Route(String method, List<String> path, Function<Call, Object> action) {
-    /// Null if the path is another.
-    @Nullable List<String> variablesIn(List<String> segments) {
-      if (segments.size() != path.size()) {
-        return null;
-      }
-      List<String> variables = new ArrayList<>();
-      for (int i = 0; i < path.size(); i++) {
-        if (path.get(i).equals(VARIABLE)) {
-          variables.add(segments.get(i));
-        } else if (!path.get(i).equals(segments.get(i))) {
-          return null;
-        }
-      }
-      return variables;
-    }
-  }
-
   public Routes(SchemaStore store, ParsedSchemas parsed) {
     schemas = new SchemaRoutes(store, parsed);
-    add("GET schemas/ids/{}", schemas::byId);
-    add("GET schemas/ids/{}/schema", schemas::textById);
-    add("GET schemas/ids/{}/subjects", schemas::subjectsById);
-    add("GET schemas/ids/{}/versions", schemas::versionsById);
-    add("GET schemas/guids/{}", schemas::byGuid);
-    add("GET schemas/guids/{}/ids", schemas::idsByGuid);
-    add("GET schemas/types", _ -> SchemaType.values());
-    add("GET schemas", schemas::list);
+    routes.add("GET schemas/ids/{id}", schemas::byId);
+    routes.add("GET schemas/ids/{id}/schema", schemas::textById);
+    routes.add("GET schemas/ids/{id}/subjects", schemas::subjectsById);
+    routes.add("GET schemas/ids/{id}/versions", schemas::versionsById);
+    routes.add("GET schemas/guids/{guid}", schemas::byGuid);
+    routes.add("GET schemas/guids/{guid}/ids", schemas::idsByGuid);
+    routes.add("GET schemas/types", _ -> SchemaType.values());
+    routes.add("GET schemas", schemas::list);
 
     var subjects = new SubjectRoutes(store, schemas);
-    add("GET subjects", subjects::list);
-    add("POST subjects/{}", subjects::lookUp);
-    add("DELETE subjects/{}", subjects::deleteSubject);
-    add("GET subjects/{}/metadata", subjects::byMetadata);
-    add("GET subjects/{}/versions", subjects::versions);
-    add("POST subjects/{}/versions", subjects::register);
-    add("GET subjects/{}/versions/{}", subjects::version);
-    add("DELETE subjects/{}/versions/{}", subjects::deleteVersion);
-    add("GET subjects/{}/versions/{}/schema", subjects::text);
-    add("GET subjects/{}/versions/{}/referencedby", subjects::referencedBy);
-    add("POST compatibility/subjects/{}/versions", subjects::compatibility);
-    add("POST compatibility/subjects/{}/versions/{}", subjects::compatibility);
+    routes.add("GET subjects", subjects::list);
+    routes.add("POST subjects/{subject}", subjects::lookUp);
+    routes.add("DELETE subjects/{subject}", subjects::deleteSubject);
+    routes.add("GET subjects/{subject}/metadata", subjects::byMetadata);
+    routes.add("GET subjects/{subject}/versions", subjects::versions);
+    routes.add("POST subjects/{subject}/versions", subjects::register);
+    routes.add("GET subjects/{subject}/versions/{version}", subjects::version);
+    routes.add("DELETE subjects/{subject}/versions/{version}", subjects::deleteVersion);
+    routes.add("GET subjects/{subject}/versions/{version}/schema", subjects::text);
+    routes.add("GET subjects/{subject}/versions/{version}/referencedby", subjects::referencedBy);
+    routes.add("POST compatibility/subjects/{subject}/versions", subjects::compatibility);
+    routes.add("POST compatibility/subjects/{subject}/versions/{version}", subjects::compatibility);
 
     var settings = new SettingRoutes(store);
-    for (String scope : List.of("", "/{}")) {
-      add("GET config" + scope, settings::config);
-      add("PUT config" + scope, settings::updateConfig);
-      add("DELETE config" + scope, settings::deleteConfig);
-      add("GET mode" + scope, settings::mode);
-      add("PUT mode" + scope, settings::updateMode);
-      add("DELETE mode" + scope, settings::deleteMode);
+    for (String scope : List.of("", "/{scope}")) {
+      routes.add("GET config" + scope, settings::config);
+      routes.add("PUT config" + scope, settings::updateConfig);
+      routes.add("DELETE config" + scope, settings::deleteConfig);
+      routes.add("GET mode" + scope, settings::mode);
+      routes.add("PUT mode" + scope, settings::updateMode);
+      routes.add("DELETE mode" + scope, settings::deleteMode);
     }
-    add("GET contexts", settings::contexts);
-    add("DELETE contexts/{}", settings::deleteContext);
+    routes.add("GET contexts", settings::contexts);
+    routes.add("DELETE contexts/{context}", settings::deleteContext);
 
     var metadata = new MetadataRoutes(store);
-    add("GET v1/metadata/id", _ -> metadata.id());
-    add("GET v1/metadata/version", _ -> metadata.version());
-    routes.add(new Route("GET", List.of(), _ -> Json.object()));
-    routes.add(new Route("POST", List.of(), _ -> Json.object()));
+    routes.add("GET v1/metadata/id", _ -> metadata.id());
+    routes.add("GET v1/metadata/version", _ -> metadata.version());
+    routes.add("GET /", _ -> Json.object());
+    routes.add("POST /", _ -> Json.object());
   }
 
   SchemaRoutes schemas() {
@@ -100,28 +79,13 @@ public final class Routes {
     boolean inContext = segments.size() > 2 && segments.getFirst().equals("contexts");
     String context = inContext ? contextNamed(segments.get(1)) : null;
     List<String> path = segments.subList(inContext ? 2 : 0, segments.size());
-    boolean otherMethod = false;
-    for (Route route : routes) {
-      List<String> variables = route.variablesIn(path);
-      if (variables != null && route.method.equals(method.equals("HEAD") ? "GET" : method)) {
-        return new Match(context, variables, route.action);
-      }
-      otherMethod |= variables != null;
-    }
-    throw otherMethod
-        ? RegistryError.METHOD_NOT_ALLOWED.refusal("HTTP 405 Method Not Allowed")
-        : RegistryError.NO_ROUTE.refusal("HTTP 404 Not Found");
+    Router.Match<Function<Call, Object>> found = routes.match(method, path);
+    return new Match(context, List.copyOf(found.variables().values()), found.target());
   }
 
   /// Accepts `name`, `.name` and `:.name:`.
   static String contextNamed(String segment) {
     String name = segment.replaceAll("^:|:$", "");
     return name.startsWith(".") ? name : "." + name;
-  }
-
-  private void add(String route, Function<Call, Object> action) {
-    int space = route.indexOf(' ');
-    List<String> path = List.of(route.substring(space + 1).split("/", -1));
-    routes.add(new Route(route.substring(0, space), path, action));
   }
 }

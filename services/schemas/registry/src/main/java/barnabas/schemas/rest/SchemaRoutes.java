@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.eclipse.jetty.util.Fields;
 
 /// The routes below `/schemas`. An id that this node knows is answered without asking another.
 record SchemaRoutes(SchemaStore store, ParsedSchemas schemas) {
@@ -67,8 +66,7 @@ record SchemaRoutes(SchemaStore store, ParsedSchemas schemas) {
   }
 
   ParsedSchema parsed(Caller caller, SchemaId id, String subject, boolean latest) {
-    var query = new Fields(true);
-    query.add("subject", subject);
+    var query = Map.of("subject", List.of(subject));
     String text =
         switch (id) {
           case SchemaId.Numeric numeric -> Integer.toString(numeric.id());

@@ -95,8 +95,8 @@ record SubjectRoutes(SchemaStore store, SchemaRoutes schemas) {
   /// The newest version that has the metadata properties in the parameters `key` and `value`.
   Object byMetadata(Call call) {
     RegistryState state = store.latest();
-    List<String> keys = call.query().getValuesOrEmpty("key");
-    List<String> values = call.query().getValuesOrEmpty("value");
+    List<String> keys = call.values("key");
+    List<String> values = call.values("value");
     if (keys.size() != values.size()) {
       throw RegistryError.BAD_REQUEST.refusal("Each parameter key needs a parameter value.");
     }

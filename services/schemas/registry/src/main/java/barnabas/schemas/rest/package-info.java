@@ -1,4 +1,4 @@
-/// Confluent's REST API: routes, authentication and permissions.
+/// Confluent's REST API: routes and permissions.
 ///
 /// Start with [Routes].
 @org.jspecify.annotations.NullMarked

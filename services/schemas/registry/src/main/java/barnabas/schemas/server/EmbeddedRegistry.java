@@ -1,34 +1,29 @@
 package barnabas.schemas.server;
 
-import barnabas.broker.HttpAccess;
 import barnabas.broker.SchemaLog;
-import barnabas.host.node.ConsoleSettings;
+import barnabas.host.http.HttpUser;
 import barnabas.host.node.RegistryService;
 import barnabas.host.os.HostMeter;
+import barnabas.http.Admission;
+import barnabas.http.Endpoint;
+import barnabas.http.jetty.JettyExchange;
 import barnabas.replica.model.SchemaValidator;
 import barnabas.schemas.registry.ParsedSchemas;
-import barnabas.schemas.rest.Authenticator;
 import barnabas.schemas.rest.RestHandler;
 import barnabas.schemas.rest.Routes;
 import barnabas.schemas.store.SchemaStore;
-import barnabas.http.HttpRules;
-import barnabas.security.tls.TlsContext;
 import barnabas.world.HeapBudget;
 import barnabas.world.HeapBudget.Share;
 import barnabas.world.Meter;
-import java.io.IOException;
-import java.nio.channels.ServerSocketChannel;
-import org.jspecify.annotations.Nullable;
 
 /// The schema registry of one broker. The broker creates it at the first connection to its port, or
-/// for the first batch to validate, and guards [#serve] and [#close] with one lock.
+/// for the first batch to validate.
 public final class EmbeddedRegistry implements RegistryService {
 
   private final Meter meter;
   private final SchemaStore store;
   private final ParsedSchemas schemas;
   private final BatchValidation validation;
-  private @Nullable RestServer server;
 
   private EmbeddedRegistry(SchemaLog log, HeapBudget heap, HostMeter meter) {
     this.meter = meter;
@@ -39,24 +34,8 @@ public final class EmbeddedRegistry implements RegistryService {
   }
 
   @Override
-  public void serve(
-      ServerSocketChannel socket,
-      HttpRules rules,
-      @Nullable TlsContext tls,
-      @Nullable HttpAccess access,
-      @Nullable ConsoleSettings console)
-      throws IOException {
-    Authenticator authenticator = access == null ? null : new Authenticator(access);
-    var rest = new RestHandler(new Routes(store, schemas), rules, authenticator, meter);
-    server =
-        RestServer.start(
-            socket,
-            tls,
-            rest,
-            console == null
-                ? null
-                : new LazyConsole(
-                    new ConsoleProvider.Context(console, rules, authenticator, tls, rest)));
+  public Endpoint<JettyExchange> restApi(Admission<HttpUser> admission) {
+    return new RestHandler(new Routes(store, schemas), admission, meter);
   }
 
   @Override
@@ -71,9 +50,6 @@ public final class EmbeddedRegistry implements RegistryService {
 
   @Override
   public void close() {
-    if (server != null) {
-      server.close();
-    }
     validation.close();
     store.close();
   }

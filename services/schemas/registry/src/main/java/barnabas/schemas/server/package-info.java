@@ -1,4 +1,4 @@
-/// Runs the registry in a broker: its HTTP server, and the validation of produced records.
+/// Runs the registry in a broker, and validates produced records.
 ///
 /// Start with [EmbeddedRegistry].
 @org.jspecify.annotations.NullMarked

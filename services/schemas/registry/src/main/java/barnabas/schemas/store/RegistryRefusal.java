@@ -1,13 +1,15 @@
 package barnabas.schemas.store;
 
-/// Ends a request with an error. It has no stack trace, since lookups often fail.
-public final class RegistryRefusal extends RuntimeException {
+import barnabas.http.HttpError;
+
+/// Ends a request with one of Confluent's error codes.
+public final class RegistryRefusal extends HttpError {
   private static final long serialVersionUID = 1;
 
   private final RegistryError error;
 
   RegistryRefusal(RegistryError error, String message) {
-    super(message, null, false, false);
+    super(error.status(), message);
     this.error = error;
   }
 

@@ -1,14 +1,16 @@
 package barnabas.sql.postgres;
 
+import barnabas.security.tls.CertificateNames;
+import barnabas.security.tls.TlsContext;
 import barnabas.sql.service.Authenticator;
 import barnabas.sql.service.Caller;
+import barnabas.world.Certificate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
 /// The result of a connection's startup phase: an authenticated session or a cancel request.
@@ -24,7 +26,7 @@ sealed interface Login {
 
   /// @throws PostgresError which ends the connection
   static Login read(PostgresConnection wire, Authenticator gate) throws IOException {
-    SSLContext tls = gate.tls();
+    TlsContext tls = gate.tls();
     boolean askedForTls = false;
     boolean askedForGss = false;
     while (true) {
@@ -41,7 +43,7 @@ sealed interface Login {
         if (tls == null) {
           wire.replies().letter('N');
         } else {
-          wire.secure(tls, gate.tlsParameters());
+          wire.secure(tls.sslContext(), tls.serverParameters());
         }
       } else if (code >>> 16 != VERSION >>> 16) {
         throw new PostgresError(
@@ -79,8 +81,10 @@ sealed interface Login {
     }
     var from = (InetSocketAddress) wire.socket().getRemoteSocketAddress();
     Caller certified =
-        gate.needsLogin() && wire.socket() instanceof SSLSocket secure
-            ? gate.login(from, secure.getSession())
+        gate.needsLogin()
+                && wire.socket() instanceof SSLSocket secure
+                && CertificateNames.ofPeer(secure.getSession()) instanceof Certificate certificate
+            ? gate.login(from, certificate)
             : null;
     // As in PostgreSQL, the user is the certificate's common name. Another needs a password.
     if (certified != null

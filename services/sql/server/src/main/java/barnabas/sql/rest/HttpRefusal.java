@@ -2,17 +2,17 @@ package barnabas.sql.rest;
 
 import static barnabas.sql.rest.JsonTrees.object;
 
+import barnabas.http.HttpError;
 import barnabas.sql.type.SqlRefusal;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// An error response in ksqlDB's format. The first three digits of its code are the HTTP status.
-final class HttpRefusal extends RuntimeException {
+final class HttpRefusal extends HttpError {
   static final int BAD_STATEMENT = 40_001;
   static final int QUERY_ENDPOINT = 40_002;
 
-  private final int code;
   private final Map<String, @Nullable Object> body;
 
   HttpRefusal(int status, String message) {
@@ -20,9 +20,14 @@ final class HttpRefusal extends RuntimeException {
   }
 
   private HttpRefusal(String type, int code, String message) {
-    super(message, null, false, false);
-    this.code = code;
+    super(code / 100, message);
     this.body = object("@type", type, "error_code", code, "message", message);
+  }
+
+  static HttpRefusal of(HttpError error) {
+    return error instanceof HttpRefusal own
+        ? own
+        : new HttpRefusal(error.status(), String.valueOf(error.getMessage()));
   }
 
   static HttpRefusal of(SqlRefusal refusal) {
@@ -39,10 +44,6 @@ final class HttpRefusal extends RuntimeException {
     refusal.body.put("statementText", statement);
     refusal.body.put("entities", entities);
     return refusal;
-  }
-
-  int status() {
-    return code / 100;
   }
 
   Map<String, @Nullable Object> body() {

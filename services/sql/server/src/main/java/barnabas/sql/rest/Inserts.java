@@ -40,7 +40,7 @@ final class Inserts {
     this.in = new BufferedInputStream(in);
   }
 
-  static void serve(Sql sql, Exchange exchange, Caller caller) throws IOException {
+  static void serve(Sql sql, SqlExchange exchange, Caller caller) throws IOException {
     var inserts = new Inserts(exchange.input());
     byte[] first = inserts.line();
     Arguments arguments = Arguments.of(first == null ? new byte[0] : first, caller);
@@ -141,8 +141,8 @@ final class Inserts {
     for (int next = in.read(); next >= 0; next = in.read()) {
       if (next == '\n' && line.size() > 0) {
         break;
-      } else if (line.size() == Exchange.BODY_BYTES_MAX) {
-        throw new HttpRefusal(413, "A line exceeds " + Exchange.BODY_BYTES_MAX + " bytes.");
+      } else if (line.size() == SqlExchange.BODY_BYTES_MAX) {
+        throw new HttpRefusal(413, "A line exceeds " + SqlExchange.BODY_BYTES_MAX + " bytes.");
       } else if (next > ' ' || line.size() > 0) {
         line.write(next);
       }

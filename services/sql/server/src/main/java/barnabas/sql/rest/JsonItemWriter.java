@@ -5,7 +5,7 @@ import java.io.IOException;
 
 /// Writes a streaming response as JSON lines or as a JSON array. Owned by the writing thread.
 final class JsonItemWriter {
-  private final Exchange exchange;
+  private final SqlExchange exchange;
   private final Style style;
   private final ChunkedOutput held;
   private final JsonGenerator json;
@@ -27,7 +27,7 @@ final class JsonItemWriter {
     void write(JsonGenerator out) throws IOException;
   }
 
-  JsonItemWriter(Exchange exchange, Style style) throws IOException {
+  JsonItemWriter(SqlExchange exchange, Style style) throws IOException {
     this.exchange = exchange;
     this.style = style;
     this.held = new ChunkedOutput(exchange::write);

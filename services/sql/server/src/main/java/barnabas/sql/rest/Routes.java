@@ -2,167 +2,142 @@ package barnabas.sql.rest;
 
 import static barnabas.sql.rest.JsonTrees.object;
 
+import barnabas.http.Admission;
+import barnabas.http.Endpoint;
+import barnabas.http.HttpError;
+import barnabas.http.Router;
+import barnabas.http.jetty.JettyExchange;
 import barnabas.sql.service.Caller;
 import barnabas.sql.service.Settings;
 import barnabas.sql.service.Sql;
 import barnabas.sql.type.SqlRefusal;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.eclipse.jetty.io.EofException;
-import org.eclipse.jetty.server.Handler;
-import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.server.handler.ErrorHandler;
-import org.eclipse.jetty.util.Callback;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Routes requests to the endpoints of the REST API. Shared by all request threads.
-final class Routes extends Handler.Abstract {
-  private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
-
+final class Routes implements Endpoint<JettyExchange> {
   /// The release of ksqlDB whose API this is. Clients choose their features by it.
   private static final String VERSION = "0.29.0";
 
   private static final String SERVICE_ID = "default_";
   private static final int REQUESTS_MAX = 1_000;
-  private static final String STATUS = "/status/";
-  private static final String PROPERTY = "/is_valid_property/";
 
-  private final Admission admission;
+  private final Admission<Caller> admission;
   private final Sql sql;
-  private final Statements statements;
+  private final Router<Action> routes = new Router<>("This path is not supported.");
   private final Semaphore turns = new Semaphore(REQUESTS_MAX);
 
-  Routes(Admission admission, Sql sql) {
+  Routes(Admission<Caller> admission, Sql sql) {
     this.admission = admission;
     this.sql = sql;
-    this.statements = new Statements(sql);
+    var statements = new Statements(sql);
+    answer("GET /", _ -> info());
+    answer("GET info", _ -> info());
+    answer("GET status", call -> object("commandStatuses", statements.statuses(call.caller)));
+    answer("GET status/{*}", call -> statements.status(call.caller, call.name));
+    answer("GET v1/metadata", _ -> object("version", VERSION, "clusterId", identity()));
+    answer("GET v1/metadata/id", _ -> identity());
+    answer("GET clusterStatus", call -> clusterStatus(call.exchange.hostAndPort()));
+    answer(
+        "GET is_valid_property/{*}",
+        call -> {
+          Settings.check(call.name);
+          return true;
+        });
+    routes.add(
+        "POST ksql",
+        call -> call.exchange.answer(statements.run(call.arguments(), call.exchange.isShell())));
+    routes.add("POST query", this::query);
+    routes.add("POST query-stream", this::queryStream);
+    routes.add("POST inserts-stream", call -> Inserts.serve(sql, call.exchange, call.caller));
+    routes.add("POST close-query", this::closeQuery);
+    unsupported("ws/query", "/ws/query (WebSocket) is not supported. Use /query-stream.");
+    unsupported("ksql/terminate", "/ksql/terminate is not supported. Use TERMINATE ALL and DROP.");
   }
 
   @Override
-  public boolean handle(Request request, Response response, Callback done) {
+  public void handle(JettyExchange http) throws IOException, InterruptedException {
     try {
-      serve(new Exchange(request, response));
-      done.succeeded();
+      Endpoint.super.handle(http);
     } catch (IOException gone) {
       // Jetty logs no such exception.
-      done.failed(new EofException(gone));
+      throw new EofException(gone);
     }
-    return true;
   }
 
-  /// Responds to requests that Jetty itself rejects.
-  static boolean malformed(Request request, Response response, Callback done) {
-    String why = "The request failed: " + request.getAttribute(ErrorHandler.ERROR_MESSAGE);
-    var refusal = new HttpRefusal(response.getStatus(), why);
-    response.getHeaders().put("Content-Type", ResponseFormat.JSON.contentType());
-    response.write(true, ByteBuffer.wrap(JsonTrees.bytes(refusal.body())), done);
-    return true;
-  }
-
-  private void serve(Exchange exchange) throws IOException {
+  @Override
+  public void serve(JettyExchange http) throws IOException {
     if (!turns.tryAcquire()) {
-      exchange.refuse(new HttpRefusal(429, REQUESTS_MAX + " requests are already in progress."));
-      return;
+      throw new HttpError(429, REQUESTS_MAX + " requests are already in progress.");
     }
     try {
-      route(exchange);
-    } catch (HttpRefusal refusal) {
-      exchange.refuse(refusal);
+      route(http);
     } catch (SqlRefusal refusal) {
-      exchange.refuse(HttpRefusal.of(refusal));
-    } catch (RuntimeException bug) {
-      LOG.error("a request to {} failed", exchange.path(), bug);
-      if (exchange.isBegun()) {
-        throw new IOException(bug);
-      }
-      exchange.refuse(new HttpRefusal(500, "Internal error; see the broker's log: " + bug));
+      throw HttpRefusal.of(refusal);
     } finally {
       turns.release();
     }
   }
 
-  private void route(Exchange exchange) throws IOException {
-    admission.refuseWebPages(exchange);
-    String path = exchange.path();
-    boolean reads = exchange.method().equals("GET") || exchange.method().equals("HEAD");
-    if (reads && path.equals("/healthcheck")) {
+  @Override
+  public byte[] errorBody(JettyExchange http, HttpError error) {
+    return new SqlExchange(http).encode(HttpRefusal.of(error).body());
+  }
+
+  private void route(JettyExchange http) throws IOException {
+    admission.refuseWebPages(http, ResponseFormat.JSON.contentType(), "application/vnd.ksql");
+    var exchange = new SqlExchange(http);
+    List<String> path = Router.segments(http.path());
+    if (path.equals(List.of("healthcheck")) && http.method().matches("GET|HEAD")) {
       health(exchange);
       return;
     }
-    Caller caller = admission.caller(exchange);
+    Caller caller =
+        admission.authenticate(
+            http, "sql", "SQL needs the name and password of a user of the broker.");
     exchange.admitted();
-    if (reads) {
-      exchange.answer(get(path, exchange, caller));
-    } else if (exchange.method().equals("POST")) {
-      post(path, exchange, caller);
-    } else {
-      throw new HttpRefusal(405, "This API supports only GET and POST.");
+    Router.Match<Action> match = routes.match(http.method(), path);
+    match.target().run(new Call(exchange, caller, match.variables().getOrDefault("*", "")));
+  }
+
+  private void answer(String route, Function<Call, Object> tree) {
+    routes.add(route, call -> call.exchange.answer(tree.apply(call)));
+  }
+
+  private void unsupported(String path, String message) {
+    Action refusal =
+        _ -> {
+          throw new HttpError(501, message);
+        };
+    routes.add("GET " + path, refusal);
+    routes.add("POST " + path, refusal);
+  }
+
+  private void query(Call call) throws IOException {
+    boolean delimited = call.exchange.accepted(ResponseFormat.V1) == ResponseFormat.DELIMITED;
+    ResponseFormat form = delimited ? ResponseFormat.DELIMITED : ResponseFormat.V1;
+    RowStream.serve(sql, call.exchange, call.caller, "ksql", form);
+  }
+
+  private void queryStream(Call call) throws IOException {
+    ResponseFormat form = call.exchange.accepted(ResponseFormat.DELIMITED);
+    RowStream.serve(sql, call.exchange, call.caller, "sql", form);
+  }
+
+  private void closeQuery(Call call) throws IOException {
+    String id = call.arguments().required("queryId");
+    if (!sql.closeQuery(id, call.caller)) {
+      throw new HttpError(400, "No query with id " + id);
     }
-  }
-
-  private void post(String path, Exchange exchange, Caller caller) throws IOException {
-    switch (path) {
-      case "/ksql" ->
-          exchange.answer(
-              statements.run(Arguments.of(exchange.body(), caller), exchange.isShell()));
-      case "/query" -> {
-        ResponseFormat form =
-            exchange.accepted(ResponseFormat.V1) == ResponseFormat.DELIMITED
-                ? ResponseFormat.DELIMITED
-                : ResponseFormat.V1;
-        RowStream.serve(sql, exchange, caller, "ksql", form);
-      }
-      case "/query-stream" ->
-          RowStream.serve(
-              sql, exchange, caller, "sql", exchange.accepted(ResponseFormat.DELIMITED));
-      case "/inserts-stream" -> Inserts.serve(sql, exchange, caller);
-      case "/close-query" -> {
-        String id = Arguments.of(exchange.body(), caller).required("queryId");
-        if (!sql.closeQuery(id, caller)) {
-          throw new HttpRefusal(400, "No query with id " + id);
-        }
-        exchange.write(new byte[0], true);
-      }
-      default -> throw missing("POST", path);
-    }
-  }
-
-  private Object get(String path, Exchange exchange, Caller caller) {
-    return switch (path) {
-      case "/", "/info" -> info();
-      case "/status" -> object("commandStatuses", statements.statuses(caller));
-      case "/v1/metadata" -> object("version", VERSION, "clusterId", identity());
-      case "/v1/metadata/id" -> identity();
-      case "/clusterStatus" -> clusterStatus(exchange.hostAndPort());
-      case "/ksql", "/query", "/query-stream", "/inserts-stream", "/close-query" ->
-          throw new HttpRefusal(405, path + " needs a POST.");
-      case String _ when path.startsWith(STATUS) ->
-          statements.status(caller, path.substring(STATUS.length()));
-      case String _ when path.startsWith(PROPERTY) -> {
-        Settings.check(path.substring(PROPERTY.length()));
-        yield true;
-      }
-      default -> throw missing("GET", path);
-    };
-  }
-
-  private static HttpRefusal missing(String method, String path) {
-    return switch (path) {
-      case "/ws/query" ->
-          new HttpRefusal(501, "/ws/query (WebSocket) is not supported. Use /query-stream.");
-      case "/ksql/terminate" ->
-          new HttpRefusal(501, "/ksql/terminate is not supported. Use TERMINATE ALL and DROP.");
-      default -> new HttpRefusal(404, method + " " + path + " is not supported.");
-    };
+    call.exchange.write(new byte[0], true);
   }
 
   /// Unauthenticated, so it gives no reason for a failure; `/info` does.
-  private void health(Exchange exchange) throws IOException {
+  private void health(SqlExchange exchange) throws IOException {
     boolean healthy = sql.info().problem().isEmpty();
     Object part = object("isHealthy", healthy);
     exchange.status(healthy ? 200 : 503);
@@ -195,5 +170,16 @@ final class Routes extends Handler.Abstract {
     host.put("activeStandbyPerQuery", Map.of());
     host.put("hostStoreLags", object("stateStoreLags", Map.of(), "updateTimeMs", nowMs));
     return object("clusterStatus", object(self, host));
+  }
+
+  private interface Action {
+    void run(Call call) throws IOException;
+  }
+
+  /// @param name the variable part of the path
+  private record Call(SqlExchange exchange, Caller caller, String name) {
+    Arguments arguments() throws IOException {
+      return Arguments.of(exchange.body(), caller);
+    }
   }
 }

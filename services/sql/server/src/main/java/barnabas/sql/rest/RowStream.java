@@ -39,7 +39,7 @@ final class RowStream {
   private static final DateTimeFormatter ROWTIME =
       DateTimeFormatter.ofPattern("uuuu/MM/dd HH:mm:ss.SSS X").withZone(ZoneOffset.UTC);
 
-  private final Exchange exchange;
+  private final SqlExchange exchange;
   private final String statement;
   private final Answer.Rows rows;
   private final ResponseFormat form;
@@ -49,7 +49,7 @@ final class RowStream {
   private final JsonItemWriter items;
   private long rowCount;
 
-  private RowStream(Exchange exchange, String statement, Answer.Rows rows, ResponseFormat form)
+  private RowStream(SqlExchange exchange, String statement, Answer.Rows rows, ResponseFormat form)
       throws IOException {
     this.exchange = exchange;
     this.statement = statement;
@@ -63,7 +63,7 @@ final class RowStream {
   }
 
   /// @param field of the request, which has the statement
-  static void serve(Sql sql, Exchange exchange, Caller caller, String field, ResponseFormat form)
+  static void serve(Sql sql, SqlExchange exchange, Caller caller, String field, ResponseFormat form)
       throws IOException {
     Arguments arguments = Arguments.of(exchange.body(), caller);
     List<String> statements = Statements.split(sql, arguments.required(field));
@@ -104,7 +104,7 @@ final class RowStream {
   }
 
   private static JsonItemWriter.Style style(
-      Exchange exchange, ResponseFormat form, boolean endless) {
+      SqlExchange exchange, ResponseFormat form, boolean endless) {
     return switch (form) {
       case V1 -> endless ? JsonItemWriter.Style.OPEN_ARRAY : JsonItemWriter.Style.ARRAY;
       case JSON -> JsonItemWriter.Style.ARRAY;

@@ -1,8 +1,7 @@
 package barnabas.sql.server;
 
-import barnabas.security.tls.CertificateNames;
+import barnabas.http.Credentials;
 import barnabas.security.tls.TlsContext;
-import barnabas.sql.server.AuthCache.Credentials;
 import barnabas.sql.service.Authenticator;
 import barnabas.sql.service.Caller;
 import barnabas.sql.service.Caller.Permission;
@@ -11,11 +10,6 @@ import barnabas.sql.type.SqlRefusal;
 import barnabas.world.Certificate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// An [Authenticator] that delegates authentication and authorization to the broker. It sends no
@@ -29,27 +23,20 @@ final class BrokerGate implements Authenticator, OwnerPermissions {
   private static final int TOKEN_LENGTH_MAX = 16 << 10;
 
   private final @Nullable TlsContext tls;
-  private final @Nullable SSLContext context;
   private final AuthCache broker;
   private final boolean needsLogin;
   private final boolean hasAcls;
 
   BrokerGate(@Nullable TlsContext tls, AuthCache broker, boolean needsLogin, boolean hasAcls) {
     this.tls = tls;
-    this.context = tls == null ? null : tls.sslContext();
     this.broker = broker;
     this.needsLogin = needsLogin || hasAcls;
     this.hasAcls = hasAcls;
   }
 
   @Override
-  public @Nullable SSLContext tls() {
-    return context;
-  }
-
-  @Override
-  public SSLParameters tlsParameters() {
-    return tls == null ? new SSLParameters() : tls.serverParameters();
+  public @Nullable TlsContext tls() {
+    return tls;
   }
 
   @Override
@@ -67,21 +54,14 @@ final class BrokerGate implements Authenticator, OwnerPermissions {
     if (user.length() + (token ? password.length() / 9 : password.length()) > Pipe.LETTERS_MAX) {
       return null;
     }
-    return login(from, new Credentials(user, password, List.of()));
+    return login(from, Credentials.of(user, password));
   }
 
   @Override
-  public @Nullable Caller login(InetSocketAddress from, SSLSession session) {
-    Certificate certificate = CertificateNames.ofPeer(session);
-    if (certificate == null) {
-      return null;
-    }
-    List<String> names =
-        Stream.concat(Stream.of(certificate.subject()), certificate.alternativeNames().stream())
-            .toList();
-    return String.join(" ", names).length() > Pipe.LETTERS_MAX
+  public @Nullable Caller login(InetSocketAddress from, Certificate certificate) {
+    return String.join(" ", AuthCache.names(certificate)).length() > Pipe.LETTERS_MAX
         ? null
-        : login(from, new Credentials("", "", names));
+        : login(from, Credentials.of(certificate));
   }
 
   @Override
@@ -92,7 +72,7 @@ final class BrokerGate implements Authenticator, OwnerPermissions {
   }
 
   private @Nullable Caller login(InetSocketAddress from, Credentials given) {
-    String principal = broker.login(from, given);
+    String principal = broker.login(from, given, true);
     return principal == null ? null : new User(from, principal, given);
   }
 
@@ -153,7 +133,7 @@ final class BrokerGate implements Authenticator, OwnerPermissions {
     }
 
     private void requireLogin() {
-      if (withdrawn || !principal.equals(broker.loginAgain(from, given))) {
+      if (withdrawn || !principal.equals(broker.login(from, given, false))) {
         withdrawn = true;
         throw SqlRefusal.forbidden(
             "The credentials of %s are no longer valid. Connect again.".formatted(principal));

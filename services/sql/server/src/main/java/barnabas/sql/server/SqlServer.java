@@ -1,6 +1,7 @@
 package barnabas.sql.server;
 
 import barnabas.application.Cluster;
+import barnabas.http.jetty.JettyServer;
 import barnabas.process.SqlStartup;
 import barnabas.sql.engine.Engine;
 import barnabas.sql.failover.Peers;
@@ -20,7 +21,7 @@ record SqlServer(
     Cluster cluster,
     Engine engine,
     SqlService service,
-    RestServer rest,
+    JettyServer rest,
     @Nullable PostgresServer postgres)
     implements AutoCloseable {
 

@@ -1,18 +1,14 @@
 package barnabas.sql.service;
 
+import barnabas.security.tls.TlsContext;
+import barnabas.world.Certificate;
 import java.net.InetSocketAddress;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// The TLS and authentication of one listener, based on the broker's users and ACLs. Thread-safe.
 public interface Authenticator {
   /// Null without TLS. It follows new certificates by itself.
-  @Nullable SSLContext tls();
-
-  /// For each `SSLEngine` of [#tls].
-  SSLParameters tlsParameters();
+  @Nullable TlsContext tls();
 
   boolean needsLogin();
 
@@ -25,8 +21,8 @@ public interface Authenticator {
 
   /// As [#login], by the client's certificate.
   ///
-  /// @return null if there is none, or the listener takes no principal from it
-  default @Nullable Caller login(InetSocketAddress from, SSLSession session) {
+  /// @return null if the listener takes no principal from it
+  default @Nullable Caller login(InetSocketAddress from, Certificate certificate) {
     return null;
   }
 }

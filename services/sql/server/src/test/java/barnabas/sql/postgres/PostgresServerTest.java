@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.security.tls.TlsContext;
 import barnabas.sql.service.Authenticator;
 import barnabas.sql.service.Caller;
 import java.io.IOException;
@@ -14,9 +15,9 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -206,7 +207,9 @@ final class PostgresServerTest {
   @Test
   void withTlsAPasswordIsOnlyAskedInsideOfIt(@TempDir Path folder) throws Exception {
     SSLContext tls = selfSigned(folder.resolve("keys.p12"));
-    listen(new Door(tls, true, sql), 4, LONG);
+    var ssl =
+        Map.of("ssl.keystore.location", folder + "/keys.p12", "ssl.keystore.password", "secret");
+    listen(new Door(TlsContext.forServer("SQL", ssl), true, sql), 4, LONG);
 
     assertThat(connect().start(Login.VERSION)).containsExactly("E 28000");
     assertThat(logIn(tls, "wrong")).containsExactly("E 28P01");
@@ -265,12 +268,8 @@ final class PostgresServerTest {
     return context;
   }
 
-  private record Door(@Nullable SSLContext tls, boolean needsLogin, Caller caller)
+  private record Door(@Nullable TlsContext tls, boolean needsLogin, Caller caller)
       implements Authenticator {
-    @Override
-    public SSLParameters tlsParameters() {
-      return new SSLParameters();
-    }
 
     @Override
     public @Nullable Caller login(InetSocketAddress from, String user, String password) {

@@ -3,6 +3,7 @@ package barnabas.sql.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.http.jetty.JettyServer;
 import barnabas.sql.engine.Result;
 import barnabas.sql.type.SqlRefusal;
 import java.io.BufferedReader;
@@ -40,7 +41,7 @@ class RestServerTest {
   private final ScriptedSql sql = new ScriptedSql();
   private final HttpClient client = HttpClient.newHttpClient();
   private Version version = Version.HTTP_1_1;
-  private RestServer server = open(Duration.ofMinutes(1));
+  private JettyServer server = open(Duration.ofMinutes(1));
 
   RestServerTest() throws IOException {}
 
@@ -294,7 +295,7 @@ class RestServerTest {
     sql.password = "secret";
     version = Version.HTTP_2;
     assertThat(get("/healthcheck").version()).isEqualTo(Version.HTTP_2);
-    String larger = CREATE + " ".repeat(Exchange.BODY_BYTES_MAX - CREATE.length());
+    String larger = CREATE + " ".repeat(SqlExchange.BODY_BYTES_MAX - CREATE.length());
 
     for (int i = 0; i < 20; i++) {
       assertThat(post("/ksql", larger).statusCode()).isEqualTo(401);
@@ -307,7 +308,7 @@ class RestServerTest {
     return post("/ksql", CREATE, "Authorization", basic).statusCode();
   }
 
-  private RestServer open(Duration idleMax) throws IOException {
+  private JettyServer open(Duration idleMax) throws IOException {
     var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
     return RestServer.open(address, sql, sql, idleMax);
   }

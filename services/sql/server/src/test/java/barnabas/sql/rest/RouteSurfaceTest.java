@@ -2,6 +2,7 @@ package barnabas.sql.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.http.jetty.JettyServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -26,7 +27,7 @@ class RouteSurfaceTest {
     var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
     List<String> answers = new ArrayList<>();
 
-    try (RestServer server = RestServer.open(address, sql, sql);
+    try (JettyServer server = RestServer.open(address, sql, sql);
         HttpClient client = HttpClient.newHttpClient()) {
       for (String line : released) {
         String[] words = line.split(" ", -1);

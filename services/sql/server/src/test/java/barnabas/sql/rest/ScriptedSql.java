@@ -1,5 +1,6 @@
 package barnabas.sql.rest;
 
+import barnabas.security.tls.TlsContext;
 import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.engine.Result;
 import barnabas.sql.service.Answer;
@@ -22,8 +23,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /// A fake SQL service for the REST tests, with one user and one query whose results the test
@@ -131,13 +130,8 @@ final class ScriptedSql implements Sql, Cursor, Authenticator, Caller {
   }
 
   @Override
-  public @Nullable SSLContext tls() {
+  public @Nullable TlsContext tls() {
     return null;
-  }
-
-  @Override
-  public SSLParameters tlsParameters() {
-    return new SSLParameters();
   }
 
   @Override

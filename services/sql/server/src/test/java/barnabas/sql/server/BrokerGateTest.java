@@ -3,6 +3,7 @@ package barnabas.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.http.DecisionCache;
 import barnabas.process.Message;
 import barnabas.process.Message.Kind;
 import barnabas.sql.service.Caller;
@@ -51,7 +52,7 @@ class BrokerGateTest {
     gate.login(new InetSocketAddress("127.0.0.1", 2), "alice", "a")
         .require(Permission.READ, "orders");
     assertThat(asked).hasSize(2);
-    nanos += TimeUnit.MILLISECONDS.toNanos(AuthCache.MEMORY_MS + 1);
+    nanos += TimeUnit.MILLISECONDS.toNanos(DecisionCache.AGE_MS_MAX + 1);
 
     assertThat(gate.login(HERE, "alice", "a")).isNull();
     verdict = "ALLOWED";
@@ -65,7 +66,7 @@ class BrokerGateTest {
     Caller alice = new BrokerGate(null, verdicts, true, false).login(HERE, "alice", "a");
 
     verdict = "UNKNOWN";
-    nanos += TimeUnit.MILLISECONDS.toNanos(AuthCache.MEMORY_MS + 1);
+    nanos += TimeUnit.MILLISECONDS.toNanos(DecisionCache.AGE_MS_MAX + 1);
 
     assertRefused(() -> alice.require(Permission.READ, "orders"), SqlRefusal.Kind.FORBIDDEN);
     assertRefused(() -> alice.may(Permission.READ, "orders"), SqlRefusal.Kind.FORBIDDEN);
@@ -76,7 +77,7 @@ class BrokerGateTest {
   void aSessionOutlastsABrokerThatCantDecide() {
     Caller alice = new BrokerGate(null, verdicts, true, false).login(HERE, "alice", "a");
     verdict = "UNAVAILABLE";
-    nanos += TimeUnit.MILLISECONDS.toNanos(AuthCache.MEMORY_MS + 1);
+    nanos += TimeUnit.MILLISECONDS.toNanos(DecisionCache.AGE_MS_MAX + 1);
     assertRefused(() -> alice.require(Permission.READ, "orders"), SqlRefusal.Kind.UNAVAILABLE);
 
     verdict = "ALLOWED";

@@ -1,6 +1,5 @@
-package barnabas.console.http;
+package barnabas.http;
 
-import barnabas.console.user.ApiError;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -8,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 public record Permit(Semaphore limit, int count) implements AutoCloseable {
   private static final long WAIT_MS_MAX = 5_000;
 
-  /// @throws ApiError if they don't become free soon
+  /// @throws HttpError 503 if they don't become free soon
   public static Permit take(Semaphore limit, int count) throws InterruptedException {
     if (count > 0 && !limit.tryAcquire(count, WAIT_MS_MAX, TimeUnit.MILLISECONDS)) {
-      throw ApiError.unavailable("Too many requests are in progress. Try again.");
+      throw new HttpError(503, "Too many requests are in progress. Try again.");
     }
     return new Permit(limit, count);
   }
