@@ -89,8 +89,7 @@ public final class Clients implements AutoCloseable {
           thread
               .<Impersonation>ask(
                   promise ->
-                      Impersonation.open(
-                          node,
+                      node.openImpersonation(
                           thread.loop(),
                           Outcome.of(promise::complete, promise::completeExceptionally)))
               .join();

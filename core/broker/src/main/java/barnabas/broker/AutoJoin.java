@@ -1,9 +1,12 @@
 package barnabas.broker;
 
+import barnabas.metadata.Metadata;
 import barnabas.metadata.command.QuorumRequest.AddVoter;
 import barnabas.metadata.config.Verdict;
+import barnabas.quorum.Quorum;
 import barnabas.quorum.raft.Voter;
 import barnabas.wire.ErrorCode;
+import barnabas.world.Loop;
 import barnabas.world.Network;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,27 +18,30 @@ final class AutoJoin {
   private static final int TIMEOUT_MS = 10_000;
   private static final long RETRY_MS = 250;
 
-  private final Node node;
+  private final Loop loop;
+  private final Quorum quorum;
+  private final Metadata metadata;
+  private final int nodeId;
   private String logged = "";
   private boolean stopped;
 
-  AutoJoin(Node node) {
-    this.node = node;
+  AutoJoin(Loop loop, Quorum quorum, Metadata metadata, int nodeId) {
+    this.loop = loop;
+    this.quorum = quorum;
+    this.metadata = metadata;
+    this.nodeId = nodeId;
   }
 
   /// Called once the node has caught up with the metadata.
   void request() {
-    Voter self = node.quorum().self();
+    Voter self = quorum.self();
     Network.Address address = self.address();
     // The leader moves the vote of a node's lost disk to its new one without a request.
-    if (stopped
-        || !node.settings().cluster().discovery().autoJoin()
-        || address == null
-        || node.quorum().membership().voters().contains(node.id())) {
+    if (stopped || address == null || quorum.membership().voters().contains(nodeId)) {
       return;
     }
-    var request = new AddVoter(node.id(), self.key().directoryId(), self.listener(), address);
-    node.metadata().submit(request, TIMEOUT_MS, this::answered);
+    var request = new AddVoter(nodeId, self.key().directoryId(), self.listener(), address);
+    metadata.submit(request, TIMEOUT_MS, this::answered);
   }
 
   void stop() {
@@ -49,8 +55,8 @@ final class AutoJoin {
     String reason = String.valueOf(verdict.message());
     if (!reason.equals(logged)) {
       logged = reason;
-      LOG.info("node {} is not a voter yet, retrying: {}", node.id(), reason);
+      LOG.info("node {} is not a voter yet, retrying: {}", nodeId, reason);
     }
-    node.ports().quorumLoop().after(RETRY_MS, this::request);
+    loop.after(RETRY_MS, this::request);
   }
 }

@@ -2,7 +2,6 @@ package barnabas.broker;
 
 import barnabas.broker.balance.AutoBalancer;
 import barnabas.broker.balance.LoadMeter;
-import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.image.Configs;
 import barnabas.world.Disk;
@@ -18,11 +17,11 @@ public final class Balancing {
     Ports ports = node.ports();
     Configs configs = node.settings().configs();
     Shard first = node.shards().getFirst();
-    List<Disk> disks = ports.directories().stream().map(Ports.Directory::disk).toList();
+    List<Disk> disks = node.context().disks();
     LoadMeter meter = new LoadMeter(first, configs, ports.work(), disks);
     node.shards().forEach(shard -> shard.measureLoadBy(meter));
-    var controller =
-        new ControllerClient(first.loop(), ports.quorumLoop(), node.metadata(), ports.loops());
-    new AutoBalancer(first, configs, ports.work(), meter, controller, node.watches()).start();
+    var controller = node.context().controllerClient(first.loop());
+    new AutoBalancer(first, configs, ports.work(), meter, controller, node.services().watches())
+        .start();
   }
 }

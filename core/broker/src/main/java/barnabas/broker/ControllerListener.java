@@ -48,7 +48,8 @@ final class ControllerListener {
           ApiKey.DESCRIBE_NODE,
           ApiKey.DESCRIBE_QUORUM);
 
-  private final Node node;
+  private final NodeContext node;
+  private final NodeServices services;
   private final Map<String, ListenerContext> contexts = new TreeMap<>();
 
   /// At most one request for each connection.
@@ -56,8 +57,9 @@ final class ControllerListener {
 
   private boolean securityApplied;
 
-  ControllerListener(Node node) {
+  ControllerListener(NodeContext node, NodeServices services) {
     this.node = node;
+    this.services = services;
   }
 
   /// The session for a client's connection.
@@ -102,17 +104,17 @@ final class ControllerListener {
             node.settings().configs(),
             node::image,
             new ControllerClient(loop, loop, node.metadata(), List.of()),
-            world.directories().stream().map(Ports.Directory::disk).toList(),
+            node.disks(),
             world.logLevels(),
             world.process(),
-            node::securityUpdates,
+            services::securityUpdates,
             world.work());
     ApiTable apis = new ApiTable(parts, node.metadata(), new BugReporter(loop, world.meter()));
     return new ListenerContext(
         loop,
         listener.name(),
         listener.security(),
-        node.authenticationContext(loop),
+        services.authenticationContext(loop),
         LIMITS,
         new BufferPool(MEMORY_BYTES),
         new WriterPool(MEMORY_BYTES),

@@ -43,7 +43,8 @@ final class DirectoryIdentities {
   private static final int LANE = 0;
   private static final long TURN_MS = 60_000;
 
-  private final Node node;
+  private final NodeContext node;
+  private final NodeLogs nodeLogs;
   private final TreeMap<Integer, DirectoryState> found = new TreeMap<>();
   private final SortedMap<Integer, String> outdated = new TreeMap<>();
   private @Nullable Broker known;
@@ -53,8 +54,9 @@ final class DirectoryIdentities {
   /// The identity and incarnation marker that a directory holds.
   private record DirectoryState(Uuid id, @Nullable IncarnationMarker mark) {}
 
-  DirectoryIdentities(Node node) {
+  DirectoryIdentities(NodeContext node, NodeLogs nodeLogs) {
     this.node = node;
+    this.nodeLogs = nodeLogs;
   }
 
   /// The directories' ids, in their order.
@@ -206,7 +208,7 @@ final class DirectoryIdentities {
   /// In the last case, it would delete all of its logs.
   private @Nullable String faultOfForeignPeer() {
     for (var each : found.entrySet()) {
-      List<LogId> logs = node.directories().get(each.getKey()).logs();
+      List<LogId> logs = nodeLogs.directories().get(each.getKey()).logs();
       if (each.getValue().mark() != null
           && !predatesRecovery(each.getKey())
           && logs.stream().anyMatch(log -> node.image().topic(log.topicId()) == null)) {
@@ -222,7 +224,7 @@ final class DirectoryIdentities {
   }
 
   private boolean repeatsLogs(int number) {
-    List<LogDirectory> others = new ArrayList<>(node.directories());
+    List<LogDirectory> others = new ArrayList<>(nodeLogs.directories());
     Set<LogId> logs = new LinkedHashSet<>(others.remove(number).logs());
     return others.stream().anyMatch(other -> !Collections.disjoint(logs, other.logs()));
   }

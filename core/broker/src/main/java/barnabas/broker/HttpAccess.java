@@ -37,7 +37,7 @@ public final class HttpAccess {
   public HttpAccess(Node node, String listener, ListenerSecurity security) {
     this.node = node;
     this.loop = node.ports().quorumLoop();
-    this.authenticationContext = node.authenticationContext(loop);
+    this.authenticationContext = node.services().authenticationContext(loop);
     this.listener = listener;
     this.security = security;
     this.policy = AccessPolicy.of(node.settings().configs().fixed());

@@ -2,11 +2,14 @@ package barnabas.broker;
 
 import barnabas.broker.shard.BugReporter;
 import barnabas.broker.shard.Shard;
+import barnabas.metadata.Metadata;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.ClusterListener;
 import barnabas.quorum.NodeFailure;
+import barnabas.world.Invariant;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Publishes each metadata change to every loop. Owned by the quorum's loop.
@@ -14,14 +17,16 @@ import java.util.function.Consumer;
 /// It starts once this broker has registered. Older metadata is withheld, since it may name the
 /// node as a leader or lack topics that the node stores.
 final class ImagePublisher implements ClusterListener {
-  private final Node node;
+  private final List<Shard> shards;
+  private final Consumer<NodeFailure> failed;
   private final BugReporter bugs;
   private Consumer<ClusterImage> configListener = _ -> {};
   private boolean begun;
 
-  ImagePublisher(Node node) {
-    this.node = node;
-    this.bugs = new BugReporter(node.ports().quorumLoop(), node.ports().meter());
+  ImagePublisher(Ports ports, List<Shard> shards, Consumer<NodeFailure> failed) {
+    this.shards = shards;
+    this.failed = failed;
+    this.bugs = new BugReporter(ports.quorumLoop(), ports.meter());
   }
 
   void onConfigs(Consumer<ClusterImage> listener) {
@@ -29,9 +34,10 @@ final class ImagePublisher implements ClusterListener {
   }
 
   /// Hands out all of the present image.
-  void begin() {
+  void begin(Metadata metadata) {
+    Invariant.check(!begun, "the whole image is published once", metadata.index());
     begun = true;
-    changed(ClusterDelta.whole(node.metadata().index(), node.image()));
+    changed(ClusterDelta.whole(metadata.index(), metadata.image()));
   }
 
   @Override
@@ -44,7 +50,7 @@ final class ImagePublisher implements ClusterListener {
         || !delta.before().features().equals(delta.after().features())) {
       configListener.accept(delta.after());
     }
-    for (Shard shard : node.shards()) {
+    for (Shard shard : shards) {
       shard.loop().post(() -> shard.apply(delta));
     }
   }
@@ -56,6 +62,6 @@ final class ImagePublisher implements ClusterListener {
 
   @Override
   public void failed(NodeFailure reason) {
-    node.failed(reason);
+    failed.accept(reason);
   }
 }

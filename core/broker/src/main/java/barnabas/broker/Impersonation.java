@@ -35,25 +35,24 @@ public final class Impersonation {
   private static final int SECRET_BYTES = 32;
   private static final byte[] NO_SECRET = {};
 
-  private final Node node;
+  private final NodeContext node;
   private final Loop loop;
   private final Links links;
   private final byte[] secret;
   private final Network.Listener ownPort;
 
-  private Impersonation(Node node, Loop loop, byte[] secret, Network.Listener ownPort) {
+  private Impersonation(NodeContext node, Loop loop, byte[] secret, Network.Listener ownPort) {
     this.node = node;
     this.loop = loop;
-    this.links = node.newLinks(loop, node.settings().cluster().interBrokerListener());
+    this.links =
+        NodeContext.newLinks(
+            node.ports(), node.settings(), loop, node.settings().cluster().interBrokerListener());
     this.secret = secret;
     this.ownPort = ownPort;
   }
 
-  /// Opens the loopback port.
-  ///
-  /// @param loop that of the clients
-  /// @param outcome called on the quorum's loop
-  public static void open(Node node, Loop loop, Outcome<Impersonation> outcome) {
+  static void open(
+      NodeContext node, NodeServices services, Loop loop, Outcome<Impersonation> outcome) {
     var secret = ByteBuffer.allocate(SECRET_BYTES);
     while (secret.hasRemaining()) {
       secret.putLong(node.ports().randomness().nextLong());
@@ -65,19 +64,19 @@ public final class Impersonation {
             node.ports().quorumLoop(),
             new Network.Address("127.0.0.1", 0),
             loops,
-            on -> session(node, node.shards().get(loops.indexOf(on)), secret.array()),
+            on -> session(node, services, node.shards().get(loops.indexOf(on)), secret.array()),
             Outcome.of(
                 port -> outcome.done(new Impersonation(node, loop, secret.array(), port)),
                 outcome::failed));
   }
 
   /// Accepts the connections of other nodes' consoles.
-  static void serve(Node node, Shard shard) {
+  static void serve(NodeContext node, NodeServices services, Shard shard) {
     shard
         .links()
         .serve(
             Service.IMPERSONATION,
-            () -> new HandOver(() -> session(node, shard, NO_SECRET), _ -> {}));
+            () -> new HandOver(() -> session(node, services, shard, NO_SECRET), _ -> {}));
   }
 
   /// A network on which clients need no credentials, and have the permissions of this user.
@@ -154,12 +153,14 @@ public final class Impersonation {
         .orElse(null);
   }
 
-  private static ConnectionHandler session(Node node, Shard shard, byte[] secret) {
-    return new ImpersonatedSession(node.listenerContexts(shard).get(listenerIndex(node)), secret);
+  private static ConnectionHandler session(
+      NodeContext node, NodeServices services, Shard shard, byte[] secret) {
+    return new ImpersonatedSession(
+        services.listenerContexts(shard).get(listenerIndex(node)), secret);
   }
 
   /// That of the inter-broker listener, which all brokers have, or else the first.
-  private static int listenerIndex(Node node) {
+  private static int listenerIndex(NodeContext node) {
     List<String> names =
         node.settings().listeners().stream().map(NodeSettings.Listener::name).toList();
     String shared = node.settings().cluster().interBrokerListener();

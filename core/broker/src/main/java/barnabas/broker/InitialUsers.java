@@ -4,6 +4,7 @@ import barnabas.auth.InitialUser;
 import barnabas.auth.Scram;
 import barnabas.auth.ScramCredential;
 import barnabas.auth.Secret;
+import barnabas.metadata.Metadata;
 import barnabas.metadata.command.AlterUsers;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Users;
@@ -27,28 +28,20 @@ import org.slf4j.LoggerFactory;
 ///
 /// If the users cannot be stored, the node starts anyway and retries at its next start: a cluster
 /// in the middle of an upgrade needs this node to reach the feature level that supports them.
-final class InitialUsers {
+record InitialUsers(Ports world, NodeSettings settings, Metadata metadata) {
   private static final Logger LOG = LoggerFactory.getLogger(InitialUsers.class);
   private static final int TIMEOUT_MS = 60_000;
   private static final String WARN_UNLISTED = "initial.users.warn.unlisted";
   private static final int NAMES_MAX = 20;
 
-  private final Node node;
-  private final Ports world;
-
-  InitialUsers(Node node) {
-    this.node = node;
-    this.world = node.ports();
-  }
-
   void store(Runnable done) {
-    if (node.image().users().hasBegun() || node.settings().initialUsers().isEmpty()) {
+    if (metadata.image().users().hasBegun() || settings.initialUsers().isEmpty()) {
       compare();
       done.run();
       return;
     }
     List<Supplier<AlterUsers.Change>> derivations = new ArrayList<>();
-    for (InitialUser user : node.settings().initialUsers()) {
+    for (InitialUser user : settings.initialUsers()) {
       byte[] salt = Scram.salt(world.randomness());
       derivations.add(() -> AlterUsers.Change.set(user.name(), user.credential(salt)));
     }
@@ -61,26 +54,25 @@ final class InitialUsers {
   }
 
   private void submit(List<AlterUsers.Change> changes, Runnable done) {
-    node.metadata()
-        .submit(
-            new AlterUsers(changes, Secret.random(world.randomness()), true),
-            TIMEOUT_MS,
-            answer -> {
-              answer.users().forEach(InitialUsers::logOutcome);
-              if (answer.users().isEmpty()) {
-                // Another node has stored its initial users first.
-                compare();
-              }
-              done.run();
-            });
+    metadata.submit(
+        new AlterUsers(changes, Secret.random(world.randomness()), true),
+        TIMEOUT_MS,
+        answer -> {
+          answer.users().forEach(InitialUsers::logOutcome);
+          if (answer.users().isEmpty()) {
+            // Another node has stored its initial users first.
+            compare();
+          }
+          done.run();
+        });
   }
 
   /// The start does not wait for the result.
   private void compare() {
-    List<InitialUser> configured = node.settings().initialUsers();
-    Users stored = node.image().users();
+    List<InitialUser> configured = settings.initialUsers();
+    Users stored = metadata.image().users();
     boolean unlisted =
-        Boolean.parseBoolean(node.settings().configs().broker(node.image(), WARN_UNLISTED).strip());
+        Boolean.parseBoolean(settings.configs().broker(metadata.image(), WARN_UNLISTED).strip());
     if (stored.hasBegun() && (unlisted || !configured.isEmpty())) {
       world
           .work()

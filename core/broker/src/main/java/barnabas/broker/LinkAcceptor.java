@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Creates the acceptors for connections from other nodes to a listener. Used on the quorum's loop.
-record LinkAcceptor(Node node, NodeSettings.Listener listener) {
+record LinkAcceptor(NodeContext node, NodeServices services, NodeSettings.Listener listener) {
   private static final Logger LOG = LoggerFactory.getLogger(LinkAcceptor.class);
 
   Network.Acceptor toQuorum() {
@@ -83,7 +83,7 @@ record LinkAcceptor(Node node, NodeSettings.Listener listener) {
         links,
         new NodeAuthenticator.Listener(listener.name(), listener.security(), dialling()),
         trust,
-        node.authenticationContext(loop).audit(),
+        services.authenticationContext(loop).audit(),
         new ClientMechanism.Context(loop, node.ports().work(), node.ports().randomness(), host));
   }
 

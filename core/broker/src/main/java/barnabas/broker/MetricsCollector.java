@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Collects a snapshot of a node's metrics, which each loop reads for itself. Created on the
 /// quorum's loop, then owned by the node's first loop.
 final class MetricsCollector {
-  private final Node node;
+  private final NodeContext node;
+  private final NodeServices services;
   private final MetricsQuery query;
   private final Shard asking;
   private final @Nullable ShardMetrics[] shards;
@@ -28,8 +29,10 @@ final class MetricsCollector {
   private boolean large;
   private int open;
 
-  private MetricsCollector(Node node, MetricsQuery query, Consumer<NodeMetrics> done) {
+  private MetricsCollector(
+      NodeContext node, NodeServices services, MetricsQuery query, Consumer<NodeMetrics> done) {
     this.node = node;
+    this.services = services;
     this.query = query;
     this.asking = node.shards().getFirst();
     this.shards = new ShardMetrics[node.shards().size()];
@@ -38,17 +41,18 @@ final class MetricsCollector {
         new ClusterMetrics(
             node.image(),
             node.metadata().index(),
-            node.quorumStatus(),
+            node.quorum().status(),
             node.ports().quorumLoop().wallMs());
   }
 
   /// @param done called on the node's first loop
-  static void of(Node node, MetricsQuery query, Consumer<NodeMetrics> done) {
+  static void of(
+      NodeContext node, NodeServices services, MetricsQuery query, Consumer<NodeMetrics> done) {
     node.ports()
         .quorumLoop()
         .post(
             () -> {
-              MetricsCollector snapshot = new MetricsCollector(node, query, done);
+              MetricsCollector snapshot = new MetricsCollector(node, services, query, done);
               snapshot.asking.loop().post(snapshot::countReplicas);
             });
   }
@@ -81,9 +85,9 @@ final class MetricsCollector {
                     shards[shard.number()] = reading;
                     arrived();
                   });
-      asking.query(shard, () -> scan.run(node.listenerContexts(shard), back));
+      asking.query(shard, () -> scan.run(services.listenerContexts(shard), back));
     }
-    NodeMonitors watches = node.watches();
+    NodeMonitors watches = services.watches();
     watches
         .transactions()
         .poll(

@@ -25,15 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// Controller listeners open at once. The others open after recovery, when the node has caught up
 /// with a quorum, so that TCP probes and load balancers see whether it is ready.
 final class NodeListeners {
-  private final Node node;
+  private final NodeContext node;
+  private final NodeServices services;
   private final Ports world;
   private @Nullable ControllerListener tools;
   private final Map<Integer, Network.Listener> listeners = new TreeMap<>();
   private final List<Network.Listener> controllers = new ArrayList<>();
   private boolean closed;
 
-  NodeListeners(Node node) {
+  NodeListeners(NodeContext node, NodeServices services) {
     this.node = node;
+    this.services = services;
     this.world = node.ports();
   }
 
@@ -53,8 +55,8 @@ final class NodeListeners {
       var arrivals =
           new ListenerAcceptor(
               listener,
-              loop -> new Session(node.listenerContexts(shard(loop)).get(number)),
-              forBrokers ? new LinkAcceptor(node, listener).toShards() : null);
+              loop -> new Session(services.listenerContexts(shard(loop)).get(number)),
+              forBrokers ? new LinkAcceptor(node, services, listener).toShards() : null);
       arrivals.listen(
           world.loops(),
           Outcome.of(
@@ -76,11 +78,11 @@ final class NodeListeners {
       opened.run();
       return;
     }
-    ControllerListener listenerContext = new ControllerListener(node);
+    ControllerListener listenerContext = new ControllerListener(node, services);
     tools = listenerContext;
     Countdown all = new Countdown(wanted.size(), opened);
     for (NodeSettings.Listener listener : wanted) {
-      Network.Acceptor nodes = new LinkAcceptor(node, listener).toQuorum();
+      Network.Acceptor nodes = new LinkAcceptor(node, services, listener).toQuorum();
       var arrivals = new ListenerAcceptor(listener, _ -> listenerContext.session(listener), nodes);
       arrivals.listen(
           List.of(world.quorumLoop()),
@@ -182,7 +184,7 @@ final class NodeListeners {
     @Override
     public void handshakeFailed(Loop loop, Network.Address remote, String reason) {
       var who = new Audit.Actor("", remote.toString(), listener.name(), null);
-      node.authenticationContext(loop).audit().loginFailed(who, "SSL", reason);
+      services.authenticationContext(loop).audit().loginFailed(who, "SSL", reason);
     }
 
     @Override

@@ -25,14 +25,16 @@ import org.slf4j.LoggerFactory;
 final class NodeLogs {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLogs.class);
 
-  private final Node node;
+  private final NodeContext node;
+  private final Consumer<NodeFailure> nodeFailed;
   private final Loop quorumLoop;
   private final List<Ports.Directory> places;
   private final Map<Integer, LogDirectory> directories = new TreeMap<>();
   private int offlineDirectories;
 
-  NodeLogs(Node node) {
+  NodeLogs(NodeContext node, Consumer<NodeFailure> nodeFailed) {
     this.node = node;
+    this.nodeFailed = nodeFailed;
     this.quorumLoop = node.ports().quorumLoop();
     this.places = node.settings().cluster().broker() ? node.ports().directories() : List.of();
   }
@@ -52,7 +54,7 @@ final class NodeLogs {
   /// Prevents the logs of a missing directory from being recreated empty.
   void keepOffline(Set<LogId> missing) {
     for (Shard shard : node.shards()) {
-      shard.loop().post(() -> node.logs(shard).keepOffline(missing));
+      shard.loop().post(() -> shard.logs().keepOffline(missing));
     }
   }
 
@@ -74,9 +76,15 @@ final class NodeLogs {
       PartitionState partition = lookup.partition(new PartitionId(log.topicId(), log.partition()));
       if (partition == null || !partition.replicas().contains(node.id())) {
         LOG.info("log {} in {} belongs to no partition of this node", log, directory.path());
-        node.logs(shard).delete(log);
+        shard.logs().delete(log);
       }
     }
+  }
+
+  /// @param outcome gets the folder's new name, on the log's loop
+  void setAside(LogId log, LogDirectory directory, Outcome<String> outcome) {
+    Shard owner = node.shards().getFirst().owner(log.topicId(), log.partition());
+    owner.loop().post(() -> owner.logs().setAside(log, directory.path(), outcome));
   }
 
   /// Restarts the moves between log directories that the previous process did not finish.
@@ -141,7 +149,7 @@ final class NodeLogs {
       directory.createRegistry(
           shard.loop(),
           registry -> {
-            node.logs(shard).add(directory, registry);
+            shard.logs().add(directory, registry);
             quorumLoop.post(all::arrived);
           });
     }
@@ -154,7 +162,7 @@ final class NodeLogs {
 
   private void directoryOffline() {
     if (++offlineDirectories == places.size()) {
-      node.failed(NodeFailure.fault("no log directory is left"));
+      nodeFailed.accept(NodeFailure.fault("no log directory is left"));
     }
   }
 }

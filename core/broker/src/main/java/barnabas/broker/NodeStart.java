@@ -31,23 +31,39 @@ final class NodeStart {
   private static final int FOUNDERS_WAIT_MS_MAX = 5_000;
   private static final int FOUNDERS_PAUSE_MS = 5;
 
-  private final Node node;
+  private final NodeContext node;
+  private final NodeServices services;
+  private final NodeListeners listeners;
+  private final NodeLogs nodeLogs;
+  private final ImagePublisher imagePublisher;
   private final Loop quorumLoop;
   private final Registration registration;
   private final AutoJoin autoJoin;
-  private @Nullable Outcome<Node> outcome;
+  private @Nullable Outcome<NodeStart> outcome;
   private boolean admitted;
 
-  NodeStart(Node node) {
+  NodeStart(
+      NodeContext node,
+      NodeServices services,
+      NodeListeners listeners,
+      NodeLogs nodeLogs,
+      ImagePublisher imagePublisher) {
     this.node = node;
+    this.services = services;
+    this.listeners = listeners;
+    this.nodeLogs = nodeLogs;
+    this.imagePublisher = imagePublisher;
     this.quorumLoop = node.ports().quorumLoop();
-    this.autoJoin = new AutoJoin(node);
+    this.autoJoin = new AutoJoin(quorumLoop, node.quorum(), node.metadata(), node.id());
     this.registration =
         new Registration(
-            node, Outcome.of(epoch -> step(() -> registered(epoch)).run(), this::fail));
+            node,
+            listeners,
+            nodeLogs,
+            Outcome.of(epoch -> step(() -> registered(epoch)).run(), this::fail));
   }
 
-  void begin(Outcome<Node> hearing) {
+  void begin(Outcome<NodeStart> hearing) {
     outcome = hearing;
     Countdown ready = new Countdown(2, step(this::listen));
     new StoredFormats(node.ports())
@@ -72,11 +88,11 @@ final class NodeStart {
   }
 
   void fail(IOException cause) {
-    Outcome<Node> hearing = outcome;
+    Outcome<NodeStart> hearing = outcome;
     if (hearing != null) {
       abandon();
-      node.listening().close();
-      node.listening().closeController();
+      listeners.close();
+      listeners.closeController();
       hearing.failed(cause);
     }
   }
@@ -91,8 +107,8 @@ final class NodeStart {
   }
 
   private void open(Countdown ready) {
-    node.logs().open(ready::arrived, this::fail);
-    node.listening().openController(step(() -> follow(ready)), this::fail);
+    nodeLogs.open(ready::arrived, this::fail);
+    listeners.openController(step(() -> follow(ready)), this::fail);
   }
 
   private void follow(Countdown ready) {
@@ -107,7 +123,7 @@ final class NodeStart {
     Consumer<String> applied =
         fault -> {
           if (fault.isEmpty()) {
-            node.listening().securityApplied(!security.isEmpty());
+            listeners.securityApplied(!security.isEmpty());
             ready.arrived();
           } else {
             fail(new IOException(fault));
@@ -116,14 +132,15 @@ final class NodeStart {
     if (security.isEmpty()) {
       applied.accept("");
     } else {
-      node.securityUpdates()
+      services
+          .securityUpdates()
           .applyAtStart(security, fault -> quorumLoop.post(step(() -> applied.accept(fault))));
     }
   }
 
   /// Before the registration, which needs the ports and makes other brokers connect.
   private void listen() {
-    node.listening().open(step(this::join), this::fail);
+    listeners.open(step(this::join), this::fail);
   }
 
   private void join() {
@@ -146,10 +163,10 @@ final class NodeStart {
     var health =
         new LoopHealth(
             node.ports(),
-            () -> node.listening().isClosed() && node.image().hasBrokerBesides(node.id()));
+            () -> listeners.isClosed() && node.image().hasBrokerBesides(node.id()));
     node.metadata().beginHeartbeats(brokerEpoch, health::isHealthy);
-    node.logs().resumeMoves();
-    node.logs().deleteStrays(node.image());
+    nodeLogs.resumeMoves();
+    nodeLogs.deleteStrays(node.image());
     serve();
     repairInternalTopics(node.image());
   }
@@ -181,9 +198,12 @@ final class NodeStart {
   /// Publishes the metadata to the loops, then starts to serve requests.
   private void serve() {
     admitted = true;
-    node.imagePublisher().begin();
-    autoJoin.request();
-    new InitialUsers(node).store(step(() -> awaitFounders(FOUNDERS_WAIT_MS_MAX)));
+    imagePublisher.begin(node.metadata());
+    if (node.settings().cluster().discovery().autoJoin()) {
+      autoJoin.request();
+    }
+    new InitialUsers(node.ports(), node.settings(), node.metadata())
+        .store(step(() -> awaitFounders(FOUNDERS_WAIT_MS_MAX)));
   }
 
   /// The nodes of a new cluster register one by one. A client that was served in between would get
@@ -194,7 +214,7 @@ final class NodeStart {
       quorumLoop.after(FOUNDERS_PAUSE_MS, step(() -> awaitFounders(leftMs - FOUNDERS_PAUSE_MS)));
     } else {
       // TLS and SASL configs may have changed during the registration.
-      node.securityUpdates().whenApplied(() -> quorumLoop.post(step(this::startServing)));
+      services.securityUpdates().whenApplied(() -> quorumLoop.post(step(this::startServing)));
     }
   }
 
@@ -213,18 +233,20 @@ final class NodeStart {
           .loop()
           .post(
               () -> {
-                node.listenerContexts(shard).forEach(each -> each.sessions().open());
+                services.listenerContexts(shard).forEach(each -> each.sessions().open());
                 quorumLoop.post(all::arrived);
               });
     }
   }
 
   private void served() {
-    node.shards().getFirst().loop().post(node.watches()::start);
-    TokenExpiry.start(node);
-    Outcome<Node> hearing = Objects.requireNonNull(outcome);
+    Shard first = node.shards().getFirst();
+    first.loop().post(services.watches()::start);
+    new TokenExpiry(
+            first, node.settings().configs(), node.controllerClient(quorumLoop), services.watches())
+        .start();
+    Outcome<NodeStart> hearing = Objects.requireNonNull(outcome);
     outcome = null;
-    node.readiness().serving();
-    hearing.done(node);
+    hearing.done(this);
   }
 }

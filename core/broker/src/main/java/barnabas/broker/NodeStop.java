@@ -4,13 +4,17 @@ import barnabas.broker.session.ListenerContext;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.image.Broker;
 import barnabas.world.Countdown;
-import barnabas.world.Loop;
 import java.util.List;
 
 /// The shutdown sequence of a node: it transfers the leadership of its partitions and of the
 /// quorum, stops accepting connections, lets requests finish, syncs its logs, and leaves the
 /// quorum. Owned by the quorum's loop.
-final class NodeStop {
+record NodeStop(
+    NodeContext node,
+    NodeServices services,
+    NodeListeners listeners,
+    NodeLogs nodeLogs,
+    Runnable stopped) {
   /// Without a quorum nothing can be handed over, as when all nodes stop together.
   private static final int HAND_OVER_MS_MAX = 3_000;
 
@@ -22,22 +26,12 @@ final class NodeStop {
   private static final long DRAIN_CHECK_MS = 5;
   private static final long DRAIN_NANOS_MAX = 1_000_000_000L;
 
-  private final Node node;
-  private final Loop quorumLoop;
-  private final Runnable stopped;
-
-  NodeStop(Node node, Runnable stopped) {
-    this.node = node;
-    this.quorumLoop = node.ports().quorumLoop();
-    this.stopped = stopped;
-  }
-
   void begin(NodeStart start, boolean handOver) {
     start.abandon();
     if (!start.isAdmitted()) {
       // No clean-shutdown marker is written: the controller has not yet learned of an earlier
       // crash.
-      node.listening().close();
+      listeners.close();
       leave();
     } else if (handOver) {
       int timeoutMs = HAND_OVER_MS_MAX + node.image().changeOfAllMs(node.id());
@@ -50,16 +44,16 @@ final class NodeStop {
   private void redirect() {
     Broker own = node.image().brokers().get(node.id());
     if (own != null && own.state() == Broker.State.STOPPED) {
-      quorumLoop.after(REDIRECT_MS, this::drain);
+      node.ports().quorumLoop().after(REDIRECT_MS, this::drain);
     } else {
       drain();
     }
   }
 
   private void drain() {
-    node.listening().close();
-    node.shards().getFirst().loop().post(node.watches()::stop);
-    Countdown all = new Countdown(node.shards().size(), () -> node.logs().stop(this::leave));
+    listeners.close();
+    node.shards().getFirst().loop().post(services.watches()::stop);
+    Countdown all = new Countdown(node.shards().size(), () -> nodeLogs.stop(this::leave));
     for (Shard shard : node.shards()) {
       shard.loop().post(() -> drain(shard, shard.loop().nanos(), all));
     }
@@ -67,22 +61,22 @@ final class NodeStop {
 
   /// Waits a limited time for a loop's requests to finish.
   private void drain(Shard shard, long sinceNanos, Countdown all) {
-    List<ListenerContext> listenerContexts = node.listenerContexts(shard);
+    List<ListenerContext> listenerContexts = services.listenerContexts(shard);
     boolean late = shard.loop().nanos() - sinceNanos > DRAIN_NANOS_MAX;
     if (!late && !listenerContexts.stream().allMatch(each -> each.sessions().isQuiet())) {
       shard.loop().after(DRAIN_CHECK_MS, () -> drain(shard, sinceNanos, all));
       return;
     }
     listenerContexts.forEach(each -> each.sessions().stop("the broker is stopping"));
-    node.stopReplication(shard);
+    services.stopReplication(shard);
     shard.partitions().stop();
     shard.links().close();
-    quorumLoop.post(all::arrived);
+    node.ports().quorumLoop().post(all::arrived);
   }
 
   private void leave() {
     node.metadata().stop();
-    node.listening().closeController();
+    listeners.closeController();
     node.quorum()
         .close(
             () -> {

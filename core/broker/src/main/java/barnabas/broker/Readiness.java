@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.metadata.Metadata;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Move;
 import barnabas.metadata.image.PartitionState;
@@ -13,13 +14,17 @@ import java.util.function.Consumer;
 /// It stays ready when the quorum or a leader is lost later. Otherwise an orchestrator would take
 /// all nodes out of service at once.
 final class Readiness {
-  private final Node node;
+  private final Ports ports;
+  private final Metadata metadata;
+  private final int nodeId;
   private final List<Consumer<String>> waiting = new ArrayList<>();
   private boolean serving;
   private boolean ready;
 
-  Readiness(Node node) {
-    this.node = node;
+  Readiness(Ports ports, Metadata metadata, int nodeId) {
+    this.ports = ports;
+    this.metadata = metadata;
+    this.nodeId = nodeId;
   }
 
   void serving() {
@@ -31,26 +36,24 @@ final class Readiness {
   void check(Consumer<String> obstacle) {
     if (!serving) {
       obstacle.accept(
-          node.metadata().hasCaughtUp()
-              ? "recovering its logs"
-              : "waiting for the metadata quorum");
+          metadata.hasCaughtUp() ? "recovering its logs" : "waiting for the metadata quorum");
     } else if (ready) {
       obstacle.accept("");
     } else {
       waiting.add(obstacle);
       if (waiting.size() == 1) {
-        scan(node.image(), node.id());
+        scan(metadata.image());
       }
     }
   }
 
   /// A worker reads the image, since a million partitions would delay the quorum's heartbeats.
-  private void scan(ClusterImage image, int id) {
-    node.ports()
+  private void scan(ClusterImage image) {
+    ports
         .work()
         .run(
-            node.ports().quorumLoop(),
-            () -> image.partitions().filter(each -> isBehind(each, id)).count(),
+            ports.quorumLoop(),
+            () -> image.partitions().filter(each -> isBehind(each, nodeId)).count(),
             this::scanned);
   }
 

@@ -7,9 +7,7 @@ import barnabas.metadata.command.RegisterWithLogs;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Offload;
-import barnabas.quorum.Identity;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.Uuid;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.List;
@@ -24,22 +22,26 @@ final class Registration {
   private static final int TIMEOUT_MS = 10_000;
   private static final long RETRY_MS = 250;
 
-  private final Node node;
+  private final NodeContext node;
+  private final NodeListeners listeners;
+  private final NodeLogs nodeLogs;
   private final DirectoryIdentities own;
   private final UnknownLogs unknown;
   private final Outcome<Long> outcome;
-  private final Uuid incarnation;
   private @Nullable Long duplicateSinceNanos;
   private String warned = "";
   private boolean stopped;
 
   /// @param outcome gets the broker epoch, once this node's image has it
-  Registration(Node node, Outcome<Long> outcome) {
+  Registration(
+      NodeContext node, NodeListeners listeners, NodeLogs nodeLogs, Outcome<Long> outcome) {
     this.node = node;
-    this.own = new DirectoryIdentities(node);
-    this.unknown = new UnknownLogs(node, own);
+    this.listeners = listeners;
+    this.nodeLogs = nodeLogs;
+    this.own = new DirectoryIdentities(node, nodeLogs);
+    this.unknown =
+        new UnknownLogs(node.ports().quorumLoop(), node.metadata(), node.id(), nodeLogs, own);
     this.outcome = outcome;
-    this.incarnation = Identity.drawId(node.random());
   }
 
   void begin() {
@@ -62,7 +64,7 @@ final class Registration {
       return;
     }
     ClusterImage image = node.image();
-    List<LogDirectory> directories = node.directories();
+    List<LogDirectory> directories = nodeLogs.directories();
     // Only the steps of this registration change what the worker reads.
     new Offload(node.ports().quorumLoop(), node.ports().metadataWork(), () -> false)
         .run(
@@ -75,8 +77,8 @@ final class Registration {
     if (stopped) {
       return;
     }
-    node.logs().keepOffline(losses.offline());
-    own.begin(incarnation, Outcome.of(_ -> submit(losses), outcome::failed));
+    nodeLogs.keepOffline(losses.offline());
+    own.begin(node.incarnation(), Outcome.of(_ -> submit(losses), outcome::failed));
   }
 
   private void submit(LogLosses losses) {
@@ -86,12 +88,12 @@ final class Registration {
     var registration =
         new RegisterBroker(
             node.id(),
-            incarnation,
-            node.listening().endpoints(),
+            node.incarnation(),
+            listeners.endpoints(),
             node.settings().rack(),
             own.ids(),
             losses.offline().isEmpty() ? List.of() : own.gone(),
-            node.directories().stream().allMatch(LogDirectory::clean),
+            nodeLogs.directories().stream().allMatch(LogDirectory::clean),
             own.comparedEpoch(),
             losses.shortened(),
             losses.absent(),

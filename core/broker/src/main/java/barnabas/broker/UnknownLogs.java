@@ -1,8 +1,8 @@
 package barnabas.broker;
 
-import barnabas.broker.shard.Shard;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
+import barnabas.metadata.Metadata;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionId;
@@ -24,12 +24,19 @@ import org.slf4j.LoggerFactory;
 final class UnknownLogs {
   private static final Logger LOG = LoggerFactory.getLogger(UnknownLogs.class);
 
-  private final Node node;
+  private final Loop quorumLoop;
+  private final Metadata metadata;
+  private final int nodeId;
+  private final NodeLogs nodeLogs;
   private final DirectoryIdentities own;
   private final Set<LogId> gone = new TreeSet<>();
 
-  UnknownLogs(Node node, DirectoryIdentities own) {
-    this.node = node;
+  UnknownLogs(
+      Loop quorumLoop, Metadata metadata, int nodeId, NodeLogs nodeLogs, DirectoryIdentities own) {
+    this.quorumLoop = quorumLoop;
+    this.metadata = metadata;
+    this.nodeId = nodeId;
+    this.nodeLogs = nodeLogs;
     this.own = own;
   }
 
@@ -42,9 +49,9 @@ final class UnknownLogs {
   /// This precedes the registration, so the next start continues it after a crash.
   void setAside(Runnable done, Consumer<IOException> failed) {
     Set<LogId> unknown = new TreeSet<>();
-    for (int number = 0; number < node.directories().size(); number++) {
+    for (int number = 0; number < nodeLogs.directories().size(); number++) {
       if (own.predatesRecovery(number)) {
-        node.directories().get(number).logs().stream()
+        nodeLogs.directories().get(number).logs().stream()
             .filter(this::isUnknown)
             .forEach(unknown::add);
       }
@@ -55,8 +62,8 @@ final class UnknownLogs {
       return;
     }
     gone.addAll(unknown);
-    Countdown all = new Countdown(node.directories().size(), done);
-    for (LogDirectory directory : node.directories()) {
+    Countdown all = new Countdown(nodeLogs.directories().size(), done);
+    for (LogDirectory directory : nodeLogs.directories()) {
       var here = directory.logs().stream().filter(unknown::contains).toList();
       Countdown renamed = new Countdown(here.size(), all::arrived);
       here.forEach(log -> setAside(directory, log, renamed, failed));
@@ -64,13 +71,13 @@ final class UnknownLogs {
   }
 
   private boolean isUnknown(LogId log) {
-    ClusterImage image = node.image();
+    ClusterImage image = metadata.image();
     PartitionState partition = image.partition(new PartitionId(log.topicId(), log.partition()));
-    if (partition == null || !partition.replicas().contains(node.id())) {
+    if (partition == null || !partition.replicas().contains(nodeId)) {
       return true;
     }
     // The lost voters and the recovered cluster may each have added this partition to its topic.
-    Broker known = image.brokers().get(node.id());
+    Broker known = image.brokers().get(nodeId);
     return known != null
         && RecoveredImage.predatesRecovery(image, known)
         && !RecoveredImage.wasRecovered(partition);
@@ -78,14 +85,13 @@ final class UnknownLogs {
 
   private void setAside(
       LogDirectory directory, LogId log, Countdown renamed, Consumer<IOException> failed) {
-    Loop quorumLoop = node.ports().quorumLoop();
     Outcome<String> outcome =
         Outcome.of(
             name -> {
               LOG.warn(
                   "the recovered metadata does not give log {} to node {}: it is set aside as {}/{}",
                   log,
-                  node.id(),
+                  nodeId,
                   directory.path(),
                   name);
               quorumLoop.post(renamed::arrived);
@@ -95,7 +101,6 @@ final class UnknownLogs {
               quorumLoop.post(
                   () -> failed.accept(new IOException(what + cause.getMessage(), cause)));
             });
-    Shard owner = node.shards().getFirst().owner(log.topicId(), log.partition());
-    owner.loop().post(() -> node.logs(owner).setAside(log, directory.path(), outcome));
+    nodeLogs.setAside(log, directory, outcome);
   }
 }

@@ -51,7 +51,7 @@ class CertificatePrincipalTest {
 
   private Session open(Nodes nodes, String subject) {
     Shard shard = nodes.node(1).shards().getFirst();
-    Session session = new Session(nodes.node(1).listenerContexts(shard).getLast());
+    Session session = new Session(nodes.node(1).services().listenerContexts(shard).getLast());
     var address = new Network.Address("client", 1);
     shard
         .loop()

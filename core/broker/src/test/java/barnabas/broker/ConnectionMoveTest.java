@@ -211,13 +211,18 @@ class ConnectionMoveTest {
     Shard source = node.owner(topic, near);
     caller.send(write(near + 1), 9);
     caller.sendBytes(Caller.frame(write(near + 1), 9, 99).limit(20));
-    var sessions = node.node.listenerContexts(source).getFirst().sessions();
+    var sessions = node.node.services().listenerContexts(source).getFirst().sessions();
     assertThat(node.world.runUntil(() -> sessions.count() == 0, 1_000)).isTrue();
     assertThat(moves()).isZero();
 
     if (brokerStops) {
       Shard stopping = node.owner(topic, near + 1);
-      node.node.listenerContexts(stopping).getFirst().sessions().stop("the broker is stopping");
+      node.node
+          .services()
+          .listenerContexts(stopping)
+          .getFirst()
+          .sessions()
+          .stop("the broker is stopping");
     } else {
       target.occupy(10_000_000);
       caller.close();
@@ -307,7 +312,12 @@ class ConnectionMoveTest {
 
   /// The connections of a partition's loop.
   private int connections(int partition) {
-    return node.node.listenerContexts(node.owner(topic, partition)).getFirst().sessions().count();
+    return node.node
+        .services()
+        .listenerContexts(node.owner(topic, partition))
+        .getFirst()
+        .sessions()
+        .count();
   }
 
   private long moves() {

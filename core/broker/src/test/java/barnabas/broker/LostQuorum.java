@@ -64,7 +64,7 @@ public final class LostQuorum {
     cluster.end(survivor);
     cluster.goOnWithout(lost);
     ClusterImage last = nodes.image();
-    long lastTerm = nodes.node(lost[0]).quorum().leadership().term();
+    long lastTerm = nodes.node(lost[0]).context().quorum().leadership().term();
     cluster.end(lost);
 
     cluster.recover(survivor);
@@ -111,7 +111,7 @@ public final class LostQuorum {
     ClusterImage image = nodes.image();
     PartitionState before = last.topic(TOPIC).partitions().getFirst();
     PartitionState after = nodes.state(TOPIC, 0);
-    assertThat(nodes.node(survivor).quorum().leadership().term())
+    assertThat(nodes.node(survivor).context().quorum().leadership().term())
         .as("terms are skipped")
         .isGreaterThan(lastTerm);
     assertThat(after.leaderEpoch()).as("epochs are skipped").isGreaterThan(before.leaderEpoch());
@@ -179,7 +179,7 @@ public final class LostQuorum {
   void awaitVoters(int id, Integer... voters) {
     nodes.await(
         "the voters are " + List.of(voters),
-        () -> nodes.node(id).quorum().membership().voters().equals(List.of(voters)));
+        () -> nodes.node(id).context().quorum().membership().voters().equals(List.of(voters)));
     world.runFor(200);
   }
 

@@ -232,7 +232,7 @@ public final class Nodes {
 
   /// Makes a topic with the default replication factor, and gives the nodes time to hear of it.
   public Uuid createTopic(String name, int partitions, String... configs) {
-    Uuid id = OneNode.createTopic(caller(newest().id()), name, partitions, configs);
+    Uuid id = OneNode.createTopic(caller(newest().context().id()), name, partitions, configs);
     world.runFor(100);
     return id;
   }

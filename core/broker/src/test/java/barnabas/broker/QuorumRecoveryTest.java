@@ -308,7 +308,7 @@ final class QuorumRecoveryTest {
   }
 
   private static void addVoter(LostQuorum cluster, int id) {
-    Voter self = cluster.nodes.node(id).quorum().self();
+    Voter self = cluster.nodes.node(id).context().quorum().self();
     var add =
         new QuorumRequest.AddVoter(id, self.key().directoryId(), self.listener(), self.address());
     List<Boolean> refused = new ArrayList<>();

@@ -92,7 +92,8 @@ class SecuredStartTest {
 
     assertThat(nodes.serves(1)).isFalse();
     assertThat(nodes.failures).isEmpty();
-    assertThat(nodes.node(2).quorum().voterHosts()).containsExactly("node-1", "node-2", "node-3");
+    assertThat(nodes.node(2).context().quorum().voterHosts())
+        .containsExactly("node-1", "node-2", "node-3");
   }
 
   @ParameterizedTest

@@ -130,6 +130,20 @@ class PackageOrderTest {
         .check(Packages.classes());
   }
 
+  /// The two exceptions are added to a complete node from outside.
+  @Test
+  void theComponentsOfANodeDoNotUseTheNode() {
+    noClasses()
+        .that()
+        .resideInAPackage("barnabas.broker")
+        .and()
+        .haveNameNotMatching(".*\\.(Node|Balancing|HttpAccess)(\\$.*)?")
+        .should()
+        .dependOnClassesThat()
+        .haveFullyQualifiedName("barnabas.broker.Node")
+        .check(Packages.classes());
+  }
+
   private static String info(String name) {
     Path file = FILES.get(name).getFirst().resolveSibling("package-info.java");
     return Sources.read(file).replaceAll("\\s*\\n/// ", " ");

@@ -21,7 +21,6 @@ import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
 import barnabas.replica.Partitions;
-import barnabas.replica.model.Logs;
 import barnabas.replica.model.Placement;
 import barnabas.wire.ApiKey;
 import barnabas.wire.Uuid;
@@ -187,7 +186,7 @@ public final class Shard {
   }
 
   /// The logs of this loop's partitions.
-  public Logs logs() {
+  public ShardLogs logs() {
     return logs;
   }
 
