@@ -39,6 +39,7 @@
     <module>runtime/security</module>
     <module>runtime/http</module>
     <module>runtime/process</module>
+    <module>runtime/objects</module>
     <module>runtime/node</module>
     <module>sdk/testkit</module>
     <module>sdk/application</module>
@@ -54,9 +55,9 @@
     <module>services/sql/core</module>
     <module>services/sql/flink</module>
     <module>services/sql/server</module>
+    <module>services/backup/s3</module>
     <module>host</module>
     <module>tools</module>
-    <module>services/backup/s3</module>
     <module>console</module>
     <module>workshop/harness</module>
     <module>workshop/releases</module>
@@ -133,6 +134,7 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>process</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>objects</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-registry</artifactId><version>${project.version}</version></dependency>

@@ -30,6 +30,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>http</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>process</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>objects</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-core</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>connect-shared</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId></dependency>

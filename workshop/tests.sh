@@ -53,6 +53,7 @@ tests_for() {
     case $module in
       core/replica) tests_of core/broker | grep -E "$replication_tests" ;;
       services/schemas/registry) tests_of "$(folder_of testkit-schemas)" ;;
+      runtime/node) tests_of host ;;
       services/admin) tests_of tools console ;;
     esac
   done | sort -u

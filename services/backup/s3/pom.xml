@@ -16,7 +16,8 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>provided</scope></dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws.version}</version>

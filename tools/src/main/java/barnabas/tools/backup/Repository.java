@@ -2,6 +2,7 @@ package barnabas.tools.backup;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Secret;
+import barnabas.world.ObjectStore;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -29,8 +30,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// The backups in a [Store]: a header, a [Manifest] for each backup, and packs with the records,
-/// which the backups share (docs/format/backup.md). Thread-safe.
+/// The backups in an [ObjectStore]: a header, a [Manifest] for each backup, and packs with the
+/// records, which the backups share (docs/format/backup.md). Thread-safe.
 ///
 /// Its methods throw [UncheckedIOException] if the store fails, and [ToolFailure] for damage.
 final class Repository implements AutoCloseable {
@@ -52,7 +53,7 @@ final class Repository implements AutoCloseable {
           .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-  private final Store store;
+  private final ObjectStore store;
   private final String location;
   private final @Nullable Encryption encryption;
 
@@ -62,14 +63,15 @@ final class Repository implements AutoCloseable {
     T run() throws IOException;
   }
 
-  private Repository(Store store, String location, @Nullable Encryption encryption) {
+  private Repository(ObjectStore store, String location, @Nullable Encryption encryption) {
     this.store = store;
     this.location = location;
     this.encryption = encryption;
   }
 
   /// @param creates whether an empty store becomes a repository
-  static Repository open(Store store, String location, @Nullable Secret password, boolean creates)
+  static Repository open(
+      ObjectStore store, String location, @Nullable Secret password, boolean creates)
       throws IOException {
     Set<String> names = store.list("").keySet();
     if (!names.contains(HEADER)) {

@@ -1,6 +1,6 @@
 package barnabas.backup.s3;
 
-import barnabas.tools.backup.Store;
+import barnabas.world.ObjectStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,9 +30,9 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/// A [Store] below a prefix of an S3 bucket. Credentials, region and endpoint come from AWS's usual
-/// variables and files.
-public final class S3Store implements Store {
+/// An [ObjectStore] below a prefix of an S3 bucket. Credentials, region and endpoint come from
+/// AWS's usual variables and files.
+public final class S3Store implements ObjectStore {
   private static final int NOT_FOUND = 404;
   private static final int CONFLICT = 409;
   private static final int PRECONDITION_FAILED = 412;

@@ -1,11 +1,12 @@
-package barnabas.tools.backup;
+package barnabas.world;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
 
 /// Named, immutable objects in a folder or a bucket. Names have `/` between folders. Thread-safe.
-public interface Store extends AutoCloseable {
+/// All operations block, so no loop may call them.
+public interface ObjectStore extends AutoCloseable {
   /// Creates or replaces an object, atomically and durably.
   void put(String name, ByteBuffer bytes) throws IOException;
 

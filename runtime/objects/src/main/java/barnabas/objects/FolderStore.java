@@ -1,7 +1,8 @@
-package barnabas.tools.backup;
+package barnabas.objects;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,8 +16,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// A [Store] in a folder, whose files only their owner may read.
-record FolderStore(Path root) implements Store {
+/// An [ObjectStore] in a folder, whose files only their owner may read.
+record FolderStore(Path root) implements ObjectStore {
   /// The JDK copies each write into a direct buffer of its size.
   private static final int WRITE_BYTES = 1 << 20;
 
