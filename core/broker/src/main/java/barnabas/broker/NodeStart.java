@@ -162,8 +162,7 @@ final class NodeStart {
   private void registered(long brokerEpoch) {
     var health =
         new LoopHealth(
-            node.ports(),
-            () -> listeners.isClosed() && node.image().hasBrokerBesides(node.id()));
+            node.ports(), () -> listeners.isClosed() && node.image().hasBrokerBesides(node.id()));
     node.metadata().beginHeartbeats(brokerEpoch, health::isHealthy);
     nodeLogs.resumeMoves();
     nodeLogs.deleteStrays(node.image());

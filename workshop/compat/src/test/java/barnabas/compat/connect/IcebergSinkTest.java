@@ -4,6 +4,7 @@ import static barnabas.compat.harness.JavaCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
+import barnabas.compat.S3Proxy;
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.ClusterView;
@@ -74,16 +75,6 @@ final class IcebergSinkTest {
       iceberg.catalog.s3.secret-access-key=${file:%2$s:s3proxy.credential}
       """;
 
-  private static final String S3_SERVER =
-      """
-      s3proxy.endpoint=http://127.0.0.1:%d
-      s3proxy.authorization=aws-v2-or-v4
-      s3proxy.identity=key-of-this-test
-      s3proxy.credential=only-for-this-test
-      jclouds.provider=filesystem
-      jclouds.filesystem.basedir=%s
-      """;
-
   private final List<String> sent = new ArrayList<>();
   @TempDir private Path folder;
   private Broker broker;
@@ -119,7 +110,7 @@ final class IcebergSinkTest {
   void recordsBecomeRowsInS3OnceThoughTheWorkerIsKilled() throws Exception {
     int port = Ports.free();
     Path keys = folder.resolve("s3.properties");
-    Node s3 = startS3(port, keys);
+    Node s3 = S3Proxy.start(port, keys, buckets());
     try {
       send();
       add(PLUGIN + FOR_S3, S3_SETTINGS.formatted(port, keys));
@@ -133,12 +124,6 @@ final class IcebergSinkTest {
     } finally {
       s3.kill();
     }
-  }
-
-  private Node startS3(int port, Path file) throws IOException {
-    Files.createDirectories(buckets().resolve("lake"));
-    Files.writeString(file, S3_SERVER.formatted(port, buckets()));
-    return Node.serve(java("s3proxy", "org.gaul.s3proxy.Main", "--properties", file), port);
   }
 
   private void add(String plugin, String storage) throws IOException {

@@ -109,14 +109,17 @@ public final class S3Store implements ObjectStore {
 
   @Override
   public byte[] get(String name, long position, int length) throws IOException {
-    String range = "bytes=" + position + "-" + (position + length - 1);
+    // HTTP has no empty range, and a server may ignore an invalid one.
+    String range = "bytes=" + position + "-" + (position + Math.max(1, length) - 1);
     try {
-      return call(
-              name,
-              () ->
-                  client.getObjectAsBytes(
-                      get -> get.bucket(bucket).key(prefix + name).range(range)))
-          .asByteArrayUnsafe();
+      byte[] bytes =
+          call(
+                  name,
+                  () ->
+                      client.getObjectAsBytes(
+                          get -> get.bucket(bucket).key(prefix + name).range(range)))
+              .asByteArrayUnsafe();
+      return length == 0 ? new byte[0] : bytes;
     } catch (IOException e) {
       if (hasStatus(e, RANGE_NOT_SATISFIABLE)) {
         return new byte[0];
@@ -138,7 +141,11 @@ public final class S3Store implements ObjectStore {
             page.contents()
                 .forEach(each -> sizes.put(each.key().substring(start.length()), each.size()));
             page.commonPrefixes()
-                .forEach(each -> sizes.put(each.prefix().substring(start.length()), 0L));
+                .forEach(
+                    each ->
+                        sizes.putIfAbsent(
+                            each.prefix().substring(start.length(), each.prefix().length() - 1),
+                            0L));
           }
           // Consoles create an empty object for a folder.
           sizes.remove("");
@@ -163,7 +170,11 @@ public final class S3Store implements ObjectStore {
     client.close();
   }
 
-  private void put(String name, ByteBuffer bytes, @Nullable String ifNoneMatch) throws IOException {
+  private void put(String name, ByteBuffer given, @Nullable String ifNoneMatch) throws IOException {
+    ByteBuffer bytes =
+        given.hasArray()
+            ? given
+            : ByteBuffer.allocate(given.remaining()).put(given.duplicate()).flip();
     Supplier<InputStream> content =
         () ->
             new ByteArrayInputStream(
