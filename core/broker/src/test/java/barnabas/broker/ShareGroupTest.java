@@ -46,8 +46,7 @@ class ShareGroupTest extends ShareFixture {
   void aNewGroupStoresTheEndOfAnUnloadedLogAsItsStart() {
     configure("share.auto.offset.reset", "latest");
     produce("old");
-    node.stop();
-    node.start();
+    node.world.runFor(130_000);
     assertThat(member().fetch(10, 500)).isEmpty();
 
     restart();
