@@ -1,7 +1,6 @@
 package barnabas.schemas.registry;
 
 import barnabas.schemas.format.CompatibilityPolicy;
-import barnabas.schemas.format.Incompatibility;
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.JsonText;
 import barnabas.schemas.format.ParsedSchema;
@@ -309,28 +308,7 @@ public final class Registration {
       return Stream.of(
           "The stored %s cannot be parsed: %s.".formatted(version.key(), e.getMessage()));
     }
-    CompatibilityPolicy policy = CompatibilityPolicy.of(config);
-    String name = "version " + version.version();
-    return Stream.concat(
-        level.backward
-            ? describe(parsed.problemsReading(old, policy), "the new schema", name)
-            : Stream.of(),
-        level.forward
-            ? describe(old.problemsReading(parsed, policy), name, "the new schema")
-            : Stream.of());
-  }
-
-  private static Stream<String> describe(List<Incompatibility> all, String reader, String writer) {
-    return all.stream()
-        .map(
-            each ->
-                "Field '%s': %s (rule %s; the reader is %s, the writer is %s)."
-                    .formatted(
-                        each.field(),
-                        each.description().replaceFirst("\\.$", ""),
-                        each.rule(),
-                        reader,
-                        writer));
+    return level.conflicts(parsed, old, version.version(), CompatibilityPolicy.of(config)).stream();
   }
 
   /// Fills in references to latest versions. A request with only metadata or rules means the

@@ -43,7 +43,7 @@ public record Settings(RegistryState state) {
   }
 
   public CompatibilityLevel level(Subject subject) {
-    return CompatibilityLevel.parse(effectiveConfig(subject).path(LEVEL).asText());
+    return parseLevel(effectiveConfig(subject).path(LEVEL).asText());
   }
 
   /// The subject that a name stands for: its alias if it has one.
@@ -72,7 +72,7 @@ public record Settings(RegistryState state) {
     }
     JsonNode level = Objects.requireNonNullElse(update.remove("compatibility"), update.path(LEVEL));
     if (!level.isMissingNode() || update.isEmpty()) {
-      update.put(LEVEL, CompatibilityLevel.parse(level.asText()).name());
+      update.put(LEVEL, parseLevel(level.asText()).name());
     }
     ObjectNode config = state.configs().getOrDefault(subject, Json.object()).deepCopy();
     config.setAll(update);
@@ -201,5 +201,14 @@ public record Settings(RegistryState state) {
           }
         });
     return to;
+  }
+
+  private static CompatibilityLevel parseLevel(String name) {
+    return CompatibilityLevel.named(name)
+        .orElseThrow(
+            () ->
+                RegistryError.INVALID_COMPATIBILITY_LEVEL.refusal(
+                    "Invalid compatibility level. Valid values are %s.",
+                    List.of(CompatibilityLevel.values())));
   }
 }
