@@ -1,5 +1,6 @@
 package barnabas.schemas.registry;
 
+import barnabas.schemas.format.CompatibilityLevel;
 import barnabas.schemas.format.CompatibilityPolicy;
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.JsonText;

@@ -1,5 +1,6 @@
 package barnabas.schemas.registry;
 
+import barnabas.schemas.format.CompatibilityLevel;
 import barnabas.schemas.store.Change;
 import barnabas.schemas.store.Event;
 import barnabas.schemas.store.Json;

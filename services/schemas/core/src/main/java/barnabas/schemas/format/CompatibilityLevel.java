@@ -1,8 +1,5 @@
-package barnabas.schemas.registry;
+package barnabas.schemas.format;
 
-import barnabas.schemas.format.CompatibilityPolicy;
-import barnabas.schemas.format.Incompatibility;
-import barnabas.schemas.format.ParsedSchema;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
