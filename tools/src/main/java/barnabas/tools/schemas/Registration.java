@@ -2,8 +2,8 @@ package barnabas.tools.schemas;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.schemas.client.RegistryClient;
+import barnabas.schemas.format.CompatibilityLevel;
 import barnabas.schemas.format.CompatibilityPolicy;
-import barnabas.schemas.format.Incompatibility;
 import barnabas.schemas.format.ParsedSchema;
 import barnabas.schemas.format.SchemaReference;
 import barnabas.tools.schemas.SchemaFile.Import;
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// Looks up, checks or registers one schema file with its imports. The imports go into the context
 /// of the file's subject. Owned by the command's thread.
 final class Registration {
-  private static final String NEW = "the new schema";
 
   private final Registry registry;
   private final String query;
@@ -126,36 +125,23 @@ final class Registration {
   /// A registry can't check a schema whose imports it does not have.
   private List<String> problemsFoundLocally(String subject, ParsedSchema schema) {
     List<Integer> numbers = registry.numbers(subject, false);
-    String level = numbers.isEmpty() ? "NONE" : Setting.COMPATIBILITY.effective(registry, subject);
-    if (level.equals("NONE")) {
+    String name = numbers.isEmpty() ? "NONE" : Setting.COMPATIBILITY.effective(registry, subject);
+    CompatibilityLevel level = CompatibilityLevel.named(name).orElse(CompatibilityLevel.FULL);
+    if (level == CompatibilityLevel.NONE) {
       return List.of();
     }
     JsonNode config = registry.get(Setting.COMPATIBILITY.path(subject) + "?defaultToGlobal=true");
     CompatibilityPolicy policy = CompatibilityPolicy.of(config);
     List<String> problems = new ArrayList<>();
-    for (int number : level.endsWith("_TRANSITIVE") ? numbers : List.of(numbers.getLast())) {
+    for (int number : level.transitive ? numbers : List.of(numbers.getLast())) {
       ParsedSchema old = registry.parse(registry.version(subject, String.valueOf(number)));
       if (old.type() != schema.type()) {
         problems.add("Version %d is %s, not %s.".formatted(number, old.type(), schema.type()));
-        continue;
-      }
-      if (!level.startsWith("FORWARD")) {
-        problems.addAll(sentences(schema.problemsReading(old, policy), NEW, "version " + number));
-      }
-      if (!level.startsWith("BACKWARD")) {
-        problems.addAll(sentences(old.problemsReading(schema, policy), "version " + number, NEW));
+      } else {
+        problems.addAll(level.conflicts(schema, old, number, policy));
       }
     }
     return problems;
-  }
-
-  private static List<String> sentences(List<Incompatibility> all, String reader, String writer) {
-    return all.stream()
-        .map(
-            each ->
-                "Field '%s': %s (rule %s; the reader is %s, the writer is %s)."
-                    .formatted(each.field(), each.description(), each.rule(), reader, writer))
-        .toList();
   }
 
   /// The body of a request about a schema; null if one of its imports is not registered.
