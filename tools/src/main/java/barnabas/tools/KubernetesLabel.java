@@ -43,7 +43,7 @@ public final class KubernetesLabel {
         Map.of("ssl.truststore.location", account.resolve("ca.crt").toString());
     var client =
         new RestClient(
-            TlsContext.forClient("Kubernetes", trust).sslContext().getSocketFactory(),
+            TlsContext.forClient("Kubernetes", trust),
             Secret.of("Bearer " + Files.readString(account.resolve("token")).strip()),
             Map.of("Accept", "application/json"));
     RestClient.Response response = client.send("GET", url, "", TIMEOUT_MS);

@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Calls the REST APIs of SQL and Kafka Connect with a user's own credentials. Thread-safe.
@@ -29,11 +28,11 @@ public final class ServiceClient {
 
   private static final int ANSWER_BYTES_MAX = 4 << 20;
 
-  private final @Nullable SSLSocketFactory sockets;
+  private final @Nullable TlsContext tls;
 
   /// @param tls the node's, with the certificates that it trusts
   public ServiceClient(@Nullable TlsContext tls) {
-    this.sockets = tls == null ? null : tls.sslContext().getSocketFactory();
+    this.tls = tls;
   }
 
   /// One broker's description of its services.
@@ -88,7 +87,7 @@ public final class ServiceClient {
     RestClient.Response response;
     try {
       response =
-          request.send(new RestClient(sockets, authorization, Map.of("Barnabas-Problems", "true")));
+          request.send(new RestClient(tls, authorization, Map.of("Barnabas-Problems", "true")));
     } catch (IOException e) {
       throw new ApiError(502, URI.create(url).getAuthority() + " does not answer: " + e);
     }

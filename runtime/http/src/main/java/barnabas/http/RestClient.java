@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElseGet;
 
 import barnabas.auth.Secret;
+import barnabas.security.tls.TlsContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -18,19 +19,16 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// A blocking client for JSON APIs. It uses no proxy and follows no redirect, so that only the
 /// given URL receives the password. Thread-safe; interrupting a virtual thread ends its request.
 ///
-/// @param sockets null for the JDK's trust store
+/// @param tls null for the JDK's trust store
 /// @param authorization the value of that header, if any
 /// @param headers further ones for each request
 public record RestClient(
-    @Nullable SSLSocketFactory sockets,
-    @Nullable Secret authorization,
-    Map<String, String> headers) {
+    @Nullable TlsContext tls, @Nullable Secret authorization, Map<String, String> headers) {
   private static final int CONNECT_MS_MAX = 5_000;
 
   /// A response of any status, whose body the caller reads and closes.
@@ -70,8 +68,8 @@ public record RestClient(
 
   private HttpURLConnection open(String method, String url) throws IOException {
     var http = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
-    if (sockets != null && http instanceof HttpsURLConnection https) {
-      https.setSSLSocketFactory(sockets);
+    if (tls != null && http instanceof HttpsURLConnection https) {
+      https.setSSLSocketFactory(tls.socketFactory());
     }
     http.setRequestMethod(method);
     http.setConnectTimeout(CONNECT_MS_MAX);

@@ -55,7 +55,7 @@ public final class RestEndpoint {
 
   /// Null for plain HTTP.
   public @Nullable SSLSocketFactory socketFactory() {
-    return tls == null ? null : tls.sslContext().getSocketFactory();
+    return tls == null ? null : tls.socketFactory();
   }
 
   /// The value of the `Authorization` header; null without a password.
@@ -66,7 +66,7 @@ public final class RestEndpoint {
   /// @param headers for each request
   public RestClient client(Map<String, String> headers) {
     String header = authorization();
-    return new RestClient(socketFactory(), header == null ? null : Secret.of(header), headers);
+    return new RestClient(tls, header == null ? null : Secret.of(header), headers);
   }
 
   /// The message for status 401.

@@ -11,6 +11,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -23,6 +24,7 @@ final class Engines {
 
   private final TlsSettings settings;
   private final SSLContext context;
+  private final SSLSocketFactory sockets;
   private final List<X509Certificate> chain;
   private final String[] suites;
   private final String[] serverProtocols;
@@ -35,7 +37,12 @@ final class Engines {
     this.serverProtocols = settings.serverProtocols().toArray(String[]::new);
     this.clientProtocols = settings.clientProtocols().toArray(String[]::new);
     this.context = made(TlsSettings.PROVIDER, () -> newContext(settings, keys, trusted));
+    this.sockets = context.getSocketFactory();
     this.suites = suites(settings, context.createSSLEngine());
+  }
+
+  SSLSocketFactory sockets() {
+    return sockets;
   }
 
   SSLContext context() {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,6 +153,12 @@ public final class TlsContext {
   /// For the JDK's HTTP server and client. It follows the files too.
   public SSLContext sslContext() {
     return new DelegatingSslContext(() -> refreshed().context());
+  }
+
+  /// For the files' current contents, so ask for each connection. It is the same object until they
+  /// change, since the JDK reuses only connections of the same factory.
+  public SSLSocketFactory socketFactory() {
+    return refreshed().sockets();
   }
 
   /// Versions, cipher suites and client authentication for a server that uses [#sslContext].
