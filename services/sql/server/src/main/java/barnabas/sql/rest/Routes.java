@@ -91,7 +91,8 @@ final class Routes implements Endpoint<JettyExchange> {
   private void route(JettyExchange http) throws IOException {
     admission.refuseWebPages(http, ResponseFormat.JSON.contentType(), "application/vnd.ksql");
     var exchange = new SqlExchange(http);
-    List<String> path = Router.segments(http.path());
+    List<String> path =
+        Router.segments(String.valueOf(http.request().getHttpURI().getCanonicalPath()));
     if (path.equals(List.of("healthcheck")) && http.method().matches("GET|HEAD")) {
       health(exchange);
       return;

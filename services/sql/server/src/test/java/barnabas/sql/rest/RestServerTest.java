@@ -273,6 +273,13 @@ class RestServerTest {
   }
 
   @Test
+  void dotSegmentsAndPathParametersAreResolved() throws Exception {
+    assertThat(get("/v1/.././info").statusCode()).isEqualTo(200);
+    assertThat(get("/info;session=1").statusCode()).isEqualTo(200);
+    assertThat(get("/is_valid_property/a%2541%60%3B+").body()).contains("a%41`;+");
+  }
+
+  @Test
   void aWrongPasswordEndsAConnectionOfHttp2() throws Exception {
     sql.password = "secret";
     version = Version.HTTP_2;
