@@ -105,14 +105,20 @@ final class CompactedDivergenceTest {
     assertOffsetZeroReturnsAfterElection();
   }
 
-  @Test
-  void aFollowerThatHasForgottenTheHighWatermarkKeepsTheOnlyIntactCopy() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFollowerThatHasForgottenTheHighWatermarkKeepsTheOnlyIntactCopy(boolean leaderCannotCommit)
+      throws IOException {
     cluster.create(TOPIC, 4, 5);
     List.of(1, 2, 3).forEach(this::write);
     nodes.stop(5);
     cluster.awaitInSync(TOPIC, 1);
     nodes.stop(4);
-    loseCheckpoint();
+    loseCheckpoint(4);
+    if (leaderCannotCommit) {
+      nodes.configure(ConfigResource.topic(TOPIC), "min.insync.replicas", "2");
+      loseCheckpoint(5);
+    }
     cluster
         .disk(5)
         .flipBit(nodes.image().topic(TOPIC).id() + ".0/00000000000000000000.log", 1_000, 0);
@@ -124,22 +130,20 @@ final class CompactedDivergenceTest {
 
   @Test
   void aFollowerThatHasCopiedOnlyACompactedPrefixGetsBackItsRecords() {
-    cluster.create(TOPIC, 3, 4, 5);
-    nodes.stop(4);
-    IntStream.rangeClosed(1, 20).forEach(this::write);
-    nodes.stop(5);
-    cluster.awaitInSync(TOPIC, 1);
-    List.of(1, 21).forEach(this::write);
-    cluster.world.runFor(100_000);
-    assertThat(recordsAtOffsetZero()).isZero();
-    throttleFollowers("*");
-    nodes.start(4);
-    cluster.world.runFor(10_000);
-    nodes.kill(3);
-    cluster.world.runFor(30_000);
-    assertThat(nodes.<Long>poll(4, TOPIC, 0, each -> each.log().endOffset())).isBetween(2L, 20L);
-    nodes.stop(4);
-    throttleFollowers("");
+    copyOnlyACompactedPrefix();
+
+    nodes.start(5);
+
+    assertOffsetZeroReturnsAfterElection();
+  }
+
+  @Test
+  void aFollowerThatWasKeptForARepairCopiesAgainAfterIt() throws IOException {
+    copyOnlyACompactedPrefix();
+    loseCheckpoint(4);
+    cluster
+        .disk(5)
+        .flipBit(nodes.image().topic(TOPIC).id() + ".0/00000000000000000000.log", 7_000, 0);
 
     nodes.start(5);
 
@@ -204,14 +208,34 @@ final class CompactedDivergenceTest {
     assertThat(Mutant.fails(mutant, test)).isTrue();
   }
 
+  /// Leaves node 4 without offset 0, and without the lost record that has superseded it.
+  private void copyOnlyACompactedPrefix() {
+    cluster.create(TOPIC, 3, 4, 5);
+    nodes.stop(4);
+    IntStream.rangeClosed(1, 20).forEach(this::write);
+    nodes.stop(5);
+    cluster.awaitInSync(TOPIC, 1);
+    List.of(1, 21).forEach(this::write);
+    cluster.world.runFor(100_000);
+    assertThat(recordsAtOffsetZero()).isZero();
+    throttleFollowers("*");
+    nodes.start(4);
+    cluster.world.runFor(10_000);
+    nodes.kill(3);
+    cluster.world.runFor(30_000);
+    assertThat(nodes.<Long>poll(4, TOPIC, 0, each -> each.log().endOffset())).isBetween(2L, 20L);
+    nodes.stop(4);
+    throttleFollowers("");
+  }
+
   private void throttleFollowers(String replicas) {
     nodes.configure(ConfigResource.ALL_BROKERS, "leader.replication.throttled.rate", "2000");
     nodes.configure(ConfigResource.topic(TOPIC), "leader.replication.throttled.replicas", replicas);
   }
 
-  private void loseCheckpoint() {
-    cluster.disk(4).revert("summaries", SimMedium.Image.EMPTY);
-    cluster.disk(4).revert("checkpoint", SimMedium.Image.EMPTY);
+  private void loseCheckpoint(int node) {
+    cluster.disk(node).revert("summaries", SimMedium.Image.EMPTY);
+    cluster.disk(node).revert("checkpoint", SimMedium.Image.EMPTY);
   }
 
   private Caller leader() {
@@ -225,7 +249,7 @@ final class CompactedDivergenceTest {
 
     nodes.stop(4);
     if (losesCheckpoint) {
-      loseCheckpoint();
+      loseCheckpoint(4);
     }
     nodes.start(5);
     cluster.world.runFor(1_000);

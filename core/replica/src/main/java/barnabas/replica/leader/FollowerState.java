@@ -32,6 +32,7 @@ final class FollowerState {
   private int paceTicks;
   private int unreachableTicks;
   private boolean linkLost;
+  private boolean resetDeferred;
 
   /// A follower's ISR status. The high watermark waits for all but [#OUTSIDE].
   enum IsrStatus {
@@ -145,6 +146,15 @@ final class FollowerState {
     joinOffset = leaderEndOffset;
   }
 
+  /// Whether it must copy the log again once the leader's is repaired.
+  boolean isResetDeferred() {
+    return resetDeferred;
+  }
+
+  void resetDeferred(boolean deferred) {
+    resetDeferred = deferred;
+  }
+
   void streamEnded() {
     stream = null;
   }
@@ -166,7 +176,7 @@ final class FollowerState {
   /// Whether it has reached the leader's end offset at the start of its stream. That covers all
   /// records of earlier leaders, and shows that its disk works.
   boolean hasCaughtUp() {
-    return active && stream != null && safeOffset >= joinOffset;
+    return !resetDeferred && active && stream != null && safeOffset >= joinOffset;
   }
 
   boolean isUnreachable() {

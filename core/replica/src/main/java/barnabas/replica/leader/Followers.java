@@ -205,10 +205,11 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   private boolean mustCopyAgain(FollowerState follower, Poll.Open position) {
-    return mayDifferByCompaction(position)
-        && !position.resumes()
-        && !isComplete(follower)
-        && !isDoubtful(follower);
+    boolean mayDiffer =
+        follower.isResetDeferred()
+            ? position.startOffset() < position.endOffset()
+            : mayDifferByCompaction(position) && !position.resumes();
+    return mayDiffer && !isComplete(follower) && !isDoubtful(follower);
   }
 
   /// A log that a follower discards may be the only intact copy, so this log is verified and
@@ -272,6 +273,10 @@ public final class Followers implements FollowerView, StreamAcceptor {
     if (position.damaged() && position.endOffset() < log.writtenOffset()) {
       log.suspect(position.endOffset());
     }
+    // Only committed records are repaired, and their commit may need this follower in the ISR.
+    follower.resetDeferred(
+        mustCopyAgain(follower, position)
+            && log.damages().stream().allMatch(each -> each.toOffset() <= commits.highWatermark()));
     follower.served(stream, log.writtenOffset());
     stream.serve(new Source(follower));
   }
@@ -301,6 +306,11 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   public void tick() {
     for (FollowerState follower : all) {
+      if (follower.isResetDeferred()
+          && log.damages().isEmpty()
+          && follower.stream() instanceof SenderStream stream) {
+        stream.end(Delivery.Correction.DEFAULT);
+      }
       follower.tick(
           log.writtenOffset(), follower.stream() != null || senders.reach(follower.brokerId()));
       watchUnlessAtRest(follower);
