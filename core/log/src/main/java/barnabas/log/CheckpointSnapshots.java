@@ -28,6 +28,9 @@ public final class CheckpointSnapshots {
   /// The last recovery point before the current one at which the producer state was empty.
   private long blankOffset;
 
+  /// A recovery point that the directory has stored. The newest one may still be on its way.
+  private long storedOffset;
+
   CheckpointSnapshots(
       LogState state,
       Segments segments,
@@ -41,6 +44,7 @@ public final class CheckpointSnapshots {
     this.queue = queue;
     this.roller = roller;
     this.checkpointed = checkpointed;
+    this.storedOffset = checkpointed.point().offset();
   }
 
   /// This log's entry in the last checkpoint.
@@ -74,6 +78,14 @@ public final class CheckpointSnapshots {
     RecoveryPoint point = checkpointed.point();
     return state.offsets().end() != point.offset()
         || segments.active().baseOffset() != point.segmentBase();
+  }
+
+  /// Whether a recovery would need the segments before a start offset for the producer state.
+  boolean needsSegmentsBefore(long start) {
+    return !state.producers().isBlank()
+        && storedOffset < start
+        && segments.list().stream()
+            .anyMatch(each -> storedOffset < each.nextOffset() && each.nextOffset() <= start);
   }
 
   /// Whether a snapshot is in progress.
@@ -149,6 +161,7 @@ public final class CheckpointSnapshots {
       if (stored) {
         pending.table.stored(pending.blocks);
         blankOffset = wasBlank() ? checkpointed.point().offset() : blankOffset;
+        storedOffset = checkpointed.point().offset();
         checkpointed = pending.snapshot.entry();
         state.producers().ended().stored(pending.snapshot.aborted());
         LOG.debug("log {}: checkpointed up to {}", state.id(), checkpointed.point().offset());
@@ -188,6 +201,7 @@ public final class CheckpointSnapshots {
   /// Resumes from the state recovered after a cut.
   void restart(Checkpoint.Entry found) {
     checkpointed = found;
+    storedOffset = 0;
     blankOffset = 0;
     storedEpochs = List.of();
     abandon();

@@ -16,6 +16,7 @@ import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /// appends while a truncation or rollback is pending. Owned by the log's loop.
 final class LogChanges {
   private static final Logger LOG = LoggerFactory.getLogger(LogChanges.class);
+
+  /// A full disk may take no checkpoint until segments are deleted.
+  private static final long CHECKPOINT_WAIT_MS_MAX = 5_000;
 
   private final LogState state;
   private final Segments segments;
@@ -50,6 +54,8 @@ final class LogChanges {
 
   /// The number of pending cuts.
   private int cuts;
+
+  private int awaitedCheckpoints;
 
   /// The callbacks of the pending cuts that a caller requested.
   private final ArrayDeque<Outcome<Long>> requested = new ArrayDeque<>(0);
@@ -74,6 +80,36 @@ final class LogChanges {
   /// Durably advances the log's start offset, and deletes the segments before it. Needs no free
   /// space; if it fails anyway, nothing has changed.
   void moveStart(long offset, Outcome<Long> moved) {
+    if (!snapshots.needsSegmentsBefore(offset)) {
+      queueMove(offset, moved);
+      return;
+    }
+    var generation = state.metadata().generation();
+    afterCheckpoint(
+        () -> {
+          if (cuts == 0 && generation == state.metadata().generation()) {
+            queueMove(offset, moved);
+          } else {
+            moved.failed(new IOException("the log was truncated or repaired meanwhile"));
+          }
+        });
+  }
+
+  private void afterCheckpoint(Runnable task) {
+    awaitedCheckpoints++;
+    var due = new ArrayDeque<>(List.of(task));
+    Runnable once =
+        () -> {
+          if (!due.isEmpty()) {
+            awaitedCheckpoints--;
+            due.remove().run();
+          }
+        };
+    environment.loop().after(CHECKPOINT_WAIT_MS_MAX, once);
+    environment.directory().checkpoint(once);
+  }
+
+  private void queueMove(long offset, Outcome<Long> moved) {
     changes.addLast(() -> moveStartNow(offset, moved));
     changeNext();
   }
@@ -239,7 +275,7 @@ final class LogChanges {
 
   /// Whether no change is in progress.
   boolean isQuiet() {
-    return !changing && cuts == 0;
+    return !changing && cuts == 0 && awaitedCheckpoints == 0;
   }
 
   /// Fails the callers that are waiting for a cut, because the log is closed.

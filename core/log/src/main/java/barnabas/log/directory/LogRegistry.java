@@ -453,6 +453,11 @@ public final class LogRegistry {
     }
 
     @Override
+    public void checkpoint(Runnable done) {
+      directory.checkpoint(() -> loop().post(done));
+    }
+
+    @Override
     public void compactSoon() {
       directory.compactSoon();
     }
