@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Checks that a cluster without faults converges within a time limit. Called between two simulated
 /// events.
@@ -44,7 +45,12 @@ public final class Convergence {
   /// Waits until all nodes have the newest image, all voters keep up, and all replicas are in their
   /// ISRs. Then the preferred replicas must come to lead, unless that is turned off.
   public void awaitInSync() {
-    await(PROMISE, this::lag);
+    await(
+        PROMISE,
+        () -> {
+          partitions().forEach(this::trimTornRecords);
+          return lag();
+        });
     if (!"false".equals(insight.node(1).shape().keys().get(LEADERS_RETURN))) {
       await("preferred leaders are restored", this::displaced);
       await(PROMISE, this::lag);
@@ -126,11 +132,8 @@ public final class Convergence {
     List<PartitionLog> logs = new ArrayList<>();
     Set<Long> ends = new TreeSet<>();
     for (int nodeId : state(id).replicas()) {
-      Node node = insight.node(nodeId).node();
-      Shard owner = node == null ? null : node.shards().getFirst().owner(id.topicId(), id.index());
-      Partition partition =
-          owner == null ? null : owner.partitions().find(id.topicId(), id.index());
-      PartitionLog log = partition == null ? null : partition.log();
+      Shard owner = owner(id, nodeId);
+      PartitionLog log = log(id, nodeId);
       if (owner == null || log == null) {
         return "%s has no log on node %d".formatted(name(id), nodeId);
       }
@@ -152,6 +155,45 @@ public final class Convergence {
         .skip(1)
         .forEach(copy -> ReplicasAgree.check(name(id), compacted, copies.getFirst(), copy));
     return "";
+  }
+
+  /// A power cut can tear the unsynced records of a topic with `flush.messages`. After a corrupt
+  /// checkpoint they count as damaged. If no follower has them, the operator deletes them.
+  private void trimTornRecords(PartitionId id) {
+    int leader = state(id).leader();
+    if (state(id).isr().equals(List.of(leader))
+        && state(id).replicas().size() > 1
+        && log(id, leader) instanceof PartitionLog log
+        && !log.settings().synced()
+        && !log.damages().isEmpty()) {
+      long end = log.damages().getLast().toOffset();
+      if (state(id).replicas().stream()
+          .allMatch(
+              each ->
+                  each == leader
+                      || (log(id, each) instanceof PartitionLog copy && copy.endOffset() < end))) {
+        Partition partition = Objects.requireNonNull(replica(id, leader));
+        Objects.requireNonNull(owner(id, leader))
+            .loop()
+            .post(() -> partition.deleteRecords(end, (int) POLL_MS, _ -> {}));
+      }
+    }
+  }
+
+  private @Nullable PartitionLog log(PartitionId id, int nodeId) {
+    return replica(id, nodeId) instanceof Partition partition ? partition.log() : null;
+  }
+
+  private @Nullable Partition replica(PartitionId id, int nodeId) {
+    return owner(id, nodeId) instanceof Shard owner
+        ? owner.partitions().find(id.topicId(), id.index())
+        : null;
+  }
+
+  private @Nullable Shard owner(PartitionId id, int nodeId) {
+    return insight.node(nodeId).node() instanceof Node node
+        ? node.shards().getFirst().owner(id.topicId(), id.index())
+        : null;
   }
 
   private String strays(BrokerMachine node) {
