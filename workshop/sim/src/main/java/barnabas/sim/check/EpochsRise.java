@@ -53,6 +53,11 @@ public final class EpochsRise implements Checker {
     }
   }
 
+  /// Notes a member that joined before this checker's first exchange.
+  public void joinedEarlier(String memberId) {
+    known.add(memberId);
+  }
+
   private void report(Exchange exchange, String group, int epoch) {
     TreeMap<Long, Integer> times = reported.computeIfAbsent(group, g -> new TreeMap<>());
     Map.Entry<Long, Integer> last = times.lastEntry();

@@ -5,6 +5,7 @@ import barnabas.record.Record;
 import barnabas.sim.check.Change;
 import barnabas.sim.check.Checker;
 import barnabas.sim.check.ClusterSnapshot;
+import barnabas.sim.check.EpochsRise;
 import barnabas.sim.check.Exchange;
 import barnabas.sim.check.NoStaleGeneration;
 import barnabas.sim.check.SentRecord;
@@ -13,6 +14,7 @@ import barnabas.sim.check.TransactionModel;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.HeartbeatRequest;
 import barnabas.wire.JoinGroupRequest;
+import barnabas.wire.JoinGroupResponse;
 import barnabas.wire.LeaveGroupRequest;
 import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.SyncGroupRequest;
@@ -180,6 +182,22 @@ public final class LossFilter implements Checker {
     exchanges.add(exchange);
     transactions.exchanged(exchange);
     hold(_ -> checkersOf(exchange).forEach(each -> each.exchanged(exchange)));
+    if (exchange.request() instanceof JoinGroupRequest request
+        && exchange.response() instanceof JoinGroupResponse response
+        && response.errorCode() == 0) {
+      hold(_ -> carryMember(request.groupId(), response.memberId()));
+    }
+  }
+
+  /// A member that outlives a loss keeps its own epoch, and is not new afterwards.
+  private void carryMember(String group, String memberId) {
+    for (Loss loss : losses.ofGroup(group)) {
+      for (Checker each : checkersOf(group, loss.toNanos() + 1, loss.toNanos() + 1)) {
+        if (each instanceof EpochsRise epochs) {
+          epochs.joinedEarlier(memberId);
+        }
+      }
+    }
   }
 
   @Override
