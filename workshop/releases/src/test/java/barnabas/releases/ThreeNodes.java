@@ -93,6 +93,8 @@ final class ThreeNodes {
     keys.put("delegation.token.expiry.time.ms", CENTURY_MS);
     keys.put("delegation.token.max.lifetime.ms", CENTURY_MS);
     keys.put("offsets.topic.num.partitions", "3");
+    // A leader change rightly fails the acknowledgements of a queue's worker.
+    keys.put("auto.leader.rebalance.enable", "false");
     keys.put("transaction.state.log.num.partitions", "3");
     return keys;
   }
