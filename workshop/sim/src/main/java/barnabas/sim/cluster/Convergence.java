@@ -166,7 +166,7 @@ public final class Convergence {
         && log(id, leader) instanceof PartitionLog log
         && !log.settings().synced()
         && !log.damages().isEmpty()) {
-      long end = log.damages().getLast().toOffset();
+      long end = log.damages().getFirst().toOffset();
       if (state(id).replicas().stream()
           .allMatch(
               each ->
