@@ -34,6 +34,9 @@ final class LoopHealth {
   /// Called once for each heartbeat.
   boolean isHealthy() {
     if (isStopping.getAsBoolean() && ++stoppingBeats > STOPPING_BEATS_MAX) {
+      if (stoppingBeats == STOPPING_BEATS_MAX + 1) {
+        LOG.warn("the shutdown is slow: the broker asks to be fenced");
+      }
       return false;
     }
     beats++;

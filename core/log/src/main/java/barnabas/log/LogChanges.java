@@ -105,7 +105,17 @@ final class LogChanges {
             due.remove().run();
           }
         };
-    environment.loop().after(CHECKPOINT_WAIT_MS_MAX, once);
+    environment
+        .loop()
+        .after(
+            CHECKPOINT_WAIT_MS_MAX,
+            () -> {
+              if (!due.isEmpty()) {
+                LOG.warn(
+                    "{}: deleting segments without a checkpoint of their producers", state.name());
+              }
+              once.run();
+            });
     environment.directory().checkpoint(once);
   }
 
