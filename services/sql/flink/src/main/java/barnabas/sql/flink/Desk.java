@@ -5,11 +5,14 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
 import org.apache.flink.runtime.jobgraph.OperatorID;
 import org.apache.flink.runtime.operators.coordination.CoordinationRequest;
@@ -17,6 +20,7 @@ import org.apache.flink.runtime.operators.coordination.CoordinationRequestHandle
 import org.apache.flink.runtime.operators.coordination.CoordinationResponse;
 import org.apache.flink.runtime.operators.coordination.OperatorCoordinator;
 import org.apache.flink.runtime.operators.coordination.OperatorEvent;
+import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
 import org.apache.flink.streaming.api.operators.collect.CollectCoordinationResponse;
 import org.apache.flink.util.SerializedValue;
@@ -26,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// in the job's JobMaster, so both reach it the same way locally and on a cluster. Shared by the
 /// JobMaster's thread and timers.
 ///
-/// For a persistent job it triggers checkpoints when there is new data. For other jobs it buffers
-/// one batch of results.
+/// For a persistent job it triggers checkpoints when there is new data, and tells parallel readers
+/// when the results are written. For other jobs it buffers one batch of results.
 ///
 /// Requests are serialized with their class and field names. Those must not change, because a job
 /// on a Flink cluster keeps running through an upgrade of the server.
@@ -40,9 +44,15 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
   /// A client's job is failed after one to two such intervals without a poll.
   private static final long ABANDONED_MS = 30_000;
 
+  private static final OperatorID SINK =
+      new OperatorID(StreamGraphHasherV2.generateUserSpecifiedHash(Graph.SINK));
+
   private final Context context;
   private final boolean persistent;
   private final long intervalNanos;
+
+  /// The last checkpoint whose results each subtask of the sink has written.
+  private final Map<Integer, Long> written = new HashMap<>();
 
   /// Completes when the state changes or an offer can be accepted.
   private CompletableFuture<Boolean> change = new CompletableFuture<>();
@@ -64,13 +74,14 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
     this.checkpointNanos = System.nanoTime() - intervalNanos;
   }
 
-  /// Asks from a job's sink.
+  /// Asks from one of a job's operators.
   static CompletableFuture<CoordinationResponse> ask(
-      AbstractStreamOperator<?> sink, Request request) throws IOException {
-    return sink.getContainingTask()
+      AbstractStreamOperator<?> operator, Request request) throws IOException {
+    return operator
+        .getContainingTask()
         .getEnvironment()
         .getOperatorCoordinatorEventGateway()
-        .sendRequestToCoordinator(sink.getOperatorID(), new SerializedValue<>(request));
+        .sendRequestToCoordinator(SINK, new SerializedValue<>(request));
   }
 
   @Override
@@ -84,6 +95,13 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
         changed();
         yield now(Reply.YES);
       }
+      case Written(int subtask, long checkpointId) -> {
+        written.merge(subtask, checkpointId, Math::max);
+        changed();
+        yield now(Reply.YES);
+      }
+      case AwaitWritten(long checkpointId) ->
+          isWritten(checkpointId) ? now(Reply.YES) : afterChange(() -> Reply.NO);
       case Checkpoint(boolean urgent) -> {
         checkpointDue &= !urgent;
         checkpointIn(urgent ? 0 : checkpointNanos + intervalNanos - System.nanoTime());
@@ -162,6 +180,11 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
     number++;
     changed();
     return now(Reply.YES);
+  }
+
+  private boolean isWritten(long checkpointId) {
+    return IntStream.range(0, context.currentParallelism())
+        .allMatch(subtask -> written.getOrDefault(subtask, 0L) >= checkpointId);
   }
 
   private void changed() {
@@ -261,6 +284,12 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
   ///
   /// @param urgent whether so much is buffered that the interval is ignored
   record Checkpoint(boolean urgent) implements Request {}
+
+  /// Sent by a subtask of a parallel sink once it has committed a checkpoint's results.
+  record Written(int subtask, long checkpointId) implements Request {}
+
+  /// A poll from a parallel reader. The reply says whether all subtasks have sent [Written].
+  record AwaitWritten(long checkpointId) implements Request {}
 
   /// The reply to a request. It is wrapped in a Flink class, because a cluster deserializes replies
   /// without the job's jars.

@@ -7,6 +7,7 @@ import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.QueryReader;
 import barnabas.sql.plan.Jobs;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -96,6 +97,10 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
   @Override
   public void notifyCheckpointComplete(long checkpointId) throws Exception {
     super.notifyCheckpointComplete(checkpointId);
+    if (!alone) {
+      commitOnceWritten(checkpointId);
+      return;
+    }
     // The sink starts its write in this same mail. If the write fails, no offset is committed.
     mailbox.execute(
         () -> {
@@ -113,6 +118,24 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
         QueryReader _ = intake) {
       super.close();
     }
+  }
+
+  /// Any subtask of the sink may have results of this reader's records. If a request fails, the
+  /// next checkpoint commits the offsets.
+  private void commitOnceWritten(long checkpointId) throws IOException {
+    var _ =
+        Desk.ask(this, new Desk.AwaitWritten(checkpointId))
+            .thenAccept(
+                response ->
+                    mailbox.execute(
+                        () -> {
+                          if (Desk.Reply.of(response).yes()) {
+                            group.completed(checkpointId);
+                          } else if (!closed) {
+                            commitOnceWritten(checkpointId);
+                          }
+                        },
+                        "commit offsets"));
   }
 
   /// Once the task has ended, its mailbox throws. The exception stays in a future that is never

@@ -187,6 +187,10 @@ final class TopicSink extends AbstractStreamOperator<Packet>
         log.renew(transactor);
         renewedNanos = System.nanoTime();
       }
+      var task = getRuntimeContext().getTaskInfo();
+      if (task.getNumberOfParallelSubtasks() > 1) {
+        var _ = Desk.ask(this, new Desk.Written(task.getIndexOfThisSubtask(), checkpointId));
+      }
     } catch (IOException | InterruptedException | RuntimeException | Error e) {
       if (!writer.isShutdown()) {
         getContainingTask().getEnvironment().failExternally(e);
