@@ -224,11 +224,11 @@ final class Flow {
     Supplier<List<Input>> copies =
         planner == null || !lookups.isEmpty() ? null : () -> planner.get().inputsOn(given, queries);
     Set<String> tables = inputs.stream().filter(Input::lookedUp).map(Input::topic).collect(toSet());
+    connect(given, queries);
     var upstream =
         tables.isEmpty()
             ? Upstream.of(queries, lookups.isEmpty())
-            : Upstream.of(queries, false).readingToEnd(tables);
-    connect(given, queries);
+            : Upstream.of(queries, false).readingToEnd(tables, resultsAmong(tables));
     return new Dataflow() {
       @Override
       public int stageCount() {
@@ -264,6 +264,16 @@ final class Flow {
         atClose.run();
       }
     };
+  }
+
+  /// The tables that queries write, except those whose topic is also read as a stream.
+  private Set<String> resultsAmong(Set<String> tables) {
+    return tables.stream()
+        .filter(resultTopics::contains)
+        .filter(
+            topic ->
+                inputs.stream().allMatch(each -> each.lookedUp() || !each.topic().equals(topic)))
+        .collect(toSet());
   }
 
   private void connect(Topics given, List<String> queries) {

@@ -32,6 +32,7 @@ final class StreamClocks {
   static final class Clock {
     private Clock shared = this;
     private long timeMs = Long.MIN_VALUE;
+    private long limitMs = Long.MAX_VALUE;
     private boolean active;
 
     /// The highest ROWTIME in this partition.
@@ -44,13 +45,18 @@ final class StreamClocks {
       shared.timeMs = Math.max(shared.timeMs, rowTimeMs);
     }
 
+    /// A table that is read ahead of the stream must not expire the versions that the stream needs.
+    void limitTo(long highestMs) {
+      limitMs = highestMs;
+    }
+
     /// Counts a record of this partition.
     ///
     /// @param readMs when it was read, by the wall clock
     /// @return the highest ROWTIME in this partition and those that it is joined with
     long advance(long rowTimeMs, long readMs) {
       if (!TopicQueryReader.isFuture(rowTimeMs, readMs)) {
-        raise(rowTimeMs);
+        raise(Math.min(rowTimeMs, limitMs));
       }
       active = true;
       return shared.timeMs;

@@ -113,7 +113,9 @@ final class TopicQueryReader implements QueryReader {
         return moved || count > 0;
       }
       watermark.markBusy();
-      next.pass(clocks.of(next.partition()), tailer.merge().polledMs(), counted);
+      Clock clock = clocks.of(next.partition());
+      clock.limitTo(tailer.streamTimeMsMax(next.partition()));
+      next.pass(clock, tailer.merge().polledMs(), counted);
     }
     return true;
   }

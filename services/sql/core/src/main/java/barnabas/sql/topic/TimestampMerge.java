@@ -76,6 +76,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   private final Deque<Runnable> chunks = new ArrayDeque<>();
   private Poll poll;
   private @Nullable ChunkDecoder<T> ahead;
+  private @Nullable DisorderScan disorder;
 
   /// The number of lanes that are empty but have not reached their end.
   private int starving;
@@ -87,6 +88,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   private long givenBytes;
 
   private long polledMs;
+  private long dueMs;
 
   /// Whether it counts in [#CLIENT_SCANS].
   private boolean scans;
@@ -181,6 +183,16 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     ahead = budget.equals(ReaderMemory.INTERNAL) ? decoder : null;
   }
 
+  /// From now on, a record is due as soon as any later record of its partition is.
+  void orderBy(DisorderScan scan) {
+    disorder = scan;
+  }
+
+  /// The time by which the last returned record was ordered.
+  long dueMs() {
+    return dueMs;
+  }
+
   /// Reads further partitions.
   public void add(Map<TopicPartition, Long> starts) {
     starts.forEach(
@@ -202,6 +214,11 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
         });
     // Otherwise they would wait for the timeout of the poll in flight.
     consumer.resume(grown);
+    if (disorder != null) {
+      List<Head<T>> offered = List.copyOf(heads);
+      heads.clear();
+      offered.forEach(this::enqueue);
+    }
     offerAll();
   }
 
@@ -225,6 +242,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     Head<T> head = heads.remove();
     Lane lane = head.lane;
     lane.records.remove();
+    dueMs = head.timeMs;
     givenBytes += head.bytes;
     topics.countRead(head.bytes - HEAP_OVERHEAD_BYTES);
     hold(lane, -head.bytes);
@@ -387,8 +405,15 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       starving += lane.fetched < lane.end ? 1 : 0;
     } else if (!lane.offered && (ending != Ending.WAITS || lane.isBeforeEnd(first))) {
       lane.offered = true;
-      heads.add(ahead == null ? lane.decode(first) : lane.decoder.first(lane.records));
+      enqueue(ahead == null ? lane.decode(first) : lane.decoder.first(lane.records));
     }
+  }
+
+  private void enqueue(Head<T> head) {
+    TopicPartition partition = head.lane.partition;
+    long timeMs =
+        disorder == null ? head.timeMs : disorder.earliestMs(partition, position(partition));
+    heads.add(timeMs < head.timeMs ? new Head<>(head.lane, head.value, timeMs, head.bytes) : head);
   }
 
   private void hold(Lane lane, long bytes) {

@@ -31,6 +31,7 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
   private final Map<TopicPartition, Long> ends = new LinkedHashMap<>();
   private final Map<TopicPartition, TimestampMerge.Gap> missed = new TreeMap<>();
   private final TimestampMerge<T> merge;
+  private final @Nullable DisorderScan disorder;
   private @Nullable CompletableFuture<SortedMap<String, Topics.Topic>> description;
 
   /// The pending end-offset request. It can hang for long if a topic was just deleted, so metadata
@@ -80,10 +81,23 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
             ends,
             waits ? TimestampMerge.Ending.WAITS : TimestampMerge.Ending.GOES_ON,
             reading);
+    if (upstream.scanned().isEmpty()) {
+      disorder = null;
+    } else {
+      disorder =
+          new DisorderScan(
+              topics, upstream.scanned(), offsets, record -> reading.apply(record).timeMs());
+      merge.orderBy(disorder);
+    }
   }
 
   public TimestampMerge<T> merge() {
     return merge;
+  }
+
+  /// The highest stream time that the merge's last record may give to its partition.
+  public long streamTimeMsMax(TopicPartition partition) {
+    return upstream.scanned().contains(partition.topic()) ? merge.dueMs() : Long.MAX_VALUE;
   }
 
   /// Its partitions, and where they ended when it last asked.
@@ -137,7 +151,9 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
       due = false;
     }
     CompletableFuture<SortedMap<TopicPartition, Long>> answer = snapshot;
-    if (answer == null || !answer.isDone()) {
+    if (answer == null
+        || !answer.isDone()
+        || (disorder != null && !disorder.advanceTo(Topics.await(answer)))) {
       return false;
     }
     snapshot = null;
@@ -151,6 +167,9 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
     if (asks) {
       return CompletableFuture.completedFuture(true);
     }
+    if (disorder != null && snapshot != null && snapshot.isDone()) {
+      return CompletableFuture.anyOf(merge.available(), disorder.available());
+    }
     return snapshot == null
         ? merge.available()
         : CompletableFuture.anyOf(merge.available(), snapshot).handle((_, _) -> true);
@@ -159,7 +178,9 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
   @Override
   public void close() {
     closed = true;
-    merge.close();
+    try (DisorderScan _ = disorder) {
+      merge.close();
+    }
   }
 
   private void requireSame(Map<String, Topics.Topic> now) {

@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 ///
 /// @param queries their ids, in dependency order
 /// @param merged those of their output topics that the join then reads to the end
-public record Upstream(List<String> queries, Set<String> merged) {
-  public static final Upstream NONE = new Upstream(List.of(), Set.of());
+/// @param scanned those of their output topics that need a [DisorderScan]
+public record Upstream(List<String> queries, Set<String> merged, Set<String> scanned) {
+  public static final Upstream NONE = new Upstream(List.of(), Set.of(), Set.of());
 
   private static final long PAUSE_MS = 100;
 
@@ -30,13 +31,16 @@ public record Upstream(List<String> queries, Set<String> merged) {
     List<List<String>> pairs = words.stream().map(each -> List.of(each.split(" ", -1))).toList();
     return new Upstream(
         pairs.stream().map(List::getFirst).toList(),
-        merges ? pairs.stream().map(List::getLast).collect(Collectors.toSet()) : Set.of());
+        merges ? pairs.stream().map(List::getLast).collect(Collectors.toSet()) : Set.of(),
+        Set.of());
   }
 
   /// The same for a stream-table join. It reads a stream's record only once it has all records that
   /// were in its tables' topics before.
-  public Upstream readingToEnd(Set<String> tables) {
-    return new Upstream(queries, Set.copyOf(tables));
+  ///
+  /// @param results the tables that these queries write
+  public Upstream readingToEnd(Set<String> tables, Set<String> results) {
+    return new Upstream(queries, Set.copyOf(tables), Set.copyOf(results));
   }
 
   /// Whether a reader must not go beyond the [#ends].

@@ -44,7 +44,7 @@ class UpstreamTest {
   void aFailedLookupDoesNotCountAsCaughtUp() {
     broker.on(ApiKey.LIST_OFFSETS).answer(ErrorCode.UNKNOWN_SERVER_ERROR);
 
-    var ends = new Upstream(List.of("Q"), Set.of()).ends(topics, List.of(), () -> true);
+    var ends = new Upstream(List.of("Q"), Set.of(), Set.of()).ends(topics, List.of(), () -> true);
 
     assertThatThrownBy(() -> Topics.await(ends)).hasMessageStartingWith("The broker rejected");
   }
