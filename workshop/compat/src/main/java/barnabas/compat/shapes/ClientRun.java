@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,15 +31,14 @@ final class ClientRun implements AutoCloseable {
   ClientRun(ShapeClient client, IsolationLevel level, ShapedTopics topics) throws IOException {
     this.level = level;
     ProcessBuilder program = client.program().redirectError(errors.toFile());
-    program
-        .command()
-        .addAll(
-            List.of(
-                topics.bootstrap().split(",", -1)[0],
-                level.toString(),
-                Integer.toString(ShapeClient.FETCH_BYTES)));
-    program.command().addAll(topics.names());
-    process = program.start();
+    var command = new ArrayList<>(program.command());
+    command.addAll(
+        List.of(
+            topics.bootstrap().split(",", -1)[0],
+            level.toString(),
+            Integer.toString(ShapeClient.FETCH_BYTES)));
+    command.addAll(topics.names());
+    process = program.command(command).start();
     Thread.ofPlatform().daemon().start(() -> process.inputReader().lines().forEach(this::printed));
   }
 
