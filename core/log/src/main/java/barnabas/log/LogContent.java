@@ -5,7 +5,7 @@ import barnabas.log.file.EpochHistory;
 import barnabas.log.retention.SegmentRetentionInfo;
 import java.util.List;
 
-/// What is in memory of a log, in one of three forms; [LogResidency] replaces one by another. The
+/// The in-memory part of a log, in one of three forms; [LogResidency] replaces one by another. The
 /// queries are described at [PartitionLog]. Owned by the log's loop.
 ///
 /// Only a [SegmentedLog] can have open transactions or known damage.

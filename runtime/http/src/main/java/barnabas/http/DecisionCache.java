@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Caches the broker's access decisions for a few seconds. Concurrent identical questions share one
 /// answer. Neither null nor an exception is cached or shared. Thread-safe.
 public final class DecisionCache<K, V> {
-  /// How long a revoked password or permission keeps working.
+  /// The time for which a revoked password or permission keeps working.
   public static final long AGE_MS_MAX = 5_000;
 
   private static final int ENTRIES_MAX = 10_000;

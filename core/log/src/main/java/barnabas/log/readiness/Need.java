@@ -2,7 +2,7 @@ package barnabas.log.readiness;
 
 import java.nio.ByteBuffer;
 
-/// What a caller is about to ask of a log.
+/// An operation that a log may have to be loaded for.
 public sealed interface Need {
   Need READ = new Read();
   Need FILES = new Files();

@@ -1,6 +1,6 @@
 package barnabas.log.readiness;
 
-/// How long a log takes to meet a [Need].
+/// The wait until a log meets a [Need].
 public enum Readiness {
   READY,
   /// One block must be read or reserved.
