@@ -115,9 +115,9 @@ front_end() {
   npm --prefix console run --silent "$1"
 }
 
-check_format() {
-  step format nice mvn -B -ntp -q "$spotless:check" && step front-end front_end check && step scripts lint_scripts
-}
+check_format() { check_java_format && check_other_languages; }
+check_java_format() { step format nice mvn -B -ntp -q "$spotless:check"; }
+check_other_languages() { step front-end front_end check && step scripts lint_scripts; }
 
 lint_scripts() {
   if [ ! -e target/script-tools ] && ! command -v micromamba >/dev/null; then
@@ -297,7 +297,9 @@ check_rest() {
 # simulator has the lowest, so it ends last. It uses all cores, which leaves none idle.
 background_tests() { both simulator_tests computing_tests; }
 
-background_checks() { both background_tests lint_all; }
+background_checks() { both background_tests static_checks; }
+
+static_checks() { both check_java_format lint_all; }
 
 lint_all() { step lint lint 8 "${modules[@]}"; }
 
@@ -314,7 +316,7 @@ waiting_tests() { "$selected" $(modules_like -v "$computes_only|^workshop/sim$")
 
 waiting_checks() {
   local example status=0
-  check_format || status=1
+  check_other_languages || status=1
   # The examples are separate projects, which find the client and the testkit in the local Maven repository.
   step install install_artifacts || return
   for example in examples/*/; do
