@@ -114,11 +114,7 @@ final class CompactedDivergenceTest {
     nodes.stop(5);
     cluster.awaitInSync(TOPIC, 1);
     nodes.stop(4);
-    loseCheckpoint(4);
-    if (leaderCannotCommit) {
-      nodes.configure(ConfigResource.topic(TOPIC), "min.insync.replicas", "2");
-      loseCheckpoint(5);
-    }
+    loseCheckpoints(leaderCannotCommit);
     cluster
         .disk(5)
         .flipBit(nodes.image().topic(TOPIC).id() + ".0/00000000000000000000.log", 1_000, 0);
@@ -137,10 +133,12 @@ final class CompactedDivergenceTest {
     assertOffsetZeroReturnsAfterElection();
   }
 
-  @Test
-  void aFollowerThatWasKeptForARepairCopiesAgainAfterIt() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFollowerThatWasKeptForARepairCopiesAgainAfterIt(boolean leaderCannotCommit)
+      throws IOException {
     copyOnlyACompactedPrefix();
-    loseCheckpoint(4);
+    loseCheckpoints(leaderCannotCommit);
     cluster
         .disk(5)
         .flipBit(nodes.image().topic(TOPIC).id() + ".0/00000000000000000000.log", 7_000, 0);
@@ -231,6 +229,14 @@ final class CompactedDivergenceTest {
   private void throttleFollowers(String replicas) {
     nodes.configure(ConfigResource.ALL_BROKERS, "leader.replication.throttled.rate", "2000");
     nodes.configure(ConfigResource.topic(TOPIC), "leader.replication.throttled.replicas", replicas);
+  }
+
+  private void loseCheckpoints(boolean leaderCannotCommit) {
+    loseCheckpoint(4);
+    if (leaderCannotCommit) {
+      nodes.configure(ConfigResource.topic(TOPIC), "min.insync.replicas", "2");
+      loseCheckpoint(5);
+    }
   }
 
   private void loseCheckpoint(int node) {

@@ -6,6 +6,7 @@ import barnabas.link.Link;
 import barnabas.link.Links;
 import barnabas.link.Peer;
 import barnabas.link.Service;
+import barnabas.log.producer.DeletedProducers;
 import barnabas.replica.Partition;
 import barnabas.replica.model.Placement;
 import barnabas.replica.schema.Delivery;
@@ -75,7 +76,8 @@ class ReplicationLinkTest {
     send(poll.withReports(List.of(Poll.Report.DEFAULT.withStream(1_000).withSafeOffset(5))));
 
     assertThat(highWatermark()).isZero();
-    assertThat(corrections).containsExactly(new Delivery.Correction(1_000, 0, 1, -1, List.of()));
+    assertThat(corrections)
+        .containsExactly(new Delivery.Correction(1_000, 0, 1, -1, DeletedProducers.NONE));
   }
 
   @Test

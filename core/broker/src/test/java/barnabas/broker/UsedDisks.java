@@ -133,6 +133,13 @@ record UsedDisks(
           "1000",
           "min.cleanable.dirty.ratio",
           "0.01");
+      var deleted =
+          new BatchBuilder()
+              .producer(7, (short) 0, 0)
+              .append(nodes.machine(1).wallMs(), null, ByteBuffer.allocate(1));
+      nodes
+          .caller(nodes.state("large", 1).leader())
+          .call(OneNode.produce("large", 1, deleted.build().bytes()), 9, ProduceResponse.class);
       transact(AbortedIndex.PAGE_ENTRIES);
       for (int round = 0; round < 5; round++) {
         if (round == 4 && history.lagging) {

@@ -28,9 +28,6 @@ public final class CheckpointSnapshots {
   /// The last recovery point before the current one at which the producer state was empty.
   private long blankOffset;
 
-  /// A recovery point that the directory has stored. The newest one may still be on its way.
-  private long storedOffset;
-
   CheckpointSnapshots(
       LogState state,
       Segments segments,
@@ -44,7 +41,6 @@ public final class CheckpointSnapshots {
     this.queue = queue;
     this.roller = roller;
     this.checkpointed = checkpointed;
-    this.storedOffset = checkpointed.point().offset();
   }
 
   /// This log's entry in the last checkpoint.
@@ -78,14 +74,6 @@ public final class CheckpointSnapshots {
     RecoveryPoint point = checkpointed.point();
     return state.offsets().end() != point.offset()
         || segments.active().baseOffset() != point.segmentBase();
-  }
-
-  /// Whether a recovery would need the segments before a start offset for the producer state.
-  boolean needsSegmentsBefore(long start) {
-    return !state.producers().isBlank()
-        && storedOffset < start
-        && segments.list().stream()
-            .anyMatch(each -> storedOffset < each.nextOffset() && each.nextOffset() <= start);
   }
 
   /// Whether a snapshot is in progress.
@@ -161,7 +149,6 @@ public final class CheckpointSnapshots {
       if (stored) {
         pending.table.stored(pending.blocks);
         blankOffset = wasBlank() ? checkpointed.point().offset() : blankOffset;
-        storedOffset = checkpointed.point().offset();
         checkpointed = pending.snapshot.entry();
         state.producers().ended().stored(pending.snapshot.aborted());
         LOG.debug("log {}: checkpointed up to {}", state.id(), checkpointed.point().offset());
@@ -201,7 +188,6 @@ public final class CheckpointSnapshots {
   /// Resumes from the state recovered after a cut.
   void restart(Checkpoint.Entry found) {
     checkpointed = found;
-    storedOffset = 0;
     blankOffset = 0;
     storedEpochs = List.of();
     abandon();

@@ -14,9 +14,6 @@ public interface DirectoryListener {
   /// Requests an early checkpoint.
   void checkpointSoon();
 
-  /// Takes a new checkpoint, and runs a task once that is stored.
-  void checkpoint(Runnable done);
-
   /// Requests a checkpoint, followed by a compaction check.
   void compactSoon();
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
+import barnabas.log.producer.DeletedProducers;
 import barnabas.log.recovery.LogCut;
 import barnabas.log.recovery.LogRebuild;
 import barnabas.log.recovery.LogRestart;
@@ -15,8 +16,8 @@ import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -29,9 +30,6 @@ import org.slf4j.LoggerFactory;
 /// appends while a truncation or rollback is pending. Owned by the log's loop.
 final class LogChanges {
   private static final Logger LOG = LoggerFactory.getLogger(LogChanges.class);
-
-  /// A full disk may take no checkpoint until segments are deleted.
-  private static final long CHECKPOINT_WAIT_MS_MAX = 5_000;
 
   private final LogState state;
   private final Segments segments;
@@ -55,7 +53,7 @@ final class LogChanges {
   /// The number of pending cuts.
   private int cuts;
 
-  private int awaitedCheckpoints;
+  private boolean producersUnstored;
 
   /// The callbacks of the pending cuts that a caller requested.
   private final ArrayDeque<Outcome<Long>> requested = new ArrayDeque<>(0);
@@ -80,48 +78,18 @@ final class LogChanges {
   /// Durably advances the log's start offset, and deletes the segments before it. Needs no free
   /// space; if it fails anyway, nothing has changed.
   void moveStart(long offset, Outcome<Long> moved) {
-    if (!snapshots.needsSegmentsBefore(offset)) {
-      queueMove(offset, moved);
-      return;
-    }
-    var generation = state.metadata().generation();
-    afterCheckpoint(
-        () -> {
-          if (cuts == 0 && generation == state.metadata().generation()) {
-            queueMove(offset, moved);
-          } else {
-            moved.failed(new IOException("the log was truncated or repaired meanwhile"));
-          }
-        });
-  }
-
-  private void afterCheckpoint(Runnable task) {
-    awaitedCheckpoints++;
-    var due = new ArrayDeque<>(List.of(task));
-    Runnable once =
-        () -> {
-          if (!due.isEmpty()) {
-            awaitedCheckpoints--;
-            due.remove().run();
-          }
-        };
-    environment
-        .loop()
-        .after(
-            CHECKPOINT_WAIT_MS_MAX,
-            () -> {
-              if (!due.isEmpty()) {
-                LOG.warn(
-                    "{}: deleting segments without a checkpoint of their producers", state.name());
-              }
-              once.run();
-            });
-    environment.directory().checkpoint(once);
-  }
-
-  private void queueMove(long offset, Outcome<Long> moved) {
     changes.addLast(() -> moveStartNow(offset, moved));
     changeNext();
+  }
+
+  /// Stores the [DeletedProducers] that a full disk has refused.
+  void storeProducersIfDue() {
+    if (producersUnstored && !changing && cuts == 0) {
+      moveStart(
+          0,
+          Outcome.of(
+              _ -> {}, cause -> LOG.debug("log {}: producers not stored", state.id(), cause)));
+    }
   }
 
   private void moveStartNow(long offset, Outcome<Long> moved) {
@@ -135,14 +103,18 @@ final class LogChanges {
     long within = Math.min(offset, state.offsets().safe());
     LogMetadata facts =
         state.metadata().withStartOffset(Math.max(within, state.metadata().startOffset()));
+    long start = facts.startOffset();
+    ByteBuffer producers = DeletedProducers.encode(start, state.producers());
     environment.run(
         state.id().lane(),
         folder -> {
+          boolean hadSpace = DeletedProducers.write(folder, state.id(), producers);
           facts.store(folder, state.id());
-          return facts.startOffset();
+          return hadSpace;
         },
         Outcome.of(
-            start -> {
+            hadSpace -> {
+              producersUnstored = !hadSpace;
               LOG.debug("log {}: start offset advanced to {}", state.id(), start);
               state.metadata(facts);
               closer.deleteBeforeStart();
@@ -262,8 +234,8 @@ final class LogChanges {
   }
 
   /// Empties the log and restarts it at an offset.
-  void restartAt(long offset, Outcome<Long> restarted) {
-    ask(floor -> new LogRestart(state.id(), state.metadata(), offset, floor), restarted);
+  void restartAt(long offset, ByteBuffer producers, Outcome<Long> restarted) {
+    ask(floor -> new LogRestart(state.id(), state.metadata(), offset, producers, floor), restarted);
   }
 
   /// Runs the operation that `rebuild` derives from a cut at the log's end.
@@ -285,7 +257,7 @@ final class LogChanges {
 
   /// Whether no change is in progress.
   boolean isQuiet() {
-    return !changing && cuts == 0 && awaitedCheckpoints == 0;
+    return !changing && cuts == 0 && !producersUnstored;
   }
 
   /// Fails the callers that are waiting for a cut, because the log is closed.
@@ -298,7 +270,7 @@ final class LogChanges {
   private LogRebuild truncation(long offset, long floor) {
     LOG.debug("log {}: truncating to offset {}", state.id(), offset);
     if (offset < state.offsets().localStart()) {
-      return new LogRestart(state.id(), state.metadata(), offset, floor);
+      return new LogRestart(state.id(), state.metadata(), offset, DeletedProducers.NONE, floor);
     }
     return within(Math.min(offset, state.offsets().end()), floor);
   }

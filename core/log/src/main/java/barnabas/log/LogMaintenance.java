@@ -112,6 +112,7 @@ final class LogMaintenance {
     fullyReplicatedOffset = everywhere;
     state.offsets().committed(highWatermark);
     storePurgedIfDue();
+    changes.storeProducersIfDue();
     committedOffset = Math.min(highWatermark, state.offsets().safe());
     stableOffset = state.producers().stableOffset(committedOffset);
     state.producers().expire(environment.loop().nanos(), state.settings().producerExpirationMs());

@@ -12,6 +12,7 @@ import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SyncBatch;
 import barnabas.log.producer.AbortedIndex;
+import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.recovery.LogCut;
 import barnabas.log.recovery.LogRebuild;
@@ -240,6 +241,7 @@ public final class MoveAccess {
     return LogFiles.producersOffset(name) >= 0
         || LogFiles.abortedOffset(name) >= 0
         || name.equals(CompactedFile.NAME)
+        || name.equals(DeletedProducers.NAME)
         || name.equals(PurgedFile.NAME);
   }
 

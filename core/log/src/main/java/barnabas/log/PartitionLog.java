@@ -359,12 +359,11 @@ public final class PartitionLog {
     }
   }
 
-  /// Drops all records, epochs and producers, durably: the log is empty and begins at `offset`.
-  /// Appends are refused until that is done.
-  ///
-  /// @param wanted see [#truncate]
-  public void restartAt(long offset, BooleanSupplier wanted, Outcome<Long> restarted) {
-    cut(changes -> changes.restartAt(offset, restarted), wanted, restarted);
+  /// Drops all records and epochs, durably: the log is empty and begins at `offset`. Its state is
+  /// then that of the encoded `DeletedProducers`. Otherwise like [#truncate].
+  public void restartAt(
+      long offset, ByteBuffer producers, BooleanSupplier wanted, Outcome<Long> restarted) {
+    cut(changes -> changes.restartAt(offset, producers, restarted), wanted, restarted);
   }
 
   private void cut(Consumer<LogChanges> change, BooleanSupplier wanted, Outcome<Long> outcome) {

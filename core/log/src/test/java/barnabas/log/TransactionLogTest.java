@@ -61,22 +61,6 @@ class TransactionLogTest {
   }
 
   @Test
-  void aProducerOutlivesItsRecordsAndACrashRightAfterTheirDeletion() {
-    w.onLoop(() -> w.log.settings(changing(LogSettings.DEFAULT).segmentBytes(20_000).build()));
-    append(data(1));
-    IntStream.range(0, 4).forEach(_ -> w.append("x".repeat(15_000)));
-    w.until(() -> w.log.safeOffset() == 5);
-    w.onLoop(() -> w.log.deleteRecordsBefore(4, Outcome.of(_ -> {}, LogWorld::fail)));
-    w.until(() -> w.log.startOffset() == 4);
-
-    w.restart();
-
-    assertThat(w.log.producers().summaries())
-        .extracting(ProducerSummary::producerId)
-        .containsExactly(1L);
-  }
-
-  @Test
   void tenThousandAbortedTransactionsLieInFilesAndAreFoundAPageAtATime() {
     append(data(2));
     abort(10_000);

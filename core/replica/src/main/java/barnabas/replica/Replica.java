@@ -322,6 +322,11 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
     return replicator() instanceof Replicator replicator && replicator.repairs().isExpected(this);
   }
 
+  @Override
+  public long matchedOffset(int brokerId) {
+    return followers() instanceof Followers followers ? followers.matchedOffset(brokerId) : 0;
+  }
+
   /// Whether nothing here needs the log to stay loaded.
   boolean mayUnload() {
     Replicator replicator = replicator();

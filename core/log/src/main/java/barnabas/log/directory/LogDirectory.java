@@ -403,16 +403,6 @@ public final class LogDirectory {
     }
 
     @Override
-    public void checkpoint(Runnable done) {
-      loop.post(
-          () -> {
-            if (failure == null && !stopped) {
-              LogDirectory.this.checkpoint(done);
-            }
-          });
-    }
-
-    @Override
     public void checkpointSoon() {
       loop.post(
           () -> {

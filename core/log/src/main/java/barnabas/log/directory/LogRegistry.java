@@ -453,11 +453,6 @@ public final class LogRegistry {
     }
 
     @Override
-    public void checkpoint(Runnable done) {
-      directory.checkpoint(() -> loop().post(done));
-    }
-
-    @Override
     public void compactSoon() {
       directory.compactSoon();
     }

@@ -38,9 +38,6 @@ interface RegistryListener {
   /// Requests an early checkpoint.
   void checkpointSoon();
 
-  /// See [LogDirectory#checkpoint].
-  void checkpoint(Runnable done);
-
   /// Requests a checkpoint, followed by a compaction check.
   void compactSoon();
 

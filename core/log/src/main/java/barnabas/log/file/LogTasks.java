@@ -226,7 +226,7 @@ public final class LogTasks {
   }
 
   /// Returns false if the cause is lack of space or file descriptors; rethrows any other cause.
-  static boolean full(IOException cause) throws IOException {
+  public static boolean full(IOException cause) throws IOException {
     if (!ResourceExhaustion.causedBy(cause)) {
       throw cause;
     }

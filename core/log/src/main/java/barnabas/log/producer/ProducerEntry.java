@@ -137,7 +137,37 @@ public final class ProducerEntry {
         producerId, epoch, sequence, lastTimestampMs, coordinatorEpoch, transactionOffset);
   }
 
+  /// See [ProducerStates#before]; null if nothing before the offset is remembered.
+  @Nullable ProducerEntry before(long offset) {
+    if ((count == 0 ? endOffset - 1 : field(0, LAST_OFFSET)) >= offset) {
+      return null;
+    }
+    var copy = new ProducerEntry(producerId, epoch);
+    forEach(
+        (first, last, firstAt, lastAt, timestampMs) -> {
+          if (lastAt < offset) {
+            copy.add(first, last, firstAt, lastAt, timestampMs);
+          }
+        });
+    copy.storedSequences =
+        Math.max(copy.storedSequences, storedSequences - age(copy.nextSequence()));
+    copy.epochRaised = epochRaised;
+    if (markerOffset < offset) {
+      copy.markerOffset = markerOffset;
+      copy.coordinatorEpoch = coordinatorEpoch;
+    }
+    if (endOffset <= offset) {
+      copy.endOffset = endOffset;
+      copy.lastTimestampMs = lastTimestampMs;
+    }
+    return copy;
+  }
+
   void add(BatchHeader batch) {
+    // The first segment may repeat batches that came from the state of deleted producers.
+    if (batch.nextOffset() <= endOffset) {
+      return;
+    }
     if (batch.producerEpoch() != epoch) {
       epoch = batch.producerEpoch();
       count = 0;

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes the snapshot of a log's producer state at an offset (see
@@ -54,7 +55,8 @@ public final class ProducerSnapshot {
   /// The states in the bytes of a file; null if they are not whole or are those of another offset.
   public static @Nullable ProducerStates decode(String path, long offset, ByteBuffer bytes)
       throws UnknownFormatException {
-    return ChecksummedFile.decode(path, MAGIC, bytes, (version, in) -> decode(version, in, offset));
+    return ChecksummedFile.decode(
+        path, MAGIC, bytes, (version, in) -> in.int64() == offset ? decode(version, in) : null);
   }
 
   /// Prepares a log's snapshots for a compaction pass, which may remove markers: no snapshot may
@@ -84,15 +86,16 @@ public final class ProducerSnapshot {
   /// The states in a log's snapshot; null if it is missing or damaged. For use inside a disk task.
   public static @Nullable ProducerStates read(Folder folder, LogId log, long offset)
       throws IOException {
-    String path = LogFiles.producers(log, offset);
-    ByteBuffer bytes = ChecksummedFile.read(folder, path);
-    return bytes == null ? null : decode(path, offset, bytes);
+    return read(folder, LogFiles.producers(log, offset), at -> at == offset);
   }
 
-  private static @Nullable ProducerStates decode(int version, Reader in, long offset) {
-    if (in.int64() != offset) {
-      return null;
-    }
+  static @Nullable ProducerStates read(Folder folder, String path, LongPredicate offset)
+      throws IOException {
+    return ChecksummedFile.read(
+        folder, path, MAGIC, (version, in) -> offset.test(in.int64()) ? decode(version, in) : null);
+  }
+
+  private static ProducerStates decode(int version, Reader in) {
     List<ProducerEntry> entries = new ArrayList<>();
     for (int left = in.int32(); left > 0; left--) {
       entries.add(read(version, ChecksummedFile.entry(version, in)));

@@ -62,6 +62,17 @@ public final class ProducerStates {
     return states;
   }
 
+  /// A copy with the remembered batches and markers before an offset, and without transactions.
+  public ProducerStates before(long offset) {
+    List<ProducerEntry> earlier = new ArrayList<>();
+    for (ProducerEntry entry : entries()) {
+      if (entry.before(offset) instanceof ProducerEntry copy) {
+        earlier.add(copy);
+      }
+    }
+    return of(earlier);
+  }
+
   /// A producer's state; null if it is unknown.
   public @Nullable ProducerEntry find(long producerId) {
     ProducerEntry entry = entries.get(producerId);

@@ -16,6 +16,7 @@ import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.producer.AbortedPageDamaged;
+import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchHeader;
@@ -143,6 +144,10 @@ public final class LogInspection {
     if (folder.exists(log.folderName() + "/" + LogFiles.EPOCHS)
         && EpochFile.read(folder, log) == null) {
       faults.add("epochs: damaged");
+    }
+    if (folder.exists(log.folderName() + "/" + DeletedProducers.NAME)
+        && DeletedProducers.read(folder, log, 0) == null) {
+      faults.add(DeletedProducers.NAME + ": damaged");
     }
     ProducerStates newest = null;
     for (String name : folder.list(log.folderName())) {

@@ -152,7 +152,7 @@ public final class LogRecovery {
     EpochHistory epochs =
         epochFile.at(point.offset(), found == null ? null : facts, current, before(point));
     dropSnapshotsAfter(point.offset());
-    ProducerStates producers = producers(point, current, epochs);
+    ProducerStates producers = producers(facts.startOffset(), point, current, epochs);
     epochFile.noteMissedIn(producers);
     committed = committed(point, current, facts, evidence);
     sought = evidence.pointsLost() ? Long.MAX_VALUE : committed;
@@ -319,14 +319,17 @@ public final class LogRecovery {
   /// may be stale, for example with a transaction still open. Without a snapshot, every transaction
   /// with a remaining record is still found.
   private ProducerStates producers(
-      RecoveryPoint point, Checkpoint.@Nullable Entry current, EpochHistory epochs)
+      long startOffset,
+      RecoveryPoint point,
+      Checkpoint.@Nullable Entry current,
+      EpochHistory epochs)
       throws IOException {
     long first = bases.isEmpty() ? Long.MAX_VALUE : bases.first();
     if (first <= point.offset() && current != null && !current.hasProducers()) {
       return new ProducerStates();
     }
-    return new ProducerRecovery(folder, log, epochs)
-        .at(point.offset(), snapshots.tailSet(first), before(point));
+    return new ProducerRecovery(folder, log, startOffset, epochs)
+        .at(point.offset(), first, snapshots, before(point));
   }
 
   /// The segments before the recovery point.

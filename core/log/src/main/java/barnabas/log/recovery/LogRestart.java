@@ -5,15 +5,20 @@ import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
+import barnabas.log.producer.DeletedProducers;
 import barnabas.world.Folder;
+import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /// Empties a log and restarts it at an offset, as a follower does when it has no records in common
 /// with its leader.
 ///
+/// @param producers the [DeletedProducers] at the offset
 /// @param journalFloor the first journal group that is valid for the log afterwards
-public record LogRestart(LogId log, LogMetadata facts, long offset, long journalFloor)
+public record LogRestart(
+    LogId log, LogMetadata facts, long offset, ByteBuffer producers, long journalFloor)
     implements LogRebuild {
   @Override
   public RecoveredLog run(Folder folder) throws IOException {
@@ -21,14 +26,20 @@ public record LogRestart(LogId log, LogMetadata facts, long offset, long journal
     // without them.
     LogTasks.deleteIfThere(folder, log.folderName() + "/" + LogFiles.EPOCHS);
     LogTasks.deleteIfThere(folder, LogFiles.producers(log, offset));
+    boolean hadSpace = DeletedProducers.write(folder, log, producers);
     folder.sync(log.folderName());
-    return new LogCut(
-            log,
-            facts.withStartOffset(offset),
-            RecoveryPoint.start(offset),
-            Long.MAX_VALUE,
-            journalFloor,
-            List.of())
-        .run(folder);
+    LogMetadata after =
+        new LogCut(
+                log,
+                facts.withStartOffset(offset),
+                RecoveryPoint.start(offset),
+                Long.MAX_VALUE,
+                journalFloor,
+                List.of())
+            .cutFiles(folder);
+    if (!hadSpace && !DeletedProducers.write(folder, log, producers)) {
+      throw new ResourceExhaustion.DiskFull(log.folderName());
+    }
+    return LogRecovery.of(folder, log, after, List.of());
   }
 }

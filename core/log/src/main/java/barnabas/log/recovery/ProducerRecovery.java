@@ -10,6 +10,7 @@ import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.producer.AbortedPageDamaged;
+import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.world.DiskFile;
@@ -22,35 +23,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Recovers a log's producer state at an offset: from the snapshot at that offset, or from an older
-/// snapshot and the batches after it, or else from all batches. For use inside a disk task.
+/// snapshot and the batches after it, or else from the [DeletedProducers] and all batches. For use
+/// inside a disk task.
 final class ProducerRecovery {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProducerRecovery.class);
 
   private final Folder folder;
   private final LogId log;
+  private final long startOffset;
   private final EpochHistory epochs;
 
   /// @param epochs which epochs wrote the log
-  ProducerRecovery(Folder folder, LogId log, EpochHistory epochs) {
+  ProducerRecovery(Folder folder, LogId log, long startOffset, EpochHistory epochs) {
     this.folder = folder;
     this.log = log;
+    this.startOffset = startOffset;
     this.epochs = epochs;
   }
 
   /// @param offset at which the states are wanted
-  /// @param snapshots the offsets of the snapshots that there are and after which no batch is gone
+  /// @param firstOffset the base offset of the log's first segment
+  /// @param snapshots the offsets of the log's snapshots
   /// @param segments the log's segments
-  ProducerStates at(long offset, SortedSet<Long> snapshots, List<SegmentExtent> segments)
+  ProducerStates at(
+      long offset, long firstOffset, SortedSet<Long> snapshots, List<SegmentExtent> segments)
       throws IOException {
-    for (long from : snapshots.reversed()) {
+    for (long from : snapshots.tailSet(firstOffset).reversed()) {
       @Nullable ProducerStates states = from > offset ? null : snapshot(from, segments);
       if (states != null) {
         replay(states, from, offset, segments);
         return states;
       }
     }
-    ProducerStates states = new ProducerStates();
+    ProducerStates deleted =
+        startOffset == 0
+            ? null
+            : DeletedProducers.read(folder, log, Math.min(firstOffset, startOffset));
+    // The file is written before the start offset, so after a crash the file may be ahead.
+    ProducerStates states = deleted == null ? new ProducerStates() : deleted.before(startOffset);
     replay(
         states, segments.isEmpty() ? offset : segments.getFirst().baseOffset(), offset, segments);
     return states;

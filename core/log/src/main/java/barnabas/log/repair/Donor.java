@@ -11,7 +11,12 @@ public interface Donor {
   /// Whether its history is known to be the leader's.
   boolean isInSync();
 
-  /// Asks for committed batches, from the one that holds `offset` on.
+  /// The offset up to which its batches may be used although they are not known to be committed.
+  default long matchedOffset() {
+    return 0;
+  }
+
+  /// Asks for committed or matched batches, from the one that holds `offset` on.
   ///
   /// @param answer called once, on the asking log's loop, after this call has returned
   void fetch(long offset, int maxBytes, Consumer<Answer> answer);

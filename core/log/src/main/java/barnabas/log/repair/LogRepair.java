@@ -170,11 +170,16 @@ public final class LogRepair {
   }
 
   private void ask(List<Donor> asked, long offset, int maxBytes, DonorRound.Taker taker) {
-    if (offset >= log.committedHint()) {
+    List<Donor> usable = asked.stream().filter(each -> offset < limitOf(each)).toList();
+    if (usable.isEmpty() && offset >= log.committedHint()) {
       end("offset " + offset + " is not known to be committed");
     } else {
-      new DonorRound(asked, offset, maxBytes, taker, this::end).run();
+      new DonorRound(usable, offset, maxBytes, taker, this::end).run();
     }
+  }
+
+  private long limitOf(Donor donor) {
+    return Math.max(log.committedHint(), donor.matchedOffset());
   }
 
   private void take(
@@ -188,7 +193,7 @@ public final class LogRepair {
       takeBeginning(donor, copy.purgedOffset(), refused);
     } else {
       prefer(donor);
-      long limit = log.committedHint();
+      long limit = limitOf(donor);
       // Epochs that started in batches that recovery could not read are unknown here.
       EpochHistory epochs =
           donor.isInSync() && wasMissed() ? new EpochHistory(List.of()) : files.segments().epochs();
@@ -213,7 +218,7 @@ public final class LogRepair {
 
   private void takeBeginning(Donor donor, long purgedOffset, Consumer<String> refused) {
     long to = Math.max(log.purgedOffset(), purgedOffset);
-    if (beginning != null || to > log.committedHint() || to <= log.localStartOffset()) {
+    if (beginning != null || to > limitOf(donor) || to <= log.localStartOffset()) {
       refused.accept("compaction is ahead of this repair");
       return;
     }

@@ -46,6 +46,9 @@ public interface LocalReplica {
 
   boolean expectsRepair();
 
+  /// See `Followers.matchedOffset`; 0 unless this replica leads.
+  long matchedOffset(int brokerId);
+
   /// Starts or resumes the role of the current leader epoch, if the log is ready.
   void proceed();
 

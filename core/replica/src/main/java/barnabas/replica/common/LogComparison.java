@@ -42,6 +42,11 @@ public record LogComparison(
         : null;
   }
 
+  /// The offset up to which a follower's batches are this log's, if they have the same epochs.
+  public long matchedOffset(Poll.Open follower) {
+    return Math.min(follower.endOffset(), endOf(follower.lastEpoch()).endOffset());
+  }
+
   /// The offset to which a follower truncates: the earlier end of the diverging epoch. If the
   /// follower lacks that epoch, the next comparison may truncate more.
   public static long commonEnd(

@@ -2,6 +2,7 @@ package barnabas.replica.follower;
 
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
+import barnabas.log.producer.DeletedProducers;
 import barnabas.log.readiness.Need;
 import barnabas.log.readiness.Readiness;
 import barnabas.record.RecordBatches;
@@ -280,14 +281,11 @@ public final class Follower {
     if (changesLog && !log.isReady(Need.FILES)) {
       log.whenReady(Need.FILES, suspendForLoad());
     } else if (correction.restartOffset() >= 0) {
-      LOG.info(
-          "{}: log reset to offset {}: leader {} can't continue it from offsets {} to {}",
-          log.name(),
-          correction.restartOffset(),
-          leadership.leaderId(),
-          log.localStartOffset(),
-          log.endOffset());
-      log.restartAt(correction.restartOffset(), () -> !stopped, afterTruncation(() -> {}));
+      CorrectionMessages.reset(log, leadership, correction.restartOffset());
+      ByteBuffer received = correction.producers().duplicate();
+      ByteBuffer producers = ByteBuffer.allocate(received.remaining()).put(received).flip();
+      log.restartAt(
+          correction.restartOffset(), producers, () -> !stopped, afterTruncation(() -> {}));
     } else if (correction.divergingEpoch() >= 0) {
       truncate(LogComparison.commonEnd(log.epochs(), log.endOffset(), correction));
     } else {
@@ -386,6 +384,7 @@ public final class Follower {
     Runnable release = memory.hold(log.directory());
     log.restartAt(
         baseOffset,
+        DeletedProducers.encode(baseOffset, log.producers()),
         () -> !stopped,
         afterTruncation(
             () -> {
@@ -416,22 +415,7 @@ public final class Follower {
   private void truncate(long offset) {
     Invariant.check(!stopped, "a stopped follower must not truncate", log.id());
     Invariant.ordered(offset, log.endOffset(), "a truncation must not extend the log", log.id());
-    if (offset < log.committedHint()) {
-      LOG.error(
-          "{}: committed records are lost, offsets {} to {}: leader {} of epoch {} does not have them",
-          log.name(),
-          offset,
-          log.committedHint() - 1,
-          leadership.leaderId(),
-          leadership.leaderEpoch());
-    }
-    LOG.info(
-        "{}: truncated from offset {} to {}, where it diverges from broker {}, the leader in epoch {}",
-        log.name(),
-        log.endOffset(),
-        offset,
-        leadership.leaderId(),
-        leadership.leaderEpoch());
+    CorrectionMessages.truncation(log, leadership, offset);
     replica.counts().truncated(log.endOffset() - offset);
     // The leader orders this too, but not for a last known eligible replica, nor in release 0.3.
     if (offset < log.committedHint()
@@ -440,7 +424,7 @@ public final class Follower {
       LOG.warn(
           "{}: copying the whole log again, since its compaction may rest on lost records",
           log.name());
-      log.restartAt(0, () -> !stopped, afterTruncation(() -> {}));
+      log.restartAt(0, DeletedProducers.NONE, () -> !stopped, afterTruncation(() -> {}));
     } else {
       log.truncate(offset, () -> !stopped, afterTruncation(() -> {}));
     }

@@ -32,7 +32,7 @@ final class FollowerState {
   private int paceTicks;
   private int unreachableTicks;
   private boolean linkLost;
-  private boolean resetDeferred;
+  private long matchedOffset;
 
   /// A follower's ISR status. The high watermark waits for all but [#OUTSIDE].
   enum IsrStatus {
@@ -146,13 +146,13 @@ final class FollowerState {
     joinOffset = leaderEndOffset;
   }
 
-  /// Whether it must copy the log again once the leader's is repaired.
-  boolean isResetDeferred() {
-    return resetDeferred;
+  /// See [Followers#matchedOffset].
+  long matchedOffset() {
+    return matchedOffset;
   }
 
-  void resetDeferred(boolean deferred) {
-    resetDeferred = deferred;
+  void matchedOffset(long offset) {
+    matchedOffset = offset;
   }
 
   void streamEnded() {
@@ -176,7 +176,7 @@ final class FollowerState {
   /// Whether it has reached the leader's end offset at the start of its stream. That covers all
   /// records of earlier leaders, and shows that its disk works.
   boolean hasCaughtUp() {
-    return !resetDeferred && active && stream != null && safeOffset >= joinOffset;
+    return active && stream != null && safeOffset >= joinOffset;
   }
 
   boolean isUnreachable() {
@@ -226,6 +226,7 @@ final class FollowerState {
   }
 
   private void forgetLog() {
+    matchedOffset = 0;
     if (stream != null) {
       stream.end();
     }

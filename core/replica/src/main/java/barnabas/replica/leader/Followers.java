@@ -1,6 +1,7 @@
 package barnabas.replica.leader;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.producer.DeletedProducers;
 import barnabas.log.readiness.Need;
 import barnabas.replica.common.IsrRequests;
 import barnabas.replica.common.LocalReplica;
@@ -167,7 +168,8 @@ public final class Followers implements FollowerView, StreamAcceptor {
         && isOfRegisteredProcess(stream, follower)
         && follower.isNewest(stream.position().stream())
         && canCompare(stream)
-        && !awaitsVerification(follower, stream.position());
+        && !awaitsVerification(follower, stream.position())
+        && (!needsProducers(correction(follower, stream.position())) || isLoaded(Need.FILES));
   }
 
   /// Offers the stream again after the repair or the load that the comparison needs.
@@ -176,11 +178,14 @@ public final class Followers implements FollowerView, StreamAcceptor {
       offerLater();
       return false;
     }
-    Need epoch = new Need.Epoch(stream.position().lastEpoch());
-    if (log.isReady(epoch)) {
+    return isLoaded(new Need.Epoch(stream.position().lastEpoch()));
+  }
+
+  private boolean isLoaded(Need need) {
+    if (log.isReady(need)) {
       return true;
     }
-    log.whenReady(epoch, () -> senders.offer(replica.id()), _ -> offerLater());
+    log.whenReady(need, () -> senders.offer(replica.id()), _ -> offerLater());
     return false;
   }
 
@@ -205,11 +210,10 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   private boolean mustCopyAgain(FollowerState follower, Poll.Open position) {
-    boolean mayDiffer =
-        follower.isResetDeferred()
-            ? position.startOffset() < position.endOffset()
-            : mayDifferByCompaction(position) && !position.resumes();
-    return mayDiffer && !isComplete(follower) && !isDoubtful(follower);
+    return mayDifferByCompaction(position)
+        && !position.resumes()
+        && !isComplete(follower)
+        && !isDoubtful(follower);
   }
 
   /// A log that a follower discards may be the only intact copy, so this log is verified and
@@ -225,11 +229,38 @@ public final class Followers implements FollowerView, StreamAcceptor {
           new LogVerification(context.loop(), log, commits, () -> senders.offer(replica.id()));
       verification.start();
     }
-    if (replica.expectsRepair()) {
+    follower.matchedOffset(
+        mustCopyAgain(follower, position) ? comparison().matchedOffset(position) : 0);
+    if (replica.expectsRepair() || isDamagedIn(position.startOffset(), follower.matchedOffset())) {
       offerLater();
       return true;
     }
     return !verification.isDone();
+  }
+
+  private boolean isDamagedIn(long from, long to) {
+    return log.damages().stream()
+        .anyMatch(each -> Math.max(from, each.fromOffset()) < Math.min(to, each.toOffset()));
+  }
+
+  /// For a follower whose reset waits for a repair, the offset up to which its log agrees with this
+  /// one; otherwise 0. Both may have forgotten the high watermark.
+  public long matchedOffset(int brokerId) {
+    return find(brokerId) instanceof FollowerState follower ? follower.matchedOffset() : 0;
+  }
+
+  private Delivery.@Nullable Correction correction(FollowerState follower, Poll.Open position) {
+    boolean mayLead =
+        isComplete(follower)
+            || (isDoubtful(follower) && position.endOffset() >= commits.highWatermark());
+    Delivery.Correction byEpochs = comparison().correction(position, mayLead);
+    return byEpochs == null && mustCopyAgain(follower, position)
+        ? comparison().restart()
+        : byEpochs;
+  }
+
+  private static boolean needsProducers(Delivery.@Nullable Correction correction) {
+    return correction != null && correction.restartOffset() > 0;
   }
 
   private LogComparison comparison() {
@@ -258,25 +289,18 @@ public final class Followers implements FollowerView, StreamAcceptor {
     Poll.Open position = stream.position();
     follower.opened(position.stream());
     replica.requestHealthCheck();
-    boolean electable =
-        isComplete(follower)
-            || (isDoubtful(follower) && position.endOffset() >= commits.highWatermark());
-    Delivery.Correction correction = comparison().correction(position, electable);
-    // A follower can give records for a repair only once it has learned the high watermark.
-    if (correction == null && mustCopyAgain(follower, position) && log.damages().isEmpty()) {
-      correction = comparison().restart();
-    }
+    Delivery.Correction correction = correction(follower, position);
     if (correction != null) {
-      stream.end(correction);
+      stream.end(
+          needsProducers(correction)
+              ? correction.withProducers(
+                  DeletedProducers.encode(correction.restartOffset(), log.producers()))
+              : correction);
       return;
     }
     if (position.damaged() && position.endOffset() < log.writtenOffset()) {
       log.suspect(position.endOffset());
     }
-    // Only committed records are repaired, and their commit may need this follower in the ISR.
-    follower.resetDeferred(
-        mustCopyAgain(follower, position)
-            && log.damages().stream().allMatch(each -> each.toOffset() <= commits.highWatermark()));
     follower.served(stream, log.writtenOffset());
     stream.serve(new Source(follower));
   }
@@ -306,11 +330,6 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   public void tick() {
     for (FollowerState follower : all) {
-      if (follower.isResetDeferred()
-          && log.damages().isEmpty()
-          && follower.stream() instanceof SenderStream stream) {
-        stream.end(Delivery.Correction.DEFAULT);
-      }
       follower.tick(
           log.writtenOffset(), follower.stream() != null || senders.reach(follower.brokerId()));
       watchUnlessAtRest(follower);

@@ -46,12 +46,19 @@ final class RemoteDonor implements Donor {
   }
 
   @Override
+  public long matchedOffset() {
+    return replica.matchedOffset(brokerId);
+  }
+
+  @Override
   public void fetch(long offset, int maxBytes, Consumer<Answer> answer) {
     if (caller == null) {
       loop.post(() -> answer.accept(new Nothing("it is down")));
       return;
     }
-    var wanted = new CopyWanted(replica.id().topicId(), replica.id().index(), offset, maxBytes);
+    var wanted =
+        new CopyWanted(
+            replica.id().topicId(), replica.id().index(), offset, maxBytes, matchedOffset());
     caller.call(
         wanted::write,
         RemoteDonor::decode,

@@ -74,7 +74,7 @@ public final class RepairService implements Callee {
       log.read(
           wanted.offset(),
           Math.clamp(wanted.bytesMax(), 1, BYTES_MAX),
-          log.committedHint(),
+          Math.max(log.committedHint(), wanted.matchedOffset()),
           true,
           result -> answer.accept(given(log, result)));
     }

@@ -162,6 +162,9 @@ final class ReplicationSender {
 
   void deliver(Delivery.Correction correction) {
     corrections.add(correction);
+    if (correction.producers().hasRemaining()) {
+      flush();
+    }
     sendSoon();
   }
 

@@ -20,7 +20,7 @@ final class CoincidenceGenerator extends EventGenerator {
           ".*/facts.*",
           ".*/\\d+\\.blocks",
           ".*/\\d+\\.producers",
-          ".*/epochs.*",
+          ".*/(epochs|deleted-producers).*",
           "checkpoint.*",
           "clean-shutdown.*",
           "metadata/.*");

@@ -1,0 +1,50 @@
+package barnabas.log.producer;
+
+import barnabas.log.file.ChecksummedFile;
+import barnabas.log.file.LogId;
+import barnabas.log.file.LogTasks;
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// The file `deleted-producers`: the producers' epochs and sequences before a log's start offset. A
+/// replay of the whole log begins with this state, so that the retry of a deleted batch is still a
+/// duplicate. A leader sends the same bytes to a follower that starts with an empty log.
+public final class DeletedProducers {
+  public static final String NAME = "deleted-producers";
+
+  /// The content for a log without such producers.
+  public static final ByteBuffer NONE = ByteBuffer.allocate(0);
+
+  private DeletedProducers() {}
+
+  public static ByteBuffer encode(long startOffset, ProducerStates states) {
+    return ProducerSnapshot.of(startOffset, states.before(startOffset));
+  }
+
+  /// Replaces the file; a deletion is durable with the folder's next sync. For use inside a disk
+  /// task.
+  ///
+  /// @return false if the disk was full
+  public static boolean write(Folder folder, LogId log, ByteBuffer content) throws IOException {
+    try {
+      if (content.hasRemaining()) {
+        ChecksummedFile.replace(folder, log.folderName(), NAME, content.duplicate());
+      } else {
+        LogTasks.deleteIfThere(folder, log.folderName() + "/" + NAME);
+      }
+      return true;
+    } catch (IOException cause) {
+      return LogTasks.full(cause);
+    }
+  }
+
+  /// Null if the file is missing, damaged or outdated. For use inside a disk task.
+  ///
+  /// @param firstOffset the first offset of the remaining segments. An older state lacks batches
+  public static @Nullable ProducerStates read(Folder folder, LogId log, long firstOffset)
+      throws IOException {
+    return ProducerSnapshot.read(folder, log.folderName() + "/" + NAME, at -> at >= firstOffset);
+  }
+}

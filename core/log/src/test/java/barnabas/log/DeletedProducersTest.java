@@ -1,0 +1,92 @@
+package barnabas.log;
+
+import static barnabas.log.LogSettingsBuilder.changing;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.log.directory.LogWorld;
+import barnabas.log.producer.ProducerDecision;
+import barnabas.record.BatchBuilder;
+import barnabas.record.RecordBatch;
+import barnabas.world.Outcome;
+import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// A producer's batch at offset 0 is deleted with its segment, before any checkpoint.
+class DeletedProducersTest {
+  private final LogWorld w = LogWorld.calm();
+
+  DeletedProducersTest() {
+    w.onLoop(() -> w.log.settings(changing(LogSettings.DEFAULT).segmentBytes(20_000).build()));
+    w.result(batch(0, 0));
+    IntStream.range(0, 4).forEach(_ -> w.append("x".repeat(15_000)));
+    w.until(() -> w.log.safeOffset() == 5);
+  }
+
+  @Test
+  void aRetryIsADuplicateAfterACrash() {
+    deleteBefore(4);
+
+    w.restart();
+
+    assertDuplicate(0, 0);
+  }
+
+  @Test
+  void aRetryIsADuplicateAfterATruncation() {
+    deleteBefore(4);
+
+    w.onLoop(() -> w.log.truncate(4, () -> true, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.until(() -> w.log.endOffset() == 4);
+
+    assertDuplicate(0, 0);
+  }
+
+  @Test
+  void aFullDiskStoresTheProducersAfterTheDeletion() {
+    w.flush();
+    w.fillDisk();
+    deleteBefore(4);
+    w.world.runFor(1_000);
+    w.medium().capacity(Long.MAX_VALUE);
+    w.onLoop(() -> w.log.sweep(5, 5));
+    w.world.runFor(100);
+
+    w.restart();
+
+    assertDuplicate(0, 0);
+  }
+
+  @Test
+  void deletedBatchesInTheFirstSegmentAreReplayedOnce() {
+    for (int sequence = 1; sequence < 5; sequence++) {
+      w.result(batch(sequence, 4 + sequence));
+    }
+    w.until(() -> w.log.safeOffset() == 9);
+    deleteBefore(7);
+
+    w.restart();
+
+    assertDuplicate(0, 0);
+    IntStream.range(1, 5).forEach(sequence -> assertDuplicate(sequence, 4 + sequence));
+  }
+
+  private void deleteBefore(long offset) {
+    w.onLoop(() -> w.log.deleteRecordsBefore(offset, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.until(() -> w.log.startOffset() == offset);
+  }
+
+  private void assertDuplicate(int sequence, long offset) {
+    assertThat(w.log.producers().decide(batch(sequence, 0), false))
+        .isEqualTo(new ProducerDecision.Duplicate(offset, offset, 1_000));
+  }
+
+  private static RecordBatch batch(int sequence, long offset) {
+    return new BatchBuilder()
+        .baseOffset(offset)
+        .leaderEpoch(0)
+        .producer(1, (short) 0, sequence)
+        .append(1_000, null, ByteBuffer.allocate(1))
+        .build();
+  }
+}
