@@ -131,15 +131,17 @@ public final class ClusterObserver {
     return quorum.voters().stream().map(QuorumStatus.Member::nodeId).toList();
   }
 
+  /// A partition's minimum ISR, which depends on its number of replicas.
+  public int inSyncMin(String topic, PartitionState partition) {
+    return configs.inSyncReplicasMin(image, topic, partition);
+  }
+
   /// The least minimum ISR of a topic's partitions; 1 if there is no such topic.
   public int inSyncMin(String name) {
     Topic topic = image.topic(name);
     return topic == null
         ? 1
-        : topic.partitions().stream()
-            .mapToInt(each -> configs.inSyncReplicasMin(image, name, each))
-            .min()
-            .orElse(1);
+        : topic.partitions().stream().mapToInt(each -> inSyncMin(name, each)).min().orElse(1);
   }
 
   /// A partition by any number, modulo their count; null if there is no such topic.
@@ -321,6 +323,7 @@ public final class ClusterObserver {
 
     @Override
     public void run() {
+      replicas.pollElected();
       int controller = node.controllerId();
       boolean due = controller == nodeId && world.nanos() - seenNanos > STATUS_NANOS;
       if (due || controller < 0 || controller != seenController) {

@@ -22,6 +22,7 @@ import barnabas.sim.scenario.CoveragePoint;
 import barnabas.wire.Refusal;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,9 @@ public final class ReplicaObserver {
   /// out of date. They have no leader or, before level 6, commit no new record.
   final Set<PartitionId> recovering = new HashSet<>();
 
+  /// The partitions with an unclean election or a recovery, and no commit since.
+  private final Set<PartitionId> elected = new LinkedHashSet<>();
+
   /// @param image gives the newest
   ReplicaObserver(SimWorld world, OneLeader leaders, Losses losses, Supplier<ClusterImage> image) {
     this.losses = losses;
@@ -63,6 +67,11 @@ public final class ReplicaObserver {
               partition -> {
                 Replica replica = new Replica(process, address, partition);
                 partition.listen(replica);
+                if (image.get().partition(replica.id) instanceof PartitionState state
+                    && state.leader() == nodeId
+                    && elected.contains(replica.id)) {
+                  deposed(replica.id, state);
+                }
                 Replica former = of(replica.id).put(nodeId, replica);
                 if (former != null) {
                   former.poll();
@@ -90,6 +99,11 @@ public final class ReplicaObserver {
   /// committed anything.
   void pollAll() {
     replicas.values().forEach(each -> each.values().forEach(Replica::poll));
+  }
+
+  /// Remembers the elected logs, whose disks may fail before a commit.
+  void pollElected() {
+    elected.forEach(id -> of(id).values().forEach(Replica::poll));
   }
 
   /// By partition and node, the end of the committed records that these nodes are known to have.
@@ -127,6 +141,7 @@ public final class ReplicaObserver {
   }
 
   void electedUncleanly(PartitionId id, String name, int leaderEpoch) {
+    elected.add(id);
     commits.computeIfAbsent(id, _ -> new CommittedIsSynced(name)).electedUncleanly(leaderEpoch);
     of(id).values().forEach(replica -> replica.inSyncOffset = 0);
   }
@@ -254,6 +269,7 @@ public final class ReplicaObserver {
       if (own == null || !partition.isLeading()) {
         return;
       }
+      elected.remove(id);
       // An only replica keeps its epoch over a clean stop.
       if (partition.leadership().replicas().size() > 1) {
         leaders.leads(process, name, partition.leadership().leaderEpoch());

@@ -122,7 +122,7 @@ public final class Outages {
     boolean majority = insight.voters().size() >= 3 || !insight.voters().contains(nodeId);
     return majority
         && partitions().stream()
-            .allMatch(each -> each.replicas().size() > insight.inSyncMin(topic));
+            .allMatch(each -> each.replicas().size() > insight.inSyncMin(topic, each));
   }
 
   private boolean canSpareToo(int nodeId, Set<Integer> out) {
@@ -131,7 +131,9 @@ public final class Outages {
         && 2 * insight.voters().stream().filter(stays).count() > insight.voters().size()
         && partitions().stream()
             .allMatch(
-                each -> each.replicas().stream().filter(stays).count() >= insight.inSyncMin(topic));
+                each ->
+                    each.replicas().stream().filter(stays).count()
+                        >= insight.inSyncMin(topic, each));
   }
 
   private static long boundMs(Event.Fault fault) {
