@@ -149,6 +149,24 @@ final class CompactedDivergenceTest {
   }
 
   @Test
+  void aFollowerThatReturnsAfterManyFailedRepairsKeepsTheOnlyIntactCopy() throws IOException {
+    cluster.create(TOPIC, 4, 5);
+    List.of(1, 2, 3).forEach(this::write);
+    nodes.stop(5);
+    cluster.awaitInSync(TOPIC, 1);
+    write(4);
+    nodes.stop(4);
+    loseCheckpoint(5);
+    cluster
+        .disk(5)
+        .flipBit(nodes.image().topic(TOPIC).id() + ".0/00000000000000000000.log", 1_000, 0);
+    nodes.start(5);
+    cluster.world.runFor(50_000);
+
+    assertOffsetZeroReturnsAfterElection();
+  }
+
+  @Test
   void aFollowerStartsOverIfARepairPurgesATombstoneThatItHasYetToCopy() throws IOException {
     cluster.create(TOPIC, 3, 5);
     nodes.configure(ConfigResource.broker(5), "log.cleaner.min.compaction.lag.ms", "999999999");
@@ -196,6 +214,7 @@ final class CompactedDivergenceTest {
   @ParameterizedTest
   @CsvSource({
     "leader.Followers, mustCopyAgain, aFollowerThatHasCopiedOnlyACompactedPrefixGetsBackItsRecords",
+    "leader.Followers, isDamagedIn, aFollowerThatReturnsAfterManyFailedRepairsKeepsTheOnlyIntactCopy",
     "follower.Follower, isOvertakenByPurge, aFollowerStartsOverIfARepairPurgesATombstoneThatItHasYetToCopy"
   })
   void aTestRevealsAMissingSafeguard(String type, String method, String test) throws Exception {

@@ -85,6 +85,12 @@ final class LogChanges {
   /// Stores the [DeletedProducers] that a full disk has refused.
   void storeProducersIfDue() {
     if (producersUnstored && !changing && cuts == 0) {
+      storeProducers();
+    }
+  }
+
+  private void storeProducers() {
+    if (state.metadata().startOffset() > 0) {
       moveStart(
           0,
           Outcome.of(
@@ -139,6 +145,8 @@ final class LogChanges {
       freed.done(false);
       return;
     }
+    // Compaction removes an expired producer's last batches, so its earlier sequence must go too.
+    storeProducers();
     changes.addLast(() -> freeBeforeNow(offset, freed));
     changeNext();
   }

@@ -4,13 +4,17 @@ import static barnabas.log.LogSettingsBuilder.changing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.directory.LogWorld;
+import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerDecision;
 import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;
+import barnabas.sim.ports.Mutant;
 import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A producer's batch at offset 0 is deleted with its segment, before any checkpoint.
 class DeletedProducersTest {
@@ -47,13 +51,14 @@ class DeletedProducersTest {
     w.flush();
     w.fillDisk();
     deleteBefore(4);
+    assertThat(w.medium().list(LogWorld.LOG.folderName())).doesNotContain(DeletedProducers.NAME);
+
     w.world.runFor(1_000);
-    w.medium().capacity(Long.MAX_VALUE);
-    w.onLoop(() -> w.log.sweep(5, 5));
+    w.onLoop(() -> w.log.sweep(0, 0));
     w.world.runFor(100);
 
+    w.medium().capacity(Long.MAX_VALUE);
     w.restart();
-
     assertDuplicate(0, 0);
   }
 
@@ -69,6 +74,31 @@ class DeletedProducersTest {
 
     assertDuplicate(0, 0);
     IntStream.range(1, 5).forEach(sequence -> assertDuplicate(sequence, 4 + sequence));
+  }
+
+  @Test
+  void anExpiredProducerIsDroppedBeforeACompaction() {
+    deleteBefore(4);
+    w.onLoop(() -> w.log.producers().forgetOldest(1));
+
+    w.onLoop(() -> w.log.segmented().freeBefore(0, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.world.runFor(100);
+    w.restart();
+
+    assertThat(w.log.producers().summaries()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "producer.DeletedProducers, write, aRetryIsADuplicateAfterACrash",
+    "producer.DeletedProducers, write, aRetryIsADuplicateAfterATruncation",
+    "LogChanges, storeProducersIfDue, aFullDiskStoresTheProducersAfterTheDeletion",
+    "LogChanges, storeProducers, anExpiredProducerIsDroppedBeforeACompaction"
+  })
+  void aTestRevealsAMissingSafeguard(String type, String method, String test) throws Exception {
+    Object mutant = new Mutant("log." + type, method, "log").create(getClass());
+
+    assertThat(Mutant.fails(mutant, test)).isTrue();
   }
 
   private void deleteBefore(long offset) {
