@@ -167,6 +167,26 @@ final class CompactedDivergenceTest {
   }
 
   @Test
+  void aWaitingFollowerRepairsTheFirstBatchOfAForgottenEpoch() throws IOException {
+    cluster.create(TOPIC, 4, 5);
+    write(1);
+    nodes.stop(4);
+    nodes.start(4);
+    cluster.awaitInSync(TOPIC, 2);
+    List.of(2, 3).forEach(this::write);
+    nodes.stop(5);
+    cluster.awaitInSync(TOPIC, 1);
+    nodes.stop(4);
+    loseCheckpoint(5);
+    String folder = nodes.image().topic(TOPIC).id() + ".0/";
+    cluster.disk(5).revert(folder + "epochs", SimMedium.Image.EMPTY);
+    cluster.disk(5).flipBit(folder + "00000000000000000001.log", 1_000, 0);
+    nodes.start(5);
+
+    assertOffsetZeroReturnsAfterElection();
+  }
+
+  @Test
   void aFollowerStartsOverIfARepairPurgesATombstoneThatItHasYetToCopy() throws IOException {
     cluster.create(TOPIC, 3, 5);
     nodes.configure(ConfigResource.broker(5), "log.cleaner.min.compaction.lag.ms", "999999999");
@@ -215,6 +235,7 @@ final class CompactedDivergenceTest {
   @CsvSource({
     "leader.Followers, mustCopyAgain, aFollowerThatHasCopiedOnlyACompactedPrefixGetsBackItsRecords",
     "leader.Followers, isDamagedIn, aFollowerThatReturnsAfterManyFailedRepairsKeepsTheOnlyIntactCopy",
+    "repair.RemoteDonor, isInSync, aWaitingFollowerRepairsTheFirstBatchOfAForgottenEpoch",
     "follower.Follower, isOvertakenByPurge, aFollowerStartsOverIfARepairPurgesATombstoneThatItHasYetToCopy"
   })
   void aTestRevealsAMissingSafeguard(String type, String method, String test) throws Exception {

@@ -6,6 +6,7 @@ import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.replica.common.LocalReplica;
+import barnabas.replica.common.LogComparison.Match;
 import barnabas.replica.follower.Follower;
 import barnabas.replica.leader.Followers;
 import barnabas.replica.leader.Leader;
@@ -323,8 +324,8 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   }
 
   @Override
-  public long matchedOffset(int brokerId) {
-    return followers() instanceof Followers followers ? followers.matchedOffset(brokerId) : 0;
+  public Match match(int brokerId) {
+    return followers() instanceof Followers followers ? followers.match(brokerId) : Match.NONE;
   }
 
   /// Whether nothing here needs the log to stay loaded.

@@ -179,7 +179,7 @@ public final class LogRepair {
   }
 
   private long limitOf(Donor donor) {
-    return Math.max(log.committedHint(), donor.matchedOffset());
+    return donor.matchedOffset() > 0 ? donor.matchedOffset() : log.committedHint();
   }
 
   private void take(

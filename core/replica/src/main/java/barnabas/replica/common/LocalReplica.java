@@ -46,8 +46,8 @@ public interface LocalReplica {
 
   boolean expectsRepair();
 
-  /// See `Followers.matchedOffset`; 0 unless this replica leads.
-  long matchedOffset(int brokerId);
+  /// See `Followers.match`; none unless this replica leads.
+  LogComparison.Match match(int brokerId);
 
   /// Starts or resumes the role of the current leader epoch, if the log is ready.
   void proceed();

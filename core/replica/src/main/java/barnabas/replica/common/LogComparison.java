@@ -42,9 +42,19 @@ public record LogComparison(
         : null;
   }
 
-  /// The offset up to which a follower's batches are this log's, if they have the same epochs.
-  public long matchedOffset(Poll.Open follower) {
-    return Math.min(follower.endOffset(), endOf(follower.lastEpoch()).endOffset());
+  public Match match(Poll.Open follower) {
+    EpochHistory.EpochEnd common = endOf(follower.lastEpoch());
+    return new Match(
+        Math.min(follower.endOffset(), common.endOffset()),
+        common.epoch() == follower.lastEpoch() && common.endOffset() > startOffset);
+  }
+
+  /// The offset up to which a follower's batches are this log's.
+  ///
+  /// @param certain false if this log lacks the follower's last epoch. Then the logs may diverge
+  ///   earlier, and each batch's epoch must be compared
+  public record Match(long offset, boolean certain) {
+    public static final Match NONE = new Match(0, false);
   }
 
   /// The offset to which a follower truncates: the earlier end of the diverging epoch. If the

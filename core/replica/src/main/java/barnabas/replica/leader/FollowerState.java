@@ -2,6 +2,7 @@ package barnabas.replica.leader;
 
 import barnabas.metadata.image.Broker;
 import barnabas.replica.common.LinkTimeout;
+import barnabas.replica.common.LogComparison.Match;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.sender.SenderStream;
 import barnabas.world.Invariant;
@@ -32,7 +33,7 @@ final class FollowerState {
   private int paceTicks;
   private int unreachableTicks;
   private boolean linkLost;
-  private long matchedOffset;
+  private Match match = Match.NONE;
 
   /// A follower's ISR status. The high watermark waits for all but [#OUTSIDE].
   enum IsrStatus {
@@ -146,13 +147,13 @@ final class FollowerState {
     joinOffset = leaderEndOffset;
   }
 
-  /// See [Followers#matchedOffset].
-  long matchedOffset() {
-    return matchedOffset;
+  /// See [Followers#match].
+  Match match() {
+    return match;
   }
 
-  void matchedOffset(long offset) {
-    matchedOffset = offset;
+  void match(Match compared) {
+    match = compared;
   }
 
   void streamEnded() {
@@ -226,7 +227,7 @@ final class FollowerState {
   }
 
   private void forgetLog() {
-    matchedOffset = 0;
+    match = Match.NONE;
     if (stream != null) {
       stream.end();
     }

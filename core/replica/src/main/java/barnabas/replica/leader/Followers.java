@@ -6,6 +6,7 @@ import barnabas.log.readiness.Need;
 import barnabas.replica.common.IsrRequests;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.LogComparison;
+import barnabas.replica.common.LogComparison.Match;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.ReadRequest;
@@ -229,9 +230,8 @@ public final class Followers implements FollowerView, StreamAcceptor {
           new LogVerification(context.loop(), log, commits, () -> senders.offer(replica.id()));
       verification.start();
     }
-    follower.matchedOffset(
-        mustCopyAgain(follower, position) ? comparison().matchedOffset(position) : 0);
-    if (replica.expectsRepair() || isDamagedIn(position.startOffset(), follower.matchedOffset())) {
+    follower.match(mustCopyAgain(follower, position) ? comparison().match(position) : Match.NONE);
+    if (replica.expectsRepair() || isDamagedIn(position.startOffset(), follower.match().offset())) {
       offerLater();
       return true;
     }
@@ -244,9 +244,9 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   /// For a follower whose reset waits for a repair, the offset up to which its log agrees with this
-  /// one; otherwise 0. Both may have forgotten the high watermark.
-  public long matchedOffset(int brokerId) {
-    return find(brokerId) instanceof FollowerState follower ? follower.matchedOffset() : 0;
+  /// one. Both may have forgotten the high watermark.
+  public Match match(int brokerId) {
+    return find(brokerId) instanceof FollowerState follower ? follower.match() : Match.NONE;
   }
 
   private Delivery.@Nullable Correction correction(FollowerState follower, Poll.Open position) {

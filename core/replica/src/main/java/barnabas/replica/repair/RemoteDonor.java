@@ -42,12 +42,12 @@ final class RemoteDonor implements Donor {
 
   @Override
   public boolean isInSync() {
-    return replica.leadership().isComplete(brokerId);
+    return replica.leadership().isComplete(brokerId) || replica.match(brokerId).certain();
   }
 
   @Override
   public long matchedOffset() {
-    return replica.matchedOffset(brokerId);
+    return replica.match(brokerId).offset();
   }
 
   @Override
