@@ -58,6 +58,7 @@ public final class BrokerMachine {
   private Runnable onStop = () -> {};
   private boolean stopped;
   private boolean held;
+  private boolean fenced;
   private long servesSinceNanos;
   private long downMs;
   private int starts;
@@ -247,7 +248,12 @@ public final class BrokerMachine {
   /// Kills the process, and starts no other before [#release].
   public void hold() {
     held = true;
+    fenced = false;
     end(machine::kill, 0);
+  }
+
+  public boolean exitedAsFenced() {
+    return fenced;
   }
 
   public boolean isHeld() {
@@ -354,6 +360,7 @@ public final class BrokerMachine {
   /// The process exits by itself, as it does after a fatal failure.
   private void failed(int processRun, String reason) {
     chronicle.log(() -> machine.name() + " exits: " + reason);
+    fenced = reason.contains("barnabas cluster rejoin");
     if (mustRefuse != null) {
       machine.world().count("startup refused: " + mustRefuse);
     }

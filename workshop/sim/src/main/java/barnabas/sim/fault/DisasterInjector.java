@@ -155,7 +155,7 @@ final class DisasterInjector {
           insight.nodes().stream()
               .filter(BrokerMachine::isHeld)
               .forEach(node -> bringBack(fault, node, commands));
-          director.later(POLLS * POLL_MS, this::electUntilOnline);
+          director.later(POLLS * POLL_MS, () -> electUntilOnline(commands));
         });
   }
 
@@ -172,13 +172,20 @@ final class DisasterInjector {
     return ((fault.lost() >> (node.id() - 1)) & 1) == 1;
   }
 
-  private void electUntilOnline() {
+  private void electUntilOnline(RecoveryCommands commands) {
     recovering =
         !insight.nodes().stream().allMatch(BrokerMachine::serves)
             || insight.image().partitions().anyMatch(PartitionState::leaderless);
     if (recovering) {
       elect(_ -> true);
-      director.later(POLLS * POLL_MS, this::electUntilOnline);
+      // A former only voter can rejoin only after it has exited as fenced.
+      for (BrokerMachine node : insight.nodes()) {
+        if (!node.isHeld() && node.exitedAsFenced()) {
+          node.hold();
+          commands.rejoin(node, node::release);
+        }
+      }
+      director.later(POLLS * POLL_MS, () -> electUntilOnline(commands));
     }
   }
 
