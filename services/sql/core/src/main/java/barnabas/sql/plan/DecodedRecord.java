@@ -42,14 +42,12 @@ record DecodedRecord(Flow.Input input, Records.Read read, @Nullable DecodedRecor
     return read.record().partition();
   }
 
-  /// Two kinds of records must not hold their partition back: one without a row, whose timestamp
-  /// may be of another clock than the TIMESTAMP column, and a joined table's row from the future.
+  /// A record without a row must not hold its partition back: its timestamp may be of another clock
+  /// than the TIMESTAMP column.
   @Override
   public long timeMs() {
     boolean otherClock = read.row() == null && input.records().source().timestamp() != null;
-    boolean future =
-        input.lookedUp() && TopicQueryReader.isFuture(read.timeMs(), System.currentTimeMillis());
-    long timeMs = otherClock || future ? 0 : read.timeMs();
+    long timeMs = otherClock ? 0 : read.timeMs();
     return next == null ? timeMs : Math.min(timeMs, next.timeMs());
   }
 

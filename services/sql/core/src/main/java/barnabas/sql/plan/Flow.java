@@ -6,7 +6,6 @@ import static java.util.stream.Collectors.toSet;
 import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.QueryReader;
 import barnabas.sql.engine.Stage;
-import barnabas.sql.expression.FirstRowTime;
 import barnabas.sql.expression.Records;
 import barnabas.sql.expression.Scope;
 import barnabas.sql.expression.Source;
@@ -20,7 +19,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +40,7 @@ final class Flow {
   /// Whether rows with the same key may come from partitions with different numbers.
   private boolean rekeyed;
 
+  private boolean mergesPartitions;
   private long delayMs;
 
   /// The input topics that persistent queries write.
@@ -105,12 +104,6 @@ final class Flow {
     return lookups.getLast();
   }
 
-  /// See [FirstRowTime#timeMs].
-  LongSupplier firstRowTime(Source table) {
-    var first = new FirstRowTime(records(table));
-    return () -> topics == null ? Long.MIN_VALUE : first.timeMs(topics);
-  }
-
   /// @return its number
   int add(Stage stage, String what) {
     stages.add(stage);
@@ -171,6 +164,13 @@ final class Flow {
     rekeyed = true;
   }
 
+  /// Notes that the results of one key come from several partitions. These must be read in
+  /// timestamp order: a table's versions would otherwise begin too late for the joins that use
+  /// them.
+  void markMergesPartitions() {
+    mergesPartitions = true;
+  }
+
   void warn(String warning) {
     warnings.add(warning);
   }
@@ -198,7 +198,7 @@ final class Flow {
 
   /// @param queries as in [Job#upstream]
   void setUpstream(List<String> queries) {
-    resultTopics = Upstream.of(queries, true).merged();
+    resultTopics = Upstream.of(queries).merged();
   }
 
   boolean isQueryResult(Source source) {
@@ -225,10 +225,7 @@ final class Flow {
         planner == null || !lookups.isEmpty() ? null : () -> planner.get().inputsOn(given, queries);
     Set<String> tables = inputs.stream().filter(Input::lookedUp).map(Input::topic).collect(toSet());
     connect(given, queries);
-    var upstream =
-        tables.isEmpty()
-            ? Upstream.of(queries, lookups.isEmpty())
-            : Upstream.of(queries, false).readingToEnd(tables, resultsAmong(tables));
+    Upstream upstream = upstream(queries, tables);
     return new Dataflow() {
       @Override
       public int stageCount() {
@@ -237,7 +234,7 @@ final class Flow {
 
       @Override
       public boolean needsOneReader() {
-        return !tables.isEmpty();
+        return mergesPartitions || !tables.isEmpty();
       }
 
       @Override
@@ -247,15 +244,20 @@ final class Flow {
 
       @Override
       public QueryReader intake(int reader, int readers, List<String> positions) {
-        return new TopicQueryReader(
-            given,
-            inputs,
-            copies,
-            upstream,
-            clocks(),
-            new Watermark(waitsForIdle, delayMs),
-            partition -> partition.partition() % readers == reader,
-            positions);
+        var intake =
+            new TopicQueryReader(
+                given,
+                inputs,
+                copies,
+                upstream,
+                clocks(),
+                new Watermark(waitsForIdle, delayMs),
+                partition -> partition.partition() % readers == reader,
+                positions);
+        if (mergesPartitions || inputs.stream().filter(each -> !each.lookedUp()).count() > 1) {
+          intake.requireOrder();
+        }
+        return intake;
       }
 
       @Override
@@ -266,14 +268,17 @@ final class Flow {
     };
   }
 
-  /// The tables that queries write, except those whose topic is also read as a stream.
-  private Set<String> resultsAmong(Set<String> tables) {
-    return tables.stream()
-        .filter(resultTopics::contains)
-        .filter(
-            topic ->
-                inputs.stream().allMatch(each -> each.lookedUp() || !each.topic().equals(topic)))
-        .collect(toSet());
+  /// A join with views waits only for the tables that queries write.
+  private Upstream upstream(List<String> queries, Set<String> tables) {
+    Upstream all = Upstream.of(queries);
+    if (lookups.isEmpty()) {
+      return tables.isEmpty() ? all : all.withTables(tables);
+    }
+    return all.withTables(
+        lookups.stream()
+            .map(each -> each.table.topic())
+            .filter(resultTopics::contains)
+            .collect(toSet()));
   }
 
   private void connect(Topics given, List<String> queries) {

@@ -66,6 +66,9 @@ final class GroupPlanner {
   }
 
   Relation plan() {
+    if (select.window() == null && !keepsKey()) {
+      flow.markMergesPartitions();
+    }
     if (input.table()) {
       grouping.requireReversible();
       int stage =

@@ -134,6 +134,9 @@ final class JoinPlanner {
     } else if (!byKeys) {
       flow.markRekeyed();
     }
+    if (!byKeys || left.table()) {
+      flow.markMergesPartitions();
+    }
     if (within != null) {
       return ofStreams(within);
     }
@@ -207,8 +210,7 @@ final class JoinPlanner {
                 historyMs,
                 delayed != null,
                 source.timestamp() != null,
-                () -> flow.isQueryResult(source),
-                flow.firstRowTime(source)),
+                () -> flow.isQueryResult(source)),
             "%s join with TABLE %s as of ROWTIME, with versions for %d ms"
                 .formatted(kind(), source.name(), historyMs));
     left.leadTo(

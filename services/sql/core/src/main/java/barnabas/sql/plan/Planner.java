@@ -381,6 +381,7 @@ public final class Planner {
             new Relation.Link());
     relation.leadTo((event, out) -> next.end().accept(event.withKey(key.of(event, out)), out));
     flow.addExplanation("change the key");
+    flow.markMergesPartitions();
     relation = next;
   }
 

@@ -32,8 +32,15 @@ final class StreamClocks {
   static final class Clock {
     private Clock shared = this;
     private long timeMs = Long.MIN_VALUE;
-    private long limitMs = Long.MAX_VALUE;
     private boolean active;
+    private boolean stopped;
+
+    /// A clock that no record advances.
+    static Clock stopped() {
+      var clock = new Clock();
+      clock.stopped = true;
+      return clock;
+    }
 
     /// The highest ROWTIME in this partition.
     long timeMs() {
@@ -45,18 +52,13 @@ final class StreamClocks {
       shared.timeMs = Math.max(shared.timeMs, rowTimeMs);
     }
 
-    /// A table that is read ahead of the stream must not expire the versions that the stream needs.
-    void limitTo(long highestMs) {
-      limitMs = highestMs;
-    }
-
     /// Counts a record of this partition.
     ///
     /// @param readMs when it was read, by the wall clock
     /// @return the highest ROWTIME in this partition and those that it is joined with
     long advance(long rowTimeMs, long readMs) {
-      if (!TopicQueryReader.isFuture(rowTimeMs, readMs)) {
-        raise(Math.min(rowTimeMs, limitMs));
+      if (!stopped && !TopicQueryReader.isFuture(rowTimeMs, readMs)) {
+        raise(rowTimeMs);
       }
       active = true;
       return shared.timeMs;

@@ -6,16 +6,19 @@ import barnabas.sql.engine.QueryReader;
 import barnabas.sql.engine.Result.Problem;
 import barnabas.sql.plan.StreamClocks.Clock;
 import barnabas.sql.topic.RestoredTopics;
+import barnabas.sql.topic.TimestampMerge;
 import barnabas.sql.topic.TopicTailer;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.topic.Upstream;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +33,10 @@ final class TopicQueryReader implements QueryReader {
   private static final int STEP_BYTES_MAX = 256 << 10;
   private static final int CATCH_UP_OFFSETS = 50_000;
 
-  private final List<Flow.Input> inputs;
   private final TopicTailer<InputRecord> tailer;
   private final StreamClocks clocks;
+  private final StreamClocks tableClocks = new StreamClocks(Set.of());
+  private final Clock stoppedClock = Clock.stopped();
   private final List<Problem> unreported = new ArrayList<>();
   private final Watermark watermark;
   private long stepBytes;
@@ -54,41 +58,46 @@ final class TopicQueryReader implements QueryReader {
       Watermark watermark,
       Predicate<TopicPartition> mine,
       List<String> positions) {
-    this.inputs = inputs;
     this.clocks = clocks;
     this.watermark = watermark;
     Map<TopicPartition, Position> known = new HashMap<>();
     positions.stream().map(Position::parse).forEach(each -> known.put(each.partition(), each));
     var restored = new RestoredTopics(topics);
+    BiFunction<Topics.Topic, TopicPartition, @Nullable Position> resumed =
+        (topic, partition) ->
+            known.computeIfPresent(partition, (_, position) -> resume(position, topic, restored));
+    List<Flow.Input> streams = select(inputs, false);
+    List<Flow.Input> tables = select(inputs, true);
     tailer =
         new TopicTailer<>(
             topics,
-            // Of two records with the same time, that of a joined table comes first.
-            inputs.stream()
-                .sorted(Comparator.comparing(input -> !input.lookedUp()))
-                .map(Flow.Input::topic)
-                .distinct()
-                .toList(),
+            input(
+                streams,
+                (topic, partition) ->
+                    resumed.apply(topic, partition) instanceof Position at ? at.offset() : null),
+            tables.isEmpty()
+                ? null
+                : input(
+                    tables,
+                    (topic, partition) ->
+                        resumed.apply(topic, partition) instanceof Position at
+                            ? tableStart(at, streams)
+                            : null),
             upstream,
-            mine,
-            (topic, partition) -> {
-              Position position = known.get(partition);
-              if (position == null) {
-                return null;
-              } else if (!position.topicId().equals(topic.id())
-                  && !restored.continues(partition, position.topicId(), position.offset())) {
-                unreported.add(
-                    dropped(
-                        partition,
-                        position.offset(),
-                        "The topic was deleted here, and created again. The query reads the new one from its start, and keeps its state."));
-                return null;
-              }
-              clocks.of(partition).raise(position.streamTimeMs());
-              return position.offset();
-            },
-            record -> DecodedRecord.of(inputs, record));
-    tailer.merge().decodeAhead(new ReadAhead(inputs, copies));
+            mine);
+    tailer
+        .merge()
+        .decodeAhead(
+            new ReadAhead(streams, copies == null ? null : () -> select(copies.get(), false)));
+    if (tailer.tables() instanceof TimestampMerge<InputRecord> merge) {
+      merge.decodeAhead(
+          new ReadAhead(tables, copies == null ? null : () -> select(copies.get(), true)));
+    }
+  }
+
+  /// See [TimestampMerge#requireOrder].
+  void requireOrder() {
+    tailer.merge().requireOrder();
   }
 
   /// Whether a timestamp is too far ahead of the wall clock to advance stream time.
@@ -107,17 +116,11 @@ final class TopicQueryReader implements QueryReader {
           stepBytes += packet.heapBytes();
           out.accept(packet);
         };
-    for (int count = 0; count < STEP_RECORDS_MAX && stepBytes < STEP_BYTES_MAX; count++) {
-      InputRecord next = tailer.merge().next();
-      if (next == null) {
-        return moved || count > 0;
-      }
-      watermark.markBusy();
-      Clock clock = clocks.of(next.partition());
-      clock.limitTo(tailer.streamTimeMsMax(next.partition()));
-      next.pass(clock, tailer.merge().polledMs(), counted);
+    if (tailer.tables() instanceof TimestampMerge<InputRecord> tables) {
+      // A table's time expires versions, which the streams' unread rows may need.
+      moved |= pass(tables, tailer.hasWaitingRows() ? _ -> stoppedClock : tableClocks::of, counted);
     }
-    return true;
+    return pass(tailer.merge(), clocks::of, counted) || moved;
   }
 
   @Override
@@ -137,7 +140,8 @@ final class TopicQueryReader implements QueryReader {
 
   @Override
   public boolean isCatchingUp() {
-    if (tailer.merge().lag() > CATCH_UP_OFFSETS) {
+    long tablesLag = tailer.tables() instanceof TimestampMerge<?> tables ? tables.lag() : 0;
+    if (tablesLag + tailer.merge().lag() > CATCH_UP_OFFSETS) {
       catchingUp = true;
       backlogEnds = null;
     } else if (catchingUp) {
@@ -149,6 +153,8 @@ final class TopicQueryReader implements QueryReader {
 
   @Override
   public List<String> positions() {
+    Map<TopicPartition, Long> shared = new HashMap<>(tailer.tableOffsets());
+    shared.keySet().retainAll(tailer.ends().keySet());
     return offsets().entrySet().stream()
         .map(
             each ->
@@ -156,24 +162,74 @@ final class TopicQueryReader implements QueryReader {
                         each.getKey(),
                         tailer.topic(each.getKey()).id(),
                         each.getValue(),
-                        clocks.of(each.getKey()).timeMs())
+                        clocks.of(each.getKey()).timeMs(),
+                        shared.get(each.getKey()))
                     .toString())
         .toList();
   }
 
   @Override
   public Map<TopicPartition, Long> offsets() {
-    Map<TopicPartition, Long> offsets = new TreeMap<>();
-    tailer
-        .ends()
-        .keySet()
-        .forEach(partition -> offsets.put(partition, tailer.merge().position(partition)));
-    return offsets;
+    return tailer.offsets();
   }
 
   @Override
   public void close() {
     tailer.close();
+  }
+
+  private static List<Flow.Input> select(List<Flow.Input> inputs, boolean lookedUp) {
+    return inputs.stream().filter(input -> input.lookedUp() == lookedUp).toList();
+  }
+
+  private static TopicTailer.Input<InputRecord> input(
+      List<Flow.Input> inputs, BiFunction<Topics.Topic, TopicPartition, @Nullable Long> starts) {
+    return new TopicTailer.Input<>(
+        inputs.stream().map(Flow.Input::topic).distinct().toList(),
+        starts,
+        record -> DecodedRecord.of(inputs, record));
+  }
+
+  /// @return null if the position belongs to a deleted topic
+  private @Nullable Position resume(
+      Position position, Topics.Topic topic, RestoredTopics restored) {
+    TopicPartition partition = position.partition();
+    long readOffset = Objects.requireNonNullElse(position.tableOffset(), position.offset());
+    if (!position.topicId().equals(topic.id())
+        && !restored.continues(partition, position.topicId(), readOffset)) {
+      unreported.add(
+          dropped(
+              partition,
+              position.offset(),
+              "The topic was deleted here, and created again. The query reads the new one from its start, and keeps its state."));
+      return null;
+    }
+    clocks.of(partition).raise(position.streamTimeMs());
+    return position;
+  }
+
+  /// @return null for a new query's table, even if a stream begins at the end of the same topic
+  private static @Nullable Long tableStart(Position position, List<Flow.Input> streams) {
+    if (position.tableOffset() != null) {
+      return position.tableOffset();
+    }
+    boolean shared =
+        streams.stream().anyMatch(each -> each.topic().equals(position.partition().topic()));
+    return shared && position.streamTimeMs() == Long.MIN_VALUE ? null : position.offset();
+  }
+
+  /// @return whether the step has passed on any record
+  private boolean pass(
+      TimestampMerge<InputRecord> merge, Function<TopicPartition, Clock> clock, Packet.Output out) {
+    for (int count = 0; count < STEP_RECORDS_MAX && stepBytes < STEP_BYTES_MAX; count++) {
+      InputRecord next = merge.next();
+      if (next == null) {
+        return count > 0;
+      }
+      watermark.markBusy();
+      next.pass(clock.apply(next.partition()), merge.polledMs(), out);
+    }
+    return true;
   }
 
   private static Problem dropped(TopicPartition partition, long offset, String reason) {
@@ -195,13 +251,9 @@ final class TopicQueryReader implements QueryReader {
                             + " offsets from here on were deleted before the query read them.")));
     List<Watermark.Partition> partitions = new ArrayList<>();
     for (Map.Entry<TopicPartition, Long> end : tailer.ends().entrySet()) {
-      String topic = end.getKey().topic();
       Clock clock = clocks.of(end.getKey());
-      boolean active = clock.takeActive();
-      if (inputs.stream().anyMatch(input -> !input.lookedUp() && input.topic().equals(topic))) {
-        boolean behind = tailer.merge().position(end.getKey()) < end.getValue();
-        partitions.add(new Watermark.Partition(clock.timeMs(), active || behind));
-      }
+      boolean behind = tailer.merge().position(end.getKey()) < end.getValue();
+      partitions.add(new Watermark.Partition(clock.timeMs(), clock.takeActive() || behind));
     }
     watermark.update(partitions);
     Map<TopicPartition, Long> before = ticked;

@@ -9,7 +9,6 @@ import barnabas.sql.type.Packed;
 import barnabas.sql.type.PackedReader;
 import java.time.Instant;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The stage for a stream-table join. A stream's row is joined with the version of the table's row
@@ -25,15 +24,12 @@ import org.jspecify.annotations.Nullable;
 ///   timestamp instead, so the order of the topic decides between a tombstone and a row
 /// @param queryResult whether a query writes the table. Each record is then its key's newest
 ///   version, although the times of a join's results may fall
-/// @param tableStartMs the time of the table's first record. In a backlog, older rows of the stream
-///   arrive before any version does
 record VersionedTableJoin(
     JoinOutput joined,
     long historyMs,
     boolean delays,
     boolean timeInColumn,
-    BooleanSupplier queryResult,
-    LongSupplier tableStartMs)
+    BooleanSupplier queryResult)
     implements Stage {
   private static final byte[] NEWEST = Packed.of();
   private static final String EARLIER = "versions";
@@ -73,19 +69,16 @@ record VersionedTableJoin(
   /// A version that has expired can't be told from one that never existed.
   private void reportIfTooOld(Event event, State state, Packet.Output out) {
     Version newest = Version.load(state, NEWEST);
-    if (newest == null && event.timeMs() >= tableStartMs.getAsLong()) {
+    if (newest == null) {
       return;
     }
     boolean expired =
-        newest != null
-            && event.timeMs() + historyMs <= Math.max(newest.startMs, Groups.clockMs(event, state));
+        event.timeMs() + historyMs <= Math.max(newest.startMs, Groups.clockMs(event, state));
     String reason =
         "ROWTIME %s is older than the table's %s."
             .formatted(
                 Instant.ofEpochMilli(event.timeMs()),
-                expired
-                    ? "history of " + historyMs + " ms"
-                    : newest == null ? "first row" : "first row with that key");
+                expired ? "history of " + historyMs + " ms" : "first row with that key");
     if (joined.keepsLeft()) {
       event.failures(out).add(reason);
     } else {
@@ -94,9 +87,11 @@ record VersionedTableJoin(
   }
 
   private static @Nullable Version versionAt(long timeMs, State state) {
-    Version newest = Version.load(state, NEWEST);
-    if (newest == null || newest.startMs <= timeMs) {
-      return newest;
+    byte[] newest = state.get(NEWEST);
+    if (newest == null) {
+      return null;
+    } else if (Version.startMsOf(newest) <= timeMs) {
+      return Version.of(newest);
     }
     Mark valid = new Timeline(state, EARLIER).firstFrom(timeMs + 1);
     return valid == null || valid.tag() > timeMs ? null : Version.load(state, slot(valid.tag()));
@@ -109,7 +104,7 @@ record VersionedTableJoin(
     }
     byte[] version = Packed.of(timeMs, Event.list(change.values()));
     byte[] before = state.get(NEWEST);
-    long newestMs = before == null ? timeMs : Version.of(before).startMs;
+    long newestMs = before == null ? timeMs : Version.startMsOf(before);
     if (timeMs >= newestMs) {
       state.put(NEWEST, version);
       if (change.values() == null) {
@@ -196,6 +191,12 @@ record VersionedTableJoin(
     static @Nullable Version load(State state, byte[] slot) {
       byte[] bytes = state.get(slot);
       return bytes == null ? null : of(bytes);
+    }
+
+    static long startMsOf(byte[] bytes) {
+      var in = new PackedReader(bytes, 0);
+      in.list();
+      return in.bigint();
     }
 
     static Version of(byte[] bytes) {

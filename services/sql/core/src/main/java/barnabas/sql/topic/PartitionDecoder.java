@@ -83,9 +83,14 @@ final class PartitionDecoder<T> {
     return value;
   }
 
-  /// Interrupts the pool's work for this partition.
-  void cancel() {
-    chunks.forEach(chunk -> chunk.task.cancel(true));
+  /// Cancels the pool's work for this partition, and forgets what was decoded ahead.
+  void cancel(boolean interrupts) {
+    chunks.forEach(chunk -> chunk.task.cancel(interrupts));
+    chunks.forEach(chunk -> submitted.remove(chunk.task));
+    chunks.clear();
+    chunkedRecords = 0;
+    current = null;
+    left = 0;
   }
 
   private void refill(Received first) {

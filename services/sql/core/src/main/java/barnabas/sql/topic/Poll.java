@@ -59,7 +59,7 @@ final class Poll {
     long bytes = 0;
     TopicPartition last = null;
     for (Received record : records) {
-      bytes += TimestampMerge.bytes(record);
+      bytes += RecordHeap.bytes(record);
       if (!record.partition().equals(last)) {
         last = record.partition();
         var _ = asked.computeIfAbsent(last, consumer::position);

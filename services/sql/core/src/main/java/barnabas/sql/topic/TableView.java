@@ -218,9 +218,7 @@ public final class TableView implements AutoCloseable {
     Topics.Topic described = topics.require(topic);
     Map<TopicPartition, Long> starts = topics.starts(described.partitions());
     TableProgress progress = TableProgress.of(store, topics, described, starts);
-    try (var tailer =
-        new TopicTailer<>(
-            topics, List.of(topic), Upstream.NONE, _ -> true, progress::startOffset, reading)) {
+    try (var tailer = new TopicTailer<>(topics, topic, progress::startOffset, reading)) {
       progress.verify(tailer.ends());
       partitions = List.copyOf(tailer.ends().keySet());
       new Reader(tailer, progress, starts, beganMs).run();

@@ -1,16 +1,15 @@
 package barnabas.sql.topic;
 
 import static barnabas.record.Record.HEAP_OVERHEAD_BYTES;
+import static barnabas.sql.topic.RecordHeap.bytes;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.application.Consumer;
 import barnabas.application.Received;
 import barnabas.client.TopicPartition;
 import barnabas.record.BoundedRecords;
-import barnabas.record.Header;
 import barnabas.sql.engine.Result;
 import barnabas.sql.type.SqlRefusal;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,24 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Merges the records of several partitions in timestamp order. Like Kafka Streams, it waits for a
 /// partition that is known to have more records, so the same input always produces the same order.
-/// It stops waiting only when its memory is exhausted. Owned by one thread.
+/// Without [#requireOrder], it stops waiting when its memory is exhausted. Owned by one thread.
 ///
 /// @param <T> a record as decoded by the owner
 public final class TimestampMerge<T extends TimestampMerge.Timed> implements AutoCloseable {
-  /// A larger record is skipped. Parsed, a record may take many times its size.
-  private static final int RECORD_BYTES_MAX =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 32, 2 << 20, 256 << 20);
-
-  private static final int FETCH_BYTES = 2 << 20;
-
-  /// For a client's scan while several others run. Each garbage collection copies the buffered
-  /// records of all of them, and pauses every user meanwhile.
-  private static final int CROWDED_FETCH_BYTES = 256 << 10;
-
-  private static final int CROWDED_POLL_RECORDS = 512;
-
   private static final int FETCHES_AHEAD = 3;
-  private static final int LANE_BYTES_MIN = 16 << 10;
 
   /// Memory is released in steps, since all readers of the process share its counter.
   private static final int RELEASED_BYTES_MIN = 16 << 10;
@@ -76,7 +62,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   private final Deque<Runnable> chunks = new ArrayDeque<>();
   private Poll poll;
   private @Nullable ChunkDecoder<T> ahead;
-  private @Nullable DisorderScan disorder;
+  private boolean requiresOrder;
 
   /// The number of lanes that are empty but have not reached their end.
   private int starving;
@@ -88,7 +74,6 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   private long givenBytes;
 
   private long polledMs;
-  private long dueMs;
 
   /// Whether it counts in [#CLIENT_SCANS].
   private boolean scans;
@@ -131,32 +116,10 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     this.reading = reading;
     this.ending = ending;
     scans = budget.equals(ReaderMemory.CLIENTS) && ending == Ending.STOPS;
-    boolean crowded = scans && CLIENT_SCANS.get() > 1;
-    int totalBytes = crowded ? CROWDED_FETCH_BYTES : FETCH_BYTES;
-    fetchBytes =
-        Math.clamp(totalBytes / Math.max(1, starts.size()), LANE_BYTES_MIN, totalBytes / 4);
+    FetchSizes sizes = scans && CLIENT_SCANS.get() > 1 ? FetchSizes.CROWDED : FetchSizes.USUAL;
+    fetchBytes = sizes.partitionBytes(starts.size());
     consumer =
-        topics
-            .cluster()
-            .consumer(
-                Map.of(
-                    "isolation.level",
-                    "read_committed",
-                    "auto.offset.reset",
-                    "earliest",
-                    "allow.auto.create.topics",
-                    "false",
-                    "fetch.max.wait.ms",
-                    ending == Ending.GOES_ON ? "250" : "5",
-                    "fetch.max.bytes",
-                    Integer.toString(totalBytes),
-                    "max.partition.fetch.bytes",
-                    Integer.toString(fetchBytes),
-                    "skip.records.above.bytes",
-                    Integer.toString(RECORD_BYTES_MAX),
-                    "max.poll.records",
-                    Integer.toString(crowded ? CROWDED_POLL_RECORDS : Integer.MAX_VALUE)),
-                memory);
+        topics.cluster().consumer(sizes.settings(starts.size(), ending == Ending.GOES_ON), memory);
     add(starts);
     expect(ends);
     poll = pollAgain();
@@ -183,14 +146,9 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     ahead = budget.equals(ReaderMemory.INTERNAL) ? decoder : null;
   }
 
-  /// From now on, a record is due as soon as any later record of its partition is.
-  void orderBy(DisorderScan scan) {
-    disorder = scan;
-  }
-
-  /// The time by which the last returned record was ordered.
-  long dueMs() {
-    return dueMs;
+  /// From now on, a lack of memory evicts buffered records, which are fetched again later.
+  public void requireOrder() {
+    requiresOrder = true;
   }
 
   /// Reads further partitions.
@@ -214,11 +172,6 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
         });
     // Otherwise they would wait for the timeout of the poll in flight.
     consumer.resume(grown);
-    if (disorder != null) {
-      List<Head<T>> offered = List.copyOf(heads);
-      heads.clear();
-      offered.forEach(this::enqueue);
-    }
     offerAll();
   }
 
@@ -231,8 +184,15 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       memory.addPolled(-givenBytes);
       givenBytes = 0;
     }
-    if (poll.result().isDone() && (heads.isEmpty() || !isFull())) {
+    if (poll.result().isDone() && (!canGive() || !isFull())) {
       distribute(poll.take());
+      if (requiresOrder && starving > 0 && isFull()) {
+        long keptBytes = heldBytes / 2 / lanes.size();
+        lanes.values().stream()
+            .filter(lane -> lane.bytes > keptBytes)
+            .forEach(lane -> evict(lane, keptBytes));
+        offerAll();
+      }
       poll = pollAgain();
     }
     if (!canGive()) {
@@ -241,11 +201,14 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     }
     Head<T> head = heads.remove();
     Lane lane = head.lane;
-    lane.records.remove();
-    dueMs = head.timeMs;
-    givenBytes += head.bytes;
-    topics.countRead(head.bytes - HEAP_OVERHEAD_BYTES);
-    hold(lane, -head.bytes);
+    if (head.value == null) {
+      consumer.resume(List.of(lane.partition));
+    } else {
+      lane.records.remove();
+      givenBytes += head.bytes;
+      topics.countRead(head.bytes - HEAP_OVERHEAD_BYTES);
+      hold(lane, -head.bytes);
+    }
     lane.offered = false;
     offer(lane);
     return head.value;
@@ -321,7 +284,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   @Override
   public void close() {
-    lanes.values().forEach(lane -> lane.decoder.cancel());
+    lanes.values().forEach(lane -> lane.decoder.cancel(true));
     CLIENT_SCANS.addAndGet(scans ? -1 : 0);
     scans = false;
     poll.end();
@@ -330,12 +293,12 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   }
 
   private boolean canGive() {
-    return !heads.isEmpty() && (starving == 0 || isFull());
+    return !heads.isEmpty() && (starving == 0 || (!requiresOrder && isFull()));
   }
 
   private boolean isFull() {
     return heldBytes > HELD_BYTES_MAX
-        || (heldBytes > FETCH_BYTES && budget.isHalfUsed())
+        || (heldBytes > FetchSizes.USUAL.totalBytes() && budget.isHalfUsed())
         || (heldBytes > 0 && memory.isStarved());
   }
 
@@ -357,6 +320,27 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     }
     polled.positions().forEach(this::passMarkers);
     offerAll();
+  }
+
+  /// Called between two polls. An evicted first record keeps its place among the heads.
+  private void evict(Lane lane, long keptBytes) {
+    while (lane.bytes > keptBytes) {
+      Received last = lane.records.removeLast();
+      lane.fetched = last.offset();
+      hold(lane, -bytes(last));
+      memory.addPolled(-bytes(last));
+    }
+    consumer.seek(lane.partition, lane.fetched);
+    RecordHeap.compact(lane.records);
+    lane.decoder.cancel(false);
+    lane.evicted = true;
+    Head<T> head = heads.stream().filter(each -> each.lane == lane).findAny().orElse(null);
+    heads.removeIf(each -> each.lane == lane);
+    if (head != null && lane.records.isEmpty()) {
+      heads.add(new Head<>(lane, null, head.timeMs, 0));
+    } else {
+      lane.offered = false;
+    }
   }
 
   private void passMarkers(TopicPartition partition, long position) {
@@ -401,19 +385,15 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   private void offer(Lane lane) {
     Received first = lane.records.peek();
-    if (first == null) {
+    if (lane.offered) {
+      return;
+    } else if (first == null) {
+      lane.evicted = false;
       starving += lane.fetched < lane.end ? 1 : 0;
-    } else if (!lane.offered && (ending != Ending.WAITS || lane.isBeforeEnd(first))) {
+    } else if (ending != Ending.WAITS || lane.isBeforeEnd(first)) {
       lane.offered = true;
-      enqueue(ahead == null ? lane.decode(first) : lane.decoder.first(lane.records));
+      heads.add(ahead == null ? lane.decode(first) : lane.decoder.first(lane.records));
     }
-  }
-
-  private void enqueue(Head<T> head) {
-    TopicPartition partition = head.lane.partition;
-    long timeMs =
-        disorder == null ? head.timeMs : disorder.earliestMs(partition, position(partition));
-    heads.add(timeMs < head.timeMs ? new Head<>(head.lane, head.value, timeMs, head.bytes) : head);
   }
 
   private void hold(Lane lane, long bytes) {
@@ -423,20 +403,6 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   private Lane lane(TopicPartition partition) {
     return requireNonNull(lanes.get(partition));
-  }
-
-  /// The size of a record in the heap.
-  static long bytes(Received record) {
-    long bytes = HEAP_OVERHEAD_BYTES + length(record.key()) + length(record.value());
-    for (int i = 0; i < record.headers().size(); i++) {
-      Header header = record.headers().get(i);
-      bytes += HEAP_OVERHEAD_BYTES + header.key().length() + length(header.value());
-    }
-    return bytes;
-  }
-
-  private static long length(@Nullable ByteBuffer bytes) {
-    return bytes == null ? 0 : bytes.remaining();
   }
 
   /// One partition and its buffered records.
@@ -453,6 +419,9 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     /// Whether its first record is among the heads.
     private boolean offered;
 
+    /// After an eviction, it fetches only when its next record is needed.
+    private boolean evicted;
+
     Lane(TopicPartition partition, int rank, long start) {
       this.partition = partition;
       this.rank = rank;
@@ -461,7 +430,8 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
     /// Other threads drain a backlog quickly, and must have records until the next fetch arrives.
     boolean wantsRecords() {
-      return bytes < (ahead == null || budget.isHalfUsed() ? 1L : FETCHES_AHEAD) * fetchBytes;
+      return !evicted
+          && bytes < (ahead == null || budget.isHalfUsed() ? 1L : FETCHES_AHEAD) * fetchBytes;
     }
 
     boolean isBeforeEnd(Received record) {
@@ -485,9 +455,9 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     }
   }
 
-  /// The first record of a lane.
+  /// The first record of a lane. Its value is null if it was evicted.
   private record Head<T extends Timed>(
-      TimestampMerge<T>.Lane lane, T value, long timeMs, long bytes)
+      TimestampMerge<T>.Lane lane, @Nullable T value, long timeMs, long bytes)
       implements Comparable<Head<T>> {
     @Override
     public int compareTo(Head<T> other) {

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Tails whole topics: discovers their new partitions, and detects their deletion. Owned by one
 /// thread.
+///
+/// The tables of a stream-table join have a merge of their own. The streams' merge learns new end
+/// offsets only after the owner has read the tables up to later ones. So a stream's row finds its
+/// version in whatever order a table was written.
 public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCloseable {
   private static final long SNAPSHOT_INTERVAL_NANOS = 500_000_000;
 
@@ -28,81 +32,92 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
   private final Upstream upstream;
   private final Predicate<TopicPartition> mine;
   private final Map<String, Topics.Topic> known = new LinkedHashMap<>();
-  private final Map<TopicPartition, Long> ends = new LinkedHashMap<>();
   private final Map<TopicPartition, TimestampMerge.Gap> missed = new TreeMap<>();
-  private final TimestampMerge<T> merge;
-  private final @Nullable DisorderScan disorder;
+  private final Group streams;
+  private final @Nullable Group tables;
   private @Nullable CompletableFuture<SortedMap<String, Topics.Topic>> description;
 
   /// The pending end-offset request. It can hang for long if a topic was just deleted, so metadata
   /// requests do not wait for it.
-  private @Nullable CompletableFuture<SortedMap<TopicPartition, Long>> snapshot;
+  private @Nullable CompletableFuture<Upstream.Ends> snapshot;
+
+  /// The last snapshot, until the tables are read up to it.
+  private Upstream.@Nullable Ends pending;
 
   private List<TopicPartition> partitions;
 
   /// Whether the interval has passed, and whether the pending snapshot was taken for that reason.
   private boolean due;
 
+  private boolean waitingRows;
   private boolean periodic = true;
   private long surveyedNanos = System.nanoTime();
   private volatile boolean closed;
 
+  /// Topics whose partitions are merged.
+  ///
   /// @param starts where to begin in a partition of a topic; null for its start
+  public record Input<T>(
+      List<String> names,
+      BiFunction<Topics.Topic, TopicPartition, @Nullable Long> starts,
+      Function<Received, T> reading) {}
+
+  /// Tails one topic. The parameters are those of [Input].
+  public TopicTailer(
+      Topics topics,
+      String name,
+      BiFunction<Topics.Topic, TopicPartition, @Nullable Long> starts,
+      Function<Received, T> reading) {
+    this(topics, new Input<>(List.of(name), starts, reading), null, Upstream.NONE, _ -> true);
+  }
+
   /// @throws SqlRefusal if a topic does not exist
   public TopicTailer(
       Topics topics,
-      List<String> names,
+      Input<T> streams,
+      @Nullable Input<T> tables,
       Upstream upstream,
-      Predicate<TopicPartition> mine,
-      BiFunction<Topics.Topic, TopicPartition, @Nullable Long> starts,
-      Function<Received, T> reading) {
+      Predicate<TopicPartition> mine) {
     this.topics = topics;
     this.mine = mine;
     this.upstream = upstream;
-    names.forEach(name -> known.put(name, topics.require(name)));
+    Map<TopicPartition, Long> streamStarts = starts(streams);
+    Map<TopicPartition, Long> tableStarts = tables == null ? Map.of() : starts(tables);
     partitions = partitions(known.values());
-    Map<TopicPartition, Long> firsts = topics.starts(partitions);
-    Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-    for (TopicPartition partition : partitions) {
-      long first = requireNonNull(firsts.get(partition));
-      long wanted = Objects.requireNonNullElse(starts.apply(topic(partition), partition), first);
-      offsets.put(partition, Math.max(first, wanted));
-      if (wanted < first) {
-        missed.put(partition, new TimestampMerge.Gap(wanted, first));
-      }
-    }
-    boolean waits = upstream.limitsReads();
-    ends.putAll(waits ? offsets : Topics.await(topics.ends(partitions)));
-    snapshot = waits ? upstream.ends(topics, partitions, () -> !closed) : null;
-    merge =
-        new TimestampMerge<>(
-            topics,
-            offsets,
-            ends,
-            waits ? TimestampMerge.Ending.WAITS : TimestampMerge.Ending.GOES_ON,
-            reading);
-    if (upstream.scanned().isEmpty()) {
-      disorder = null;
-    } else {
-      disorder =
-          new DisorderScan(
-              topics, upstream.scanned(), offsets, record -> reading.apply(record).timeMs());
-      merge.orderBy(disorder);
-    }
+    this.streams = new Group(streams, streamStarts);
+    this.tables = tables == null ? null : new Group(tables, tableStarts);
+    snapshot = upstream.limitsReads() ? upstream.ends(topics, partitions, () -> !closed) : null;
   }
 
   public TimestampMerge<T> merge() {
-    return merge;
+    return streams.merge;
   }
 
-  /// The highest stream time that the merge's last record may give to its partition.
-  public long streamTimeMsMax(TopicPartition partition) {
-    return upstream.scanned().contains(partition.topic()) ? merge.dueMs() : Long.MAX_VALUE;
+  /// Null unless it was given tables.
+  public @Nullable TimestampMerge<T> tables() {
+    return tables == null ? null : tables.merge;
   }
 
-  /// Its partitions, and where they ended when it last asked.
+  /// Whether the streams had unread records at the last snapshot.
+  public boolean hasWaitingRows() {
+    return waitingRows;
+  }
+
+  /// The next offsets of the tables' partitions.
+  public Map<TopicPartition, Long> tableOffsets() {
+    return tables == null ? Map.of() : tables.offsets();
+  }
+
+  /// The next offsets of all partitions. A topic that is also a table has those of its stream.
+  public Map<TopicPartition, Long> offsets() {
+    Map<TopicPartition, Long> offsets = new TreeMap<>(tableOffsets());
+    offsets.putAll(streams.offsets());
+    return offsets;
+  }
+
+  /// The partitions of [#merge], and where they ended when it last asked.
   public Map<TopicPartition, Long> ends() {
-    return Collections.unmodifiableMap(ends);
+    return Collections.unmodifiableMap(streams.ends);
   }
 
   /// The offsets that were deleted before it could read them, since the last call. Asks the cluster
@@ -110,7 +125,10 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
   public Map<TopicPartition, TimestampMerge.Gap> takeMissed() {
     Map<TopicPartition, TimestampMerge.Gap> taken = new TreeMap<>(missed);
     missed.clear();
-    Map<TopicPartition, TimestampMerge.Gap> gaps = merge.takeGaps();
+    Map<TopicPartition, TimestampMerge.Gap> gaps = merge().takeGaps();
+    if (tables != null) {
+      gaps.putAll(tables.merge.takeGaps());
+    }
     // A single offset is a transaction's marker.
     gaps.values().removeIf(gap -> gap.end() - gap.start() < 2);
     Map<TopicPartition, Long> firsts = topics.starts(gaps.keySet());
@@ -144,43 +162,79 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
       partitions = partitions(now.values());
       due = true;
     }
-    // Without upstream queries, a snapshot is cheap enough to take for each arrival of records.
-    if (snapshot == null && (due || (upstream.queries().isEmpty() && merge.holdsRecordsBack()))) {
+    if (needsSnapshot()) {
       snapshot = upstream.ends(topics, partitions, () -> !closed);
       periodic = due;
       due = false;
     }
-    CompletableFuture<SortedMap<TopicPartition, Long>> answer = snapshot;
-    if (answer == null
-        || !answer.isDone()
-        || (disorder != null && !disorder.advanceTo(Topics.await(answer)))) {
+    if (snapshot != null && snapshot.isDone()) {
+      pending = Topics.await(snapshot);
+      snapshot = null;
+      if (tables != null) {
+        streams.addNew(pending.written());
+        tables.learn(pending.written());
+        waitingRows = !merge().hasReached(streams.own(pending.written()));
+      }
+    }
+    if (pending == null || !hasReadTables()) {
       return false;
     }
-    snapshot = null;
-    learn(Topics.await(answer));
+    streams.learn(pending.readable());
+    pending = null;
     return periodic;
   }
 
-  /// Completes when [#keepUp] or the merge has news, and several times a second.
+  /// Completes when [#keepUp] or a merge has news, and several times a second.
   public CompletableFuture<?> available() {
-    boolean asks = snapshot == null && upstream.queries().isEmpty() && merge.holdsRecordsBack();
-    if (asks) {
+    if (needsSnapshot() || (pending != null && hasReadTables())) {
       return CompletableFuture.completedFuture(true);
     }
-    if (disorder != null && snapshot != null && snapshot.isDone()) {
-      return CompletableFuture.anyOf(merge.available(), disorder.available());
-    }
+    CompletableFuture<?> records =
+        tables == null
+            ? merge().available()
+            : CompletableFuture.anyOf(merge().available(), tables.merge.available());
     return snapshot == null
-        ? merge.available()
-        : CompletableFuture.anyOf(merge.available(), snapshot).handle((_, _) -> true);
+        ? records
+        : CompletableFuture.anyOf(records, snapshot).handle((_, _) -> true);
   }
 
   @Override
   public void close() {
     closed = true;
-    try (DisorderScan _ = disorder) {
-      merge.close();
+    try (var _ = tables()) {
+      merge().close();
     }
+  }
+
+  /// Without upstream queries, a snapshot is cheap enough to take for each arrival of records.
+  private boolean needsSnapshot() {
+    return snapshot == null
+        && pending == null
+        && (due || (upstream.queries().isEmpty() && merge().holdsRecordsBack()));
+  }
+
+  private boolean hasReadTables() {
+    return tables == null || tables.merge.isAtEnd();
+  }
+
+  private Map<TopicPartition, Long> starts(Input<T> input) {
+    List<TopicPartition> own =
+        partitions(
+            input.names.stream()
+                .map(name -> known.computeIfAbsent(name, topics::require))
+                .toList());
+    Map<TopicPartition, Long> firsts = topics.starts(own);
+    Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+    for (TopicPartition partition : own) {
+      long first = requireNonNull(firsts.get(partition));
+      long wanted =
+          Objects.requireNonNullElse(input.starts.apply(topic(partition), partition), first);
+      offsets.put(partition, Math.max(first, wanted));
+      if (wanted < first) {
+        missed.put(partition, new TimestampMerge.Gap(wanted, first));
+      }
+    }
+    return offsets;
   }
 
   private void requireSame(Map<String, Topics.Topic> now) {
@@ -193,19 +247,50 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
     }
   }
 
-  private void learn(Map<TopicPartition, Long> now) {
-    Map<TopicPartition, Long> added = new TreeMap<>();
-    now.keySet().stream()
-        .filter(each -> !ends.containsKey(each))
-        .forEach(each -> added.put(each, 0L));
-    if (!added.isEmpty()) {
-      merge.add(added);
-    }
-    ends.putAll(now);
-    merge.expect(now);
-  }
-
   private List<TopicPartition> partitions(Collection<Topics.Topic> of) {
     return of.stream().flatMap(topic -> topic.partitions().stream()).filter(mine).toList();
+  }
+
+  /// The partitions of an [Input].
+  private final class Group {
+    private final List<String> names;
+    private final Map<TopicPartition, Long> ends;
+    private final TimestampMerge<T> merge;
+
+    Group(Input<T> input, Map<TopicPartition, Long> starts) {
+      boolean waits = upstream.limitsReads();
+      names = input.names;
+      ends = new LinkedHashMap<>(waits ? starts : Topics.await(topics.ends(starts.keySet())));
+      var ending = waits ? TimestampMerge.Ending.WAITS : TimestampMerge.Ending.GOES_ON;
+      merge = new TimestampMerge<>(topics, starts, ends, ending, input.reading);
+    }
+
+    void learn(Map<TopicPartition, Long> all) {
+      addNew(all);
+      ends.putAll(own(all));
+      merge.expect(ends);
+    }
+
+    void addNew(Map<TopicPartition, Long> all) {
+      Map<TopicPartition, Long> added = own(all);
+      added.keySet().removeAll(ends.keySet());
+      added.replaceAll((_, _) -> 0L);
+      if (!added.isEmpty()) {
+        ends.putAll(added);
+        merge.add(added);
+      }
+    }
+
+    Map<TopicPartition, Long> own(Map<TopicPartition, Long> all) {
+      Map<TopicPartition, Long> own = new TreeMap<>(all);
+      own.keySet().removeIf(each -> !names.contains(each.topic()));
+      return own;
+    }
+
+    Map<TopicPartition, Long> offsets() {
+      Map<TopicPartition, Long> offsets = new TreeMap<>(ends);
+      offsets.replaceAll((partition, _) -> merge.position(partition));
+      return offsets;
+    }
   }
 }

@@ -228,6 +228,16 @@ public final class Topics implements AutoCloseable {
     return offsets(partitions, barnabas.client.Admin.LATEST);
   }
 
+  /// Where partitions end, including their open transactions and the records behind those.
+  CompletableFuture<SortedMap<TopicPartition, Long>> highWatermarks(
+      Collection<TopicPartition> partitions) {
+    Map<TopicPartition, Long> times = new TreeMap<>();
+    partitions.forEach(each -> times.put(each, barnabas.client.Admin.LATEST));
+    return times.isEmpty()
+        ? CompletableFuture.completedFuture(new TreeMap<>())
+        : admin.ask((one, reply) -> one.listOffsets(times, reply));
+  }
+
   public SortedMap<TopicPartition, Long> starts(Collection<TopicPartition> partitions) {
     return await(offsets(partitions, barnabas.client.Admin.EARLIEST));
   }

@@ -4,13 +4,16 @@ import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Job;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The persistent queries that write a join's input topics. The join reads a record only after they
 /// have processed all of their own earlier input; otherwise it would miss matches that are still in
@@ -18,69 +21,103 @@ import java.util.stream.Collectors;
 ///
 /// @param queries their ids, in dependency order
 /// @param merged those of their output topics that the join then reads to the end
-/// @param scanned those of their output topics that need a [DisorderScan]
-public record Upstream(List<String> queries, Set<String> merged, Set<String> scanned) {
+/// @param tables the topics in which the join looks rows up
+public record Upstream(List<String> queries, Set<String> merged, Set<String> tables) {
   public static final Upstream NONE = new Upstream(List.of(), Set.of(), Set.of());
 
   private static final long PAUSE_MS = 100;
 
+  /// A snapshot of end offsets.
+  ///
+  /// @param readable the offsets up to which streams may be read
+  /// @param written the high watermarks after the wait. No table has an open transaction before
+  ///   them
+  record Ends(Map<TopicPartition, Long> readable, Map<TopicPartition, Long> written) {}
+
   /// @param words as [Job#upstream] has them
-  /// @param merges whether the join reads all its sources record by record. A stream that is looked
-  ///   up in a table must not be read beyond the point up to which that table was awaited
-  public static Upstream of(List<String> words, boolean merges) {
+  public static Upstream of(List<String> words) {
     List<List<String>> pairs = words.stream().map(each -> List.of(each.split(" ", -1))).toList();
     return new Upstream(
         pairs.stream().map(List::getFirst).toList(),
-        merges ? pairs.stream().map(List::getLast).collect(Collectors.toSet()) : Set.of(),
+        pairs.stream().map(List::getLast).collect(Collectors.toSet()),
         Set.of());
   }
 
   /// The same for a stream-table join. It reads a stream's record only once it has all records that
   /// were in its tables' topics before.
-  ///
-  /// @param results the tables that these queries write
-  public Upstream readingToEnd(Set<String> tables, Set<String> results) {
-    return new Upstream(queries, Set.copyOf(tables), Set.copyOf(results));
+  public Upstream withTables(Set<String> topics) {
+    return new Upstream(queries, Set.of(), Set.copyOf(topics));
   }
 
   /// Whether a reader must not go beyond the [#ends].
   boolean limitsReads() {
-    return !queries.isEmpty() || !merged.isEmpty();
+    return !queries.isEmpty() || !tables.isEmpty();
   }
 
   /// The offsets up to which these partitions may be read.
   ///
   /// @param wanted whether the caller is still waiting for the result
-  CompletableFuture<SortedMap<TopicPartition, Long>> ends(
+  CompletableFuture<Ends> ends(
       Topics topics, List<TopicPartition> partitions, BooleanSupplier wanted) {
     return topics
         .ends(partitions)
         .thenCompose(
-            before -> {
-              CompletableFuture<?> settled = CompletableFuture.completedFuture(true);
-              for (String query : queries) {
-                String group = Job.group(query);
-                settled =
-                    settled
-                        .thenCompose(_ -> topics.committed(group))
-                        .thenCompose(
-                            offsets -> endsOfExisting(topics, List.copyOf(offsets.keySet())))
-                        .thenCompose(ends -> reached(topics, group, ends, wanted));
-              }
-              return settled
-                  .thenCompose(
-                      _ ->
-                          topics.ends(
-                              partitions.stream()
-                                  .filter(each -> merged.contains(each.topic()))
-                                  .toList()))
-                  .thenApply(
-                      after -> {
-                        SortedMap<TopicPartition, Long> ends = new TreeMap<>(before);
-                        ends.putAll(after);
-                        return ends;
-                      });
-            });
+            before ->
+                awaitQueries(topics, wanted)
+                    .thenCompose(_ -> withViews(topics, limitsReads() ? partitions : List.of()))
+                    .thenCompose(topics::highWatermarks)
+                    .thenCompose(written -> awaitTransactions(topics, before, written, wanted)));
+  }
+
+  /// A query without offsets was terminated, and is not waited for.
+  private CompletableFuture<?> awaitQueries(Topics topics, BooleanSupplier wanted) {
+    CompletableFuture<?> settled = CompletableFuture.completedFuture(true);
+    for (String query : queries) {
+      String group = Job.group(query);
+      settled =
+          settled
+              .thenCompose(_ -> topics.committed(group))
+              .thenCompose(offsets -> endsOfExisting(topics, List.copyOf(offsets.keySet())))
+              .thenCompose(ends -> reached(() -> topics.committed(group), ends, wanted));
+    }
+    return settled;
+  }
+
+  /// Adds the partitions of the tables that a [TableView] reads in place of the join's reader.
+  private CompletableFuture<List<TopicPartition>> withViews(
+      Topics topics, List<TopicPartition> read) {
+    List<String> viewed =
+        tables.stream()
+            .filter(name -> read.stream().noneMatch(each -> each.topic().equals(name)))
+            .toList();
+    return viewed.isEmpty()
+        ? CompletableFuture.completedFuture(read)
+        : topics
+            .describe(viewed)
+            .thenApply(
+                found ->
+                    Stream.concat(
+                            read.stream(),
+                            found.values().stream().flatMap(each -> each.partitions().stream()))
+                        .toList());
+  }
+
+  /// One writer's open transaction hides the records that other writers have committed since.
+  private CompletableFuture<Ends> awaitTransactions(
+      Topics topics,
+      Map<TopicPartition, Long> stable,
+      Map<TopicPartition, Long> written,
+      BooleanSupplier wanted) {
+    Map<TopicPartition, Long> readable = new TreeMap<>(stable);
+    readable.replaceAll(
+        (each, end) -> merged.contains(each.topic()) ? written.getOrDefault(each, end) : end);
+    List<TopicPartition> unstable =
+        written.keySet().stream()
+            .filter(each -> merged.contains(each.topic()) || tables.contains(each.topic()))
+            .filter(each -> !Objects.equals(written.get(each), stable.get(each)))
+            .toList();
+    return reached(() -> topics.ends(unstable), written, wanted)
+        .thenApply(_ -> new Ends(readable, written));
   }
 
   /// Leaves out the partitions of deleted topics, and fails for any other reason.
@@ -88,7 +125,7 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> sca
       Topics topics, List<TopicPartition> partitions) {
     List<String> names = partitions.stream().map(TopicPartition::topic).distinct().toList();
     return topics
-        .ends(partitions)
+        .highWatermarks(partitions)
         .exceptionallyCompose(
             failure ->
                 topics
@@ -105,16 +142,18 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> sca
                         }));
   }
 
-  /// A query without offsets was terminated, and is not waited for.
+  /// Repeats a lookup until none of its offsets is before its end.
   private static CompletableFuture<Boolean> reached(
-      Topics topics, String group, Map<TopicPartition, Long> ends, BooleanSupplier wanted) {
+      Supplier<CompletableFuture<? extends Map<TopicPartition, Long>>> lookup,
+      Map<TopicPartition, Long> ends,
+      BooleanSupplier wanted) {
     var reached = new CompletableFuture<Boolean>();
     new Runnable() {
       @Override
       public void run() {
         var _ =
-            topics
-                .committed(group)
+            lookup
+                .get()
                 .whenComplete(
                     (offsets, failure) -> {
                       if (failure != null) {

@@ -10,7 +10,6 @@ import barnabas.sql.syntax.Statement;
 import barnabas.sql.topic.TimestampMerge;
 import barnabas.sql.topic.TopicTailer;
 import barnabas.sql.topic.Topics;
-import barnabas.sql.topic.Upstream;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlType.Simple;
 import java.time.Instant;
@@ -47,9 +46,7 @@ final class PrintResultSource implements ResultSource {
     tailer =
         new TopicTailer<>(
             topics,
-            List.of(topic.name()),
-            Upstream.NONE,
-            _ -> true,
+            topic.name(),
             (_, partition) -> starts.get(partition),
             TimestampMerge.Plain::new);
     interval = print.interval();

@@ -58,4 +58,11 @@ class UpstreamTest {
 
     assertThat(Topics.await(ends)).isEqualTo(Map.of(ORDERS, 1L));
   }
+
+  @Test
+  void aTableInAViewIsAwaitedToo() {
+    var ends = Upstream.NONE.withTables(Set.of("orders")).ends(topics, List.of(), () -> true);
+
+    assertThat(Topics.await(ends).written()).isEqualTo(Map.of(ORDERS, 1L));
+  }
 }

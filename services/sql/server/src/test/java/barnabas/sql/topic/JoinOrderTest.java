@@ -1,0 +1,261 @@
+package barnabas.sql.topic;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.application.Cluster;
+import barnabas.application.Producer;
+import barnabas.client.ProducerRecord;
+import barnabas.sql.engine.Dataflow;
+import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.QueryReader;
+import barnabas.sql.plan.Jobs;
+import barnabas.sql.plan.Position;
+import barnabas.sql.type.Language;
+import barnabas.sql.type.Packed;
+import barnabas.testkit.Barnabas;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The order in which joins, and the queries that write their tables, read from a real broker.
+@Timeout(60)
+class JoinOrderTest {
+  private static final int ROWS = 3_000;
+  private static final String S = stream("s");
+  private static final String JOIN = "SELECT id, n FROM s JOIN t ON s.k = t.k EMIT CHANGES";
+
+  private final Barnabas broker = Barnabas.start();
+  private final Cluster cluster = Cluster.at(broker.bootstrapServers());
+  private final List<Read> reads = new ArrayList<>();
+  private Topics topics = new Topics(cluster);
+
+  @BeforeEach
+  void createTopics() {
+    broker.createTopic("s", 2);
+    broker.createTopic("t", 2);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+    broker.close();
+  }
+
+  /// Each subtask writes its share of the keys in timestamp order, one after the other.
+  @ParameterizedTest
+  @CsvSource({"1,true", "2,true", "7,true", "7,false"})
+  void eachRowFollowsItsVersion(int subtasks, boolean writerRuns) {
+    write("s", ids(1), 0);
+    write("t", ids(subtasks), 0);
+
+    read(plan(writerRuns ? List.of("Q t") : List.of(), S, table("t"), JOIN), List.of(), 2 * ROWS);
+
+    assertRowsFindTheirVersions();
+  }
+
+  @Test
+  void aTablesTimeExpiresVersionsWhileTheStreamIsIdle() {
+    write("t", ids(1), 0);
+
+    read(join("t"), List.of(), ROWS);
+
+    assertThat(reads.getLast().streamTimeMs).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aTopicThatIsStreamAndTableIsReadOnceAsEachAcrossRestarts() {
+    write("s", ids(7), 0);
+
+    List<String> positions = List.of();
+    for (int part = 1; part <= 4; part++) {
+      positions = read(join("s"), positions, part * ROWS / 2);
+    }
+
+    assertRowsFindTheirVersions();
+    assertThat(reads).hasSize(2 * ROWS).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aTableBeginsAtItsStartThoughItsStreamBeginsAtTheEnd() {
+    write("s", IntStream.of(1), 0);
+    Topics.Topic topic = topics.require("s");
+    List<String> starts = new ArrayList<>();
+    topics
+        .ends(topic.partitions())
+        .join()
+        .forEach(
+            (each, end) ->
+                starts.add(new Position(each, topic.id(), end, Long.MIN_VALUE).toString()));
+    write("s", IntStream.of(2), 0);
+
+    read(join("s"), starts, 1);
+
+    assertThat(reads.getFirst()).isEqualTo(new Read(true, 1, Long.MIN_VALUE));
+  }
+
+  @Test
+  void aRowWaitsForItsVersionBehindAnotherWritersTransaction() {
+    try (Producer other = cluster.producer(Map.of("transactional.id", "other"))) {
+      other.initTransactions().join();
+      other.begin().join();
+      other.send(record("t", 1, 0)).join();
+      write("t", IntStream.of(1), 0);
+      write("s", IntStream.of(1), 0);
+
+      try (Dataflow flow = join("t");
+          QueryReader reader = flow.intake(0, 1, List.of())) {
+        for (int step = 0; reads.size() < 2; step++) {
+          if (step == 6) {
+            other.abort().join();
+          }
+          advance(reader);
+        }
+      }
+    }
+
+    assertRowsFindTheirVersions();
+  }
+
+  @Test
+  void eachRowFollowsItsVersionWhenMemoryIsShort() {
+    writeWithLittleMemoryLeft(ROWS, 2_000);
+
+    read(join("t"), List.of(), 2 * ROWS);
+
+    assertRowsFindTheirVersions();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3000,2000", "12,900000"})
+  void joinedStreamsStayInTimestampOrderWhenMemoryIsShort(int rows, int bytes) {
+    AtomicLong usedBytes = writeWithLittleMemoryLeft(rows, bytes);
+    long othersBytes = usedBytes.get();
+    String join = "SELECT s.id FROM s JOIN t WITHIN 1 SECOND ON s.k = t.k EMIT CHANGES";
+
+    read(plan(List.of(), S, stream("t"), join), List.of(), 2 * rows);
+
+    assertThat(reads.stream().mapToLong(Read::timeMs).toArray()).isSorted();
+    assertThat(reads).hasSize(2 * rows).doesNotHaveDuplicates();
+    assertThat(usedBytes).hasValue(othersBytes);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      SELECT id, COUNT(*) FROM s GROUP BY id                               | true
+      SELECT * FROM s PARTITION BY id                                      | true
+      SELECT k, COUNT(*) FROM s GROUP BY k                                 | false
+      SELECT id, COUNT(*) FROM s WINDOW TUMBLING (SIZE 1 HOUR) GROUP BY id | false
+      SELECT * FROM s WHERE id > 0                                         | false
+      """)
+  void oneReaderOrdersTheRowsOfAKeyFromSeveralPartitions(String query, boolean oneReader) {
+    try (Dataflow flow = plan(List.of(), S, query + " EMIT CHANGES")) {
+      assertThat(flow.needsOneReader()).isEqualTo(oneReader);
+    }
+  }
+
+  private void assertRowsFindTheirVersions() {
+    var stored = new BitSet();
+    long tableMs = 0;
+    for (Read read : reads) {
+      if (read.right) {
+        stored.set((int) read.timeMs);
+        tableMs = Math.max(tableMs, read.streamTimeMs);
+      } else {
+        assertThat(stored.get((int) read.timeMs)).as("the version for %s", read).isTrue();
+        assertThat(tableMs).as("the time that expires versions").isLessThanOrEqualTo(read.timeMs);
+      }
+    }
+  }
+
+  private static String stream(String topic) {
+    return "CREATE STREAM %1$s (k STRING KEY, id INT) WITH (KAFKA_TOPIC='%1$s', VALUE_FORMAT='JSON')"
+        .formatted(topic);
+  }
+
+  private static String table(String topic) {
+    return "CREATE TABLE t (k STRING PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='%s', VALUE_FORMAT='JSON')"
+        .formatted(topic);
+  }
+
+  private static IntStream ids(int subtasks) {
+    return IntStream.rangeClosed(1, subtasks)
+        .flatMap(first -> IntStream.iterate(first, id -> id <= ROWS, id -> id + subtasks));
+  }
+
+  private AtomicLong writeWithLittleMemoryLeft(int rows, int bytes) {
+    write("s", IntStream.rangeClosed(1, rows), bytes);
+    write("t", IntStream.rangeClosed(1, rows), bytes);
+    var usedBytes = new AtomicLong(40 << 20);
+    topics = topics.with(new ReaderMemory.Budget(64 << 20, 4 << 20, null, usedBytes));
+    return usedBytes;
+  }
+
+  private void write(String topic, IntStream ids, int paddingBytes) {
+    try (Producer producer = cluster.producer(Map.of("batch.size", "1000000", "linger.ms", "20"))) {
+      producer.sendAll(ids.mapToObj(id -> record(topic, id, paddingBytes)).toList()).join();
+    }
+  }
+
+  /// An id is both the key and the timestamp.
+  private static ProducerRecord record(String topic, int id, int paddingBytes) {
+    return new ProducerRecord(
+        topic,
+        id % 2,
+        id,
+        UTF_8.encode("k" + id),
+        UTF_8.encode("{}" + " ".repeat(paddingBytes)),
+        List.of());
+  }
+
+  private Dataflow join(String tableTopic) {
+    return plan(List.of(), S, table(tableTopic), JOIN);
+  }
+
+  private Dataflow plan(List<String> upstream, String... statements) {
+    var job =
+        new Job("J", Stream.of(statements).map(Language.V4::stored).toList(), false, List.of());
+    return Jobs.parse(job).planner().toClient(topics, upstream);
+  }
+
+  /// @return the positions afterwards
+  private List<String> read(Dataflow flow, List<String> positions, int total) {
+    try (flow;
+        QueryReader reader = flow.intake(0, 1, positions)) {
+      while (reads.size() < total) {
+        advance(reader);
+      }
+      return reader.positions();
+    }
+  }
+
+  private void advance(QueryReader reader) {
+    Topics.awaitCancellably(reader.available());
+    reader.advance(packet -> reads.add(Read.of(packet)));
+  }
+
+  private record Read(boolean right, long timeMs, long streamTimeMs) {
+    static Read of(Packet packet) {
+      var event = Packed.values(packet.payload());
+      return new Read(
+          (boolean) requireNonNull(event[8]),
+          (long) requireNonNull(event[2]),
+          (long) requireNonNull(event[6]));
+    }
+  }
+}
