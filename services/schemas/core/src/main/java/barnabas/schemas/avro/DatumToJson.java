@@ -89,8 +89,11 @@ final class DatumToJson {
 
   private static JsonNode integer(Schema schema, long value) {
     LogicalValues.Time time = LogicalValues.time(schema);
-    String text = time == null ? null : time.format(value);
-    return text == null ? NODES.numberNode(value) : NODES.textNode(text);
+    if (time == null) {
+      return NODES.numberNode(value);
+    }
+    String text = time.format(value);
+    return text == null ? NODES.objectNode().put(JsonToDatum.RAW, value) : NODES.textNode(text);
   }
 
   private static JsonNode fraction(Number value) {

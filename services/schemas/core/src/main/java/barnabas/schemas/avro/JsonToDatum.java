@@ -232,11 +232,14 @@ final class JsonToDatum {
     LogicalValues.Time time = LogicalValues.time(schema);
     if (time != null && json.isTextual()) {
       return time.parse(json.textValue());
+    } else if (time != null && json.size() == 1 && json.path(RAW).isNumber()) {
+      return integer(Schema.create(schema.getType()), json.get(RAW));
     }
     boolean whole = json.isNumber() && json.canConvertToExactIntegral() && json.canConvertToLong();
     long number =
         expect(whole, schema.getType() == Type.INT ? "an int" : "a long", json).longValue();
     if (time != null && dialect == Dialect.PLAIN && !time.isPlausible(number)) {
+      expect(time.form() != LogicalValues.Form.TIME, "a time within a day", json);
       throw new InvalidPayloadException(
           "as a count since 1970, %d is after the year 9999; write a value such as \"%s\""
               .formatted(number, time.format(0)));

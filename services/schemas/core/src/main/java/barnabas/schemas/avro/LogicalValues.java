@@ -23,6 +23,9 @@ final class LogicalValues {
   private static final double PLAUSIBLE_NANOS_MAX =
       LocalDate.of(10_000, 12, 31).toEpochDay() * 86_400e9;
 
+  /// With the four hyphens, without which readers fail.
+  private static final int UUID_LENGTH = 36;
+
   private static final Map<String, Time> TIMES =
       Map.of(
           "date", new Time(Form.DATE, ChronoUnit.DAYS),
@@ -45,7 +48,7 @@ final class LogicalValues {
   /// Whether the type is a UUID in a string, and the text is none.
   static boolean isInvalidUuid(Schema schema, String text) {
     return schema.getLogicalType() instanceof LogicalTypes.Uuid
-        && !LogicalBytes.Uuid.TEXT.matcher(text).matches();
+        && !(text.length() == UUID_LENGTH && LogicalBytes.Uuid.TEXT.matcher(text).matches());
   }
 
   enum Form {
@@ -76,9 +79,10 @@ final class LogicalValues {
     /// value often stands for "never".
     boolean isPlausible(long count) {
       return form == Form.TIME
-          || count == Integer.MAX_VALUE
-          || count == Long.MAX_VALUE
-          || (double) count * unit.getDuration().toNanos() <= PLAUSIBLE_NANOS_MAX;
+          ? count >= 0 && count < Duration.ofDays(1).dividedBy(unit.getDuration())
+          : count == Integer.MAX_VALUE
+              || count == Long.MAX_VALUE
+              || (double) count * unit.getDuration().toNanos() <= PLAUSIBLE_NANOS_MAX;
     }
 
     long parse(String text) {

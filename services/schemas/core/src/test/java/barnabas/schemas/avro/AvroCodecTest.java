@@ -65,7 +65,7 @@ class AvroCodecTest {
           {'type':'fixed','name':'F','size':4,'logicalType':'decimal','precision':9,'scale':8} | -0.00000001 | ffffffff
           {'type':'int','logicalType':'date'} | '1969-12-31' | 01
           {'type':'int','logicalType':'time-millis'} | '00:00:00.001' | 02
-          {'type':'int','logicalType':'time-millis'} | -1 | 01
+          {'type':'int','logicalType':'time-millis'} | {'raw':-1} | 01
           {'type':'long','logicalType':'timestamp-millis'} | '1969-12-31T23:59:59.999Z' | 01
           {'type':'long','logicalType':'timestamp-millis'} | '-292275055-05-16T16:47:04.192Z' | ffffffffffffffffff01
           {'type':'long','logicalType':'timestamp-nanos'} | '1970-01-01T00:00:00.000000001Z' | 02
@@ -131,6 +131,9 @@ class AvroCodecTest {
           {'type':'fixed','name':'F','size':3,'logicalType':'decimal','precision':6} | {'v':'n/a'} | field v: expected a number
           ['null',DECIMAL] | {'v':{'bytes':'NULL'}} | field v: expected a number
           {'type':'string','logicalType':'uuid'} | {'v':'n/a'} | field v: expected a UUID
+          {'type':'string','logicalType':'uuid'} | {'v':'123e4567e89b12d3a456426614174000'} | field v: expected a UUID
+          {'type':'int','logicalType':'time-millis'} | {'v':86400000} | field v: expected a time within a day
+          {'type':'long','logicalType':'time-micros'} | {'v':-1} | field v: expected a time within a day
           {'type':'fixed','name':'F','size':16,'logicalType':'uuid'} | {'v':'not yet assigned'} | field v: expected a UUID
           {'type':'fixed','name':'F','size':12,'logicalType':'duration'} | {'v':'three months'} | field v: expected a duration
           {'type':'fixed','name':'F','size':12,'logicalType':'duration'} | {'v':'PT0.0001S'} | range and precision
