@@ -9,6 +9,7 @@ import barnabas.security.ClientSecurity;
 import barnabas.security.tls.TlsContext;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +55,8 @@ public final class RestEndpoint {
   }
 
   /// Null for plain HTTP.
-  public @Nullable SSLSocketFactory socketFactory() {
-    return tls == null ? null : tls.socketFactory();
+  public @Nullable Supplier<SSLSocketFactory> socketFactory() {
+    return tls == null ? null : tls::socketFactory;
   }
 
   /// The value of the `Authorization` header; null without a password.

@@ -16,6 +16,7 @@ import java.net.SocketException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// redirect, so that only these URLs receive the password. Thread-safe.
 ///
 /// @param urls without a trailing slash
-/// @param tls null for the JDK's default
+/// @param tls asked for each request, since certificates are renewed; null for the JDK's default
 /// @param authorization the value of the `Authorization` header, if any
 public record RegistryEndpoint(
-    List<String> urls, @Nullable SSLSocketFactory tls, @Nullable String authorization) {
+    List<String> urls, @Nullable Supplier<SSLSocketFactory> tls, @Nullable String authorization) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int CONNECT_TIMEOUT_MS = 5_000;
   private static final int READ_TIMEOUT_MS = 30_000;
@@ -102,7 +103,7 @@ public record RegistryEndpoint(
   private HttpURLConnection open(String url) throws IOException {
     var http = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
     if (tls != null && http instanceof HttpsURLConnection https) {
-      https.setSSLSocketFactory(tls);
+      https.setSSLSocketFactory(tls.get());
     }
     http.setConnectTimeout(CONNECT_TIMEOUT_MS);
     http.setReadTimeout(READ_TIMEOUT_MS);

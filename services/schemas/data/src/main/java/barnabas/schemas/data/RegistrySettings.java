@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,7 @@ public record RegistrySettings(Map<String, String> values) {
     }
   }
 
-  private @Nullable SSLSocketFactory tls() {
+  private @Nullable Supplier<SSLSocketFactory> tls() {
     Map<String, String> ssl = new TreeMap<>();
     values.forEach(
         (key, value) -> {
@@ -81,9 +82,7 @@ public record RegistrySettings(Map<String, String> values) {
             ssl.put(key.substring(PREFIX.length()), value);
           }
         });
-    return ssl.isEmpty()
-        ? null
-        : TlsContext.forClient("schema registry", ssl).sslContext().getSocketFactory();
+    return ssl.isEmpty() ? null : TlsContext.forClient("schema registry", ssl)::socketFactory;
   }
 
   private @Nullable String authorization(@Nullable String ofUrl) {
