@@ -94,7 +94,10 @@ public final class S3Store implements ObjectStore {
       put(name, bytes, "*");
     } catch (IOException e) {
       if (hasStatus(e, NOT_IMPLEMENTED)) {
-        put(name, bytes);
+        // Without conditional writes, only a writer between these two requests is overwritten.
+        if (!exists(name)) {
+          put(name, bytes);
+        }
       } else if (!hasStatus(e, PRECONDITION_FAILED)) {
         throw e;
       }
@@ -168,6 +171,15 @@ public final class S3Store implements ObjectStore {
   @Override
   public void close() {
     client.close();
+  }
+
+  private boolean exists(String name) throws IOException {
+    try {
+      var _ = get(name, 0, 0);
+      return true;
+    } catch (NoSuchFileException _) {
+      return false;
+    }
   }
 
   private void put(String name, ByteBuffer given, @Nullable String ifNoneMatch) throws IOException {

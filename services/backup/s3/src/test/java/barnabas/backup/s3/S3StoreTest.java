@@ -86,6 +86,18 @@ class S3StoreTest {
   }
 
   @Test
+  void withoutConditionalWritesOnlyAMissingObjectIsWritten() throws IOException {
+    errors.addAll(List.of(501, 200, 501, 404));
+
+    put();
+    put();
+
+    assertThat(requests)
+        .map(each -> each.substring(0, 3))
+        .containsExactly("PUT", "GET", "PUT", "GET", "PUT");
+  }
+
+  @Test
   void deletingAMissingObjectSucceedsAndAForbiddenOneFails() throws IOException {
     errors.addAll(List.of(404, 403));
     try (var store = new S3Store("bucket", "")) {
