@@ -27,6 +27,8 @@ public interface Endpoint<E extends Exchange> {
     }
     if (exchange.isBegun()) {
       throw new IOException(error);
+    } else if (error instanceof HttpError.WrongMethod wrong) {
+      exchange.setHeader("Allow", wrong.allow());
     }
     exchange.send(error.status(), errorBody(exchange, error));
   }

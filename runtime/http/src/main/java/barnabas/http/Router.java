@@ -54,9 +54,7 @@ public final class Router<T> {
         allowed.add(route.method);
       }
     }
-    throw allowed.isEmpty()
-        ? new HttpError(404, notFound)
-        : new HttpError(405, "This path takes only " + String.join(", ", allowed) + ".");
+    throw allowed.isEmpty() ? new HttpError(404, notFound) : new HttpError.WrongMethod(allowed);
   }
 
   /// A name may contain an escaped slash, so the path is split before it is decoded.

@@ -142,7 +142,12 @@ class HttpContractTest {
   void anUnknownPathAndAWrongMethodAreToldApart(Api api) {
     assertThat(send(api, head("GET " + api.getPath + "-unknown", admin, CLOSE)))
         .startsWith("HTTP/1.1 404");
-    assertThat(send(api, head("DELETE " + api.getPath, admin, CLOSE))).startsWith("HTTP/1.1 405");
+    String response = send(api, head("DELETE " + api.getPath, admin, CLOSE));
+    assertThat(response).startsWith("HTTP/1.1 405");
+    // Kafka Connect's worker writes its own response.
+    if (api != Api.CONNECT) {
+      assertThat(response).containsPattern("(?i)\r\nAllow: .*GET");
+    }
   }
 
   @ParameterizedTest
