@@ -45,6 +45,7 @@ final class ExportFiles {
     snapshot.configs().forEach(index.putObject("configs")::set);
     ObjectNode modes = index.putObject("modes");
     snapshot.modes().forEach((scope, mode) -> modes.put(scope, mode));
+    index.set("lastIds", SchemaText.JSON.valueToTree(snapshot.lastIds()));
     ArrayNode versions = index.putArray("versions");
     Map<String, String> folders = new HashMap<>();
     Set<String> taken = new HashSet<>();
@@ -76,6 +77,9 @@ final class ExportFiles {
       snapshot.configs().put(each.getKey(), config);
     }
     index.path("modes").forEachEntry((scope, mode) -> snapshot.modes().put(scope, mode.asText()));
+    index
+        .path("lastIds")
+        .forEachEntry((context, id) -> snapshot.lastIds().put(context, id.asInt()));
     for (JsonNode each : index.path("versions")) {
       if (each instanceof ObjectNode entry && entry.has(FILE_FIELD)) {
         entry.put("schema", SchemaText.read(within(file, entry.remove(FILE_FIELD).asText())));

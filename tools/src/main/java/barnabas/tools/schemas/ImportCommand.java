@@ -65,6 +65,11 @@ public final class ImportCommand implements Callable<Integer> {
       throw new ToolFailure(
           Counts.of(plan.conflicts().size(), "conflict") + "; nothing was written");
     }
+    if (!plan.reusedIds().isEmpty() && !"IMPORT".equals(target.modes().get(Setting.GLOBAL))) {
+      terminal.message(
+          "schemas: this registry may have used %s before, such as %d; records of a permanently deleted schema would be read with the imported one"
+              .formatted(Counts.of(plan.reusedIds().size(), "id"), plan.reusedIds().getFirst()));
+    }
     if (!dryRun) {
       new ImportRun(registry, target.modes(), terminal).run(plan, wanted);
     }

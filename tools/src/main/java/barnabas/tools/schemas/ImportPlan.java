@@ -7,6 +7,7 @@ import barnabas.schemas.format.SchemaReference;
 import barnabas.schemas.format.SchemaSource;
 import barnabas.schemas.format.SchemaType;
 import barnabas.tools.schemas.SchemaVersion.Key;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,6 +34,9 @@ final class ImportPlan {
   private final List<SchemaVersion> ordered = new ArrayList<>();
   private final SortedMap<String, ObjectNode> configs = new TreeMap<>();
 
+  private final List<SchemaVersion> placeholders = new ArrayList<>();
+  private final List<Integer> reusedIds;
+
   private record Id(String context, int id) {
     static Id of(SchemaVersion version) {
       return new Id(SchemaVersion.contextOf(version.subject()), version.id());
@@ -45,6 +49,17 @@ final class ImportPlan {
       existing.put(each.key(), each);
       ids.putIfAbsent(Id.of(each), each);
     }
+    reusedIds =
+        source.versions().stream()
+            .map(Id::of)
+            .filter(
+                each ->
+                    !ids.containsKey(each)
+                        && each.id <= target.lastIds().getOrDefault(each.context, 0))
+            .map(Id::id)
+            .distinct()
+            .sorted()
+            .toList();
     all.putAll(existing);
     source.versions().forEach(each -> all.put(each.key(), each));
     SortedMap<String, Queue<SchemaVersion>> waiting = new TreeMap<>();
@@ -55,6 +70,28 @@ final class ImportPlan {
     }
     waiting.keySet().forEach(subject -> order(new Key(subject, Integer.MAX_VALUE), waiting));
     source.configs().forEach((scope, config) -> addIfDifferent(scope, config, target));
+    source
+        .lastIds()
+        .forEach(
+            (context, id) -> {
+              SchemaVersion placeholder = placeholder(context, id);
+              if (existing.get(placeholder.key()) instanceof SchemaVersion leftOver) {
+                placeholders.add(leftOver);
+              } else if (id > target.lastIds().getOrDefault(context, 0)
+                  && !ids.containsKey(new Id(context, id))) {
+                placeholders.add(placeholder);
+              }
+            });
+  }
+
+  /// The versions to import and delete permanently, so that the target gives out only higher ids.
+  List<SchemaVersion> placeholders() {
+    return placeholders;
+  }
+
+  /// The added ids that the target may have given to schemas that are now permanently deleted.
+  List<Integer> reusedIds() {
+    return reusedIds;
   }
 
   /// A line for each reason why the import can't be done.
@@ -77,6 +114,18 @@ final class ImportPlan {
   /// The configs that the target lacks, by scope.
   SortedMap<String, ObjectNode> configs() {
     return configs;
+  }
+
+  private static SchemaVersion placeholder(String context, int id) {
+    return SchemaVersion.of(
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("subject", context + RegistryMerge.RESERVED + id)
+            .put("version", 1)
+            .put("id", id)
+            .put("schemaType", "JSON")
+            .put("schema", "{\"title\":\"reserved " + id + "\",\"not\":{}}"),
+        false);
   }
 
   /// @param holder a version that has the same id, which may be this one

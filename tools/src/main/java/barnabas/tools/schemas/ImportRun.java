@@ -69,6 +69,7 @@ final class ImportRun {
     List<String> changed = new ArrayList<>(plan.configs().keySet());
     plan.additions().forEach(each -> changed.add(each.subject()));
     plan.deletions().forEach(each -> changed.add(each.subject()));
+    plan.placeholders().forEach(each -> changed.add(each.subject()));
     SortedSet<String> scopes = new TreeSet<>();
     for (String scope : changed) {
       scopes.add(Setting.GLOBAL);
@@ -85,14 +86,27 @@ final class ImportRun {
     List<SchemaVersion> additions = plan.additions();
     try (Progress progress = terminal.progress()) {
       for (int i = 0; i < additions.size(); i++) {
-        SchemaVersion each = additions.get(i);
-        ObjectNode body = each.json().deepCopy().remove(List.of("subject", "deleted"));
-        send(each, "POST", "/versions", body);
+        add(additions.get(i));
         progress.report(i + 1, "versions imported", (i + 1.0) / additions.size());
       }
     }
     plan.deletions().forEach(each -> send(each, "DELETE", "/versions/" + each.version(), null));
+    for (SchemaVersion each : plan.placeholders()) {
+      if (!each.deleted()) {
+        add(each);
+        send(each, "DELETE", "", null);
+      }
+      send(each, "DELETE", "?permanent=true", null);
+    }
     plan.configs().forEach(this::setConfig);
+  }
+
+  private void add(SchemaVersion version) {
+    send(
+        version,
+        "POST",
+        "/versions",
+        version.json().deepCopy().remove(List.of("subject", "deleted")));
   }
 
   private void send(SchemaVersion version, String method, String path, @Nullable JsonNode body) {

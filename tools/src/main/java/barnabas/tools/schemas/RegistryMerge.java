@@ -68,26 +68,11 @@ public record RegistryMerge(
     return plan.conflicts();
   }
 
-  /// Makes the registry give out only higher ids, by importing a schema with this id and deleting
-  /// it.
+  /// Makes the registry give out only higher ids.
   public void reserve(int id) {
-    ObjectNode placeholder =
-        JSON.createObjectNode()
-            .put("subject", RESERVED + id)
-            .put("version", 1)
-            .put("id", id)
-            .put("schemaType", "JSON")
-            .put("schema", "{\"title\":\"reserved " + id + "\",\"not\":{}}");
-    Registry registry = where.connect(connecting);
-    List<String> conflicts =
-        write(
-            registry,
-            new RegistrySnapshot(
-                List.of(SchemaVersion.of(placeholder, true)), new TreeMap<>(), new TreeMap<>()));
-    if (!conflicts.isEmpty()) {
-      throw new ToolFailure(conflicts.getFirst());
-    }
-    registry.send("DELETE", Registry.path(RESERVED + id) + "?permanent=true", null);
+    var wanted = new RegistrySnapshot(List.of(), new TreeMap<>(), new TreeMap<>());
+    wanted.lastIds().put("", id);
+    var _ = write(where.connect(connecting), wanted);
   }
 
   private static RegistrySnapshot wanted(

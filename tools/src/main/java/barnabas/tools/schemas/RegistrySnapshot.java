@@ -1,6 +1,7 @@
 package barnabas.tools.schemas;
 
 import barnabas.admin.text.Counts;
+import barnabas.schemas.client.RegistryEndpoint;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -17,13 +18,22 @@ import java.util.TreeSet;
 ///
 /// @param configs by scope (see [Setting]), as `GET /config` returns them
 /// @param modes by scope
+/// @param lastIds the highest id that each context has given out, as far as it is known
 record RegistrySnapshot(
     List<SchemaVersion> versions,
     SortedMap<String, ObjectNode> configs,
-    SortedMap<String, String> modes) {
+    SortedMap<String, String> modes,
+    SortedMap<String, Integer> lastIds) {
 
   /// The context whose settings are the defaults of all others. It is not listed.
   private static final String ALL_CONTEXTS = ":.__GLOBAL:";
+
+  RegistrySnapshot(
+      List<SchemaVersion> versions,
+      SortedMap<String, ObjectNode> configs,
+      SortedMap<String, String> modes) {
+    this(versions, configs, modes, new TreeMap<>());
+  }
 
   /// Reads version by version, which every registry supports.
   ///
@@ -43,6 +53,11 @@ record RegistrySnapshot(
       }
     }
     scopes.forEach(scope -> snapshot.readSettings(registry, scope));
+    for (SchemaVersion each : snapshot.versions) {
+      String context = SchemaVersion.contextOf(each.subject());
+      int lastId = snapshot.lastIds.computeIfAbsent(context, _ -> lastId(registry, each));
+      snapshot.lastIds.put(context, Math.max(lastId, each.id()));
+    }
     return snapshot;
   }
 
@@ -60,6 +75,16 @@ record RegistrySnapshot(
   static String count(Collection<SchemaVersion> versions) {
     long subjects = versions.stream().map(SchemaVersion::subject).distinct().count();
     return Counts.of(versions.size(), "version") + " of " + Counts.of(subjects, "subject");
+  }
+
+  /// A registry reports it only with a schema; 0 if it does not.
+  private static int lastId(Registry registry, SchemaVersion any) {
+    String path =
+        "/schemas/ids/"
+            + any.id()
+            + "?fetchMaxId=true&subject="
+            + RegistryEndpoint.escape(any.subject());
+    return registry.optional(path) instanceof ObjectNode found ? found.path("maxId").asInt() : 0;
   }
 
   private void readSettings(Registry registry, String scope) {
