@@ -7,7 +7,7 @@ import barnabas.client.TopicPartition;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
-import barnabas.schemas.store.RegistryState;
+import barnabas.schemas.store.SchemaRecords;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
@@ -142,6 +142,9 @@ public final class RestoreCommand implements Callable<Integer> {
       if (point.isChosen()) {
         warnOfEarlierRecords(repository, manifest, notes);
         checkCuts(wanted, point, repository, notes);
+      } else if (until != null && untilMs > manifest.timeMs()) {
+        notes.add(
+            "--until is later than this backup, so records written since the backup are missing");
       }
       var schemas =
           new SchemaCopy(target, new RegistryMerge(connecting, registry, terminal), notes);
@@ -170,19 +173,19 @@ public final class RestoreCommand implements Callable<Integer> {
                 name ->
                     selection.has(name) && (prefix.isEmpty() || !name.equals(TargetTopics.SCHEMAS)))
             .collect(Collectors.toSet());
-    RegistryState state = registryOf(stored, repository, notes);
-    schemas.begin(() -> state, names, dryRun);
+    SchemaRecords records = registryOf(stored, repository, notes);
+    schemas.begin(() -> records, names, dryRun);
   }
 
-  private static RegistryState registryOf(
+  private static SchemaRecords registryOf(
       Manifest.StoredTopic schemas, Repository repository, Notes notes) {
-    RegistryState state = RegistryState.EMPTY;
+    var records = new SchemaRecords();
     for (Manifest.Piece piece : schemas.partitions().getFirst().pieces()) {
       for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
-        state = SchemaCopy.apply(state, batch, notes);
+        SchemaCopy.apply(records, batch, notes);
       }
     }
-    return state;
+    return records;
   }
 
   private boolean isWhole() {

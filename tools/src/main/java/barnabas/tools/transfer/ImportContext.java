@@ -2,7 +2,7 @@ package barnabas.tools.transfer;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.config.InternalTopic;
-import barnabas.schemas.store.RegistryState;
+import barnabas.schemas.store.SchemaRecords;
 import barnabas.tools.output.Terminal;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -34,7 +34,7 @@ record ImportContext(
     String name = TargetTopics.SCHEMAS;
     if (plan.sources().containsKey(name)
         || topics.find(name::equals).values().stream().anyMatch(plan::isImporting)) {
-      schemas.begin(() -> RegistryState.EMPTY, Set.of(), isDryRun);
+      schemas.begin(SchemaRecords::new, Set.of(), isDryRun);
     } else if (selection.needs(name)) {
       schemas.begin(
           sourceSchemas::readIfAllowed,

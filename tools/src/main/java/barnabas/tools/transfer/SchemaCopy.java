@@ -37,7 +37,7 @@ public final class SchemaCopy {
   private final Set<SchemaVersion> handled = new HashSet<>();
   private final Set<Integer> reserved = new HashSet<>();
   private final List<VersionKey> notAdded = new ArrayList<>();
-  private Supplier<RegistryState> source = () -> RegistryState.EMPTY;
+  private Supplier<SchemaRecords> source = SchemaRecords::new;
   private volatile RegistryState known = RegistryState.EMPTY;
 
   /// It copies nothing until [#begin].
@@ -47,10 +47,9 @@ public final class SchemaCopy {
     this.notes = notes;
   }
 
-  /// A registry's state after a batch of `_schemas`.
-  public static RegistryState apply(RegistryState state, RecordBatch batch, Notes notes) {
-    return SchemaRecords.apply(
-        state, batch, _ -> notes.add("_schemas has malformed records, which are skipped"));
+  /// Applies a batch of `_schemas`.
+  public static void apply(SchemaRecords records, RecordBatch batch, Notes notes) {
+    records.apply(batch, _ -> notes.add("_schemas has malformed records, which are skipped"));
   }
 
   /// Adds the subjects of some topics.
@@ -59,9 +58,9 @@ public final class SchemaCopy {
   /// @param topics their names at the source; with `_schemas`, all subjects are added
   /// @param isDryRun whether to only look for conflicts
   public synchronized void begin(
-      Supplier<RegistryState> from, Set<String> topics, boolean isDryRun) {
+      Supplier<SchemaRecords> from, Set<String> topics, boolean isDryRun) {
     source = from;
-    known = from.get();
+    known = from.get().state();
     add(
         known.versions().all().stream()
             .filter(
@@ -97,7 +96,7 @@ public final class SchemaCopy {
 
   /// Warns that the source's schemas are not known, if the target has any.
   public synchronized void noteUncompared() {
-    if (target.readIfAllowed().versions().count() > 0) {
+    if (target.readIfAllowed().state().versions().count() > 0) {
       notes.add(
           "no schemas are copied or compared; an id in a record may name another schema in this cluster's registry");
     }
@@ -135,7 +134,7 @@ public final class SchemaCopy {
     if (ids.stream()
         .anyMatch(
             id -> !id.equals(new SchemaId.Numeric(0)) && known.firstInEachContext(id).isEmpty())) {
-      known = source.get();
+      known = source.get().state();
     }
     add(ids.stream().flatMap(id -> known.firstInEachContext(id).stream()).toList(), false, false);
     for (SchemaId id : ids) {
@@ -152,16 +151,17 @@ public final class SchemaCopy {
 
   /// Records with the id of a permanently deleted schema must not be read with another one.
   private void reserve(int id) {
-    RegistryState here = target.read();
+    RegistryState here = target.read().state();
     SchemaVersion holder =
         here.versions().withId(Subject.DEFAULT_CONTEXT, id).findAny().orElse(null);
     if (holder != null && holder.subject().name().startsWith(RegistryMerge.RESERVED)) {
       merge.reserve(id);
-    } else if (holder != null
-        && handled.stream()
-            .noneMatch(
-                each -> each.id() == id && each.fingerprint().equals(holder.fingerprint()))) {
-      refuse(List.of("id " + id + " of a deleted schema is taken by another schema"));
+    } else if (holder != null && !source.get().hasRegistered(holder)) {
+      refuse(
+          List.of(
+              "id "
+                  + id
+                  + " of a deleted schema is taken by a schema of which the source has no record"));
     } else if (here.lastId(Subject.DEFAULT_CONTEXT) < id && merge.whyAbsent() == null) {
       merge.reserve(id);
     }
@@ -172,7 +172,7 @@ public final class SchemaCopy {
     if (handled.containsAll(versions)) {
       return;
     }
-    RegistryState here = target.read();
+    RegistryState here = target.read().state();
     boolean resumes = !isDryRun && RegistryMerge.wasInterrupted(here);
     List<VersionKey> missing =
         versions.stream()

@@ -6,7 +6,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.record.RecordBatch;
-import barnabas.schemas.store.RegistryState;
+import barnabas.schemas.store.SchemaRecords;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.List;
@@ -17,7 +17,7 @@ final class SchemaTopic {
 
   private final Endpoint cluster;
   private final Notes notes;
-  private RegistryState state = RegistryState.EMPTY;
+  private SchemaRecords records = new SchemaRecords();
   private Uuid topicId = Uuid.ZERO;
   private long nextOffset;
 
@@ -27,17 +27,17 @@ final class SchemaTopic {
   }
 
   /// The present state; empty if there is no such topic.
-  RegistryState read() {
+  SchemaRecords read() {
     Topology.Topic topic =
         cluster
             .<Topology>ask((one, reply) -> one.describe(List.of(PARTITION.topic()), reply))
             .topic(PARTITION.topic());
     if (topic == null || topic.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-      return RegistryState.EMPTY;
+      return new SchemaRecords();
     }
     if (!topic.id().equals(topicId)) {
       topicId = topic.id();
-      state = RegistryState.EMPTY;
+      records = new SchemaRecords();
       nextOffset = 0;
     }
     long start = requireNonNull(cluster.startOffsets(List.of(PARTITION)).get(PARTITION));
@@ -50,7 +50,7 @@ final class SchemaTopic {
             new BatchStream.Range(Math.max(start, nextOffset), end, false));
     try {
       while (stream.wholeBatch() instanceof RecordBatch batch) {
-        state = SchemaCopy.apply(state, batch, notes);
+        SchemaCopy.apply(records, batch, notes);
         nextOffset = batch.nextOffset();
         stream.skipBatch();
       }
@@ -58,12 +58,12 @@ final class SchemaTopic {
       throw new ToolFailure(
           ErrorCode.OFFSET_NOT_AVAILABLE, "records of _schemas were deleted while they were read");
     }
-    return state;
+    return records;
   }
 
   /// The same, but empty if the user may not read the topic. A broker then does not even tell
   /// whether it exists.
-  RegistryState readIfAllowed() {
+  SchemaRecords readIfAllowed() {
     try {
       return read();
     } catch (ToolFailure refused) {
@@ -71,7 +71,7 @@ final class SchemaTopic {
         throw refused;
       }
       notes.add("not copied or compared: schemas, since the user may not read _schemas");
-      return RegistryState.EMPTY;
+      return new SchemaRecords();
     }
   }
 }

@@ -228,7 +228,10 @@ class BackupCommandTest extends TwoClusters {
     backup("").done();
 
     assertThat(restore(" --dry-run --until 1970-01-01T00:00:03Z").err())
-        .contains("left out of orders-0 at offset 1");
+        .contains("left out of orders-0 at offset 1")
+        .doesNotContain("later than this backup");
+    assertThat(restore(" --dry-run --until 2999-01-01T00:00:00Z").err())
+        .contains("--until is later than this backup");
   }
 
   @Test

@@ -180,6 +180,42 @@ class SchemaRestoreTest extends BackupFixture {
   }
 
   @Test
+  void aSchemaThatOnlyTheSourceHasDeletedIsNoConflict() throws IOException {
+    backUpARecordWhoseSchemaIsDeleted();
+    produce(target, "copies", "id");
+
+    restore(" --topics payments --prefix old-").done();
+    importOnce(" --topics payments").done();
+
+    assertThat(target.run("consume old-payments --decode").done()).containsExactly("{\"id\":17}");
+  }
+
+  @Test
+  void anImportedExportKeepsTheIdsOfDeletedSchemasUnused() throws IOException {
+    produce(source, "other", "other");
+    backUpARecordWhoseSchemaIsDeleted();
+    Path export = folder.resolve("export.json");
+    source.run("schemas export " + export).done();
+
+    target.run("schemas import " + export).done();
+    produce(target, "weather", "celsius");
+
+    restore(" --topics payments").done();
+    assertThat(target.run("consume payments --decode").out()).doesNotContain("celsius");
+    assertThat(target.run("schemas list").out()).doesNotContain("reserved");
+  }
+
+  @Test
+  void anImportOfSchemasWarnsOfAnIdThatWasDeletedHere() throws IOException {
+    backUpARecordWhoseSchemaIsDeleted();
+    produce(source, "other", "other");
+    produce(target, "weather", "celsius");
+
+    assertThat(source.run("schemas import --dry-run " + target.schemaRegistryUrl()).err())
+        .contains("may have used 1 id before");
+  }
+
+  @Test
   void anImportInPartsBringsEachPartsSchemas() throws IOException {
     produce(source, "other", "other");
     produce(source, "payments", "id");
