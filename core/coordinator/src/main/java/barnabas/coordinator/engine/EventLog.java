@@ -28,6 +28,11 @@ public interface EventLog<E> {
     return false;
   }
 
+  /// Whether the log has ever had an unclean election or a recovery.
+  default boolean mayHaveLostEvents() {
+    return false;
+  }
+
   /// Receives the events of a replay. Called on the engine's loop, possibly before [#replay]
   /// returns.
   interface Replay<E> {

@@ -85,6 +85,11 @@ public final class PartitionEvents<E> implements EventLog<E> {
             log.epochs().latest(), partition.leadership().leaderEpoch());
   }
 
+  @Override
+  public boolean mayHaveLostEvents() {
+    return partition.leadership().mayHaveLostRecordsOf(0);
+  }
+
   /// Markers move the log's end while it is being read.
   private void replayFrom(long offset, Replay<E> replay) {
     PartitionLog log = partition.log();

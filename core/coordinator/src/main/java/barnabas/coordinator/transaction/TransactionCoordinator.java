@@ -17,10 +17,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +52,10 @@ public final class TransactionCoordinator implements Coordinator {
 
   /// One for each ongoing transaction.
   private final Map<String, Loop.Timer> timeouts = new LinkedHashMap<>();
+
+  /// The loaded producer ids, if their later epochs may be lost. Partitions would take the batches
+  /// of a reused epoch for duplicates, so the next InitProducerId replaces such an id.
+  private Set<Long> outdatedProducerIds = Set.of();
 
   private long timedOut;
 
@@ -114,6 +120,10 @@ public final class TransactionCoordinator implements Coordinator {
           all.size(),
           open.size());
     }
+    outdatedProducerIds =
+        log.mayHaveLostEvents()
+            ? all.values().stream().map(each -> each.successor().id()).collect(Collectors.toSet())
+            : Set.of();
     // The lost nodes may have had records of an ongoing transaction, so it must not commit.
     boolean mayLackRecords = log.predatesRecovery();
     for (String id : open) {
@@ -199,7 +209,7 @@ public final class TransactionCoordinator implements Coordinator {
     afterCompletion(
         id,
         () -> {
-          boolean renewsId = claimed.id() < 0 && isRetired(id);
+          boolean renewsId = (claimed.id() < 0 && isRetired(id)) || isOutdated(id);
           submitWithSpareId(
               id,
               renewsId
@@ -313,6 +323,11 @@ public final class TransactionCoordinator implements Coordinator {
     return known != null
         && !known.state().isOpen()
         && shared.producerIds().isRetired(known.producer().id());
+  }
+
+  private boolean isOutdated(String id) {
+    return find(id) instanceof Transaction known
+        && outdatedProducerIds.contains(known.successor().id());
   }
 
   private boolean isExhausted(String id) {
