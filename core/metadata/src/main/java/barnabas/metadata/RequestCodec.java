@@ -6,6 +6,7 @@ import barnabas.metadata.command.AlterQuotas;
 import barnabas.metadata.command.AlterUsers;
 import barnabas.metadata.command.BeginCluster;
 import barnabas.metadata.command.ChangeBrokerState;
+import barnabas.metadata.command.Command;
 import barnabas.metadata.command.ControllerRequest;
 import barnabas.metadata.command.CreateAcls;
 import barnabas.metadata.command.CreatePartitions;
@@ -30,6 +31,7 @@ import barnabas.metadata.command.SkipProducerIds;
 import barnabas.metadata.command.TakeProducerIds;
 import barnabas.metadata.command.UnregisterBroker;
 import barnabas.metadata.command.UpdateFeatures;
+import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Requester;
 import barnabas.wire.MalformedMessageException;
 import java.lang.reflect.Type;
@@ -115,6 +117,8 @@ final class RequestCodec {
 
   /// The `A` of the one interface that a request implements.
   static Type answerType(Class<?> kind) {
-    return ValueCodec.argument(kind.getGenericInterfaces()[0], 0);
+    return Command.WithVerdict.class.isAssignableFrom(kind)
+        ? Verdict.class
+        : ValueCodec.argument(kind.getGenericInterfaces()[0], 0);
   }
 }

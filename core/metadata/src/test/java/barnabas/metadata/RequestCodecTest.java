@@ -35,10 +35,13 @@ class RequestCodecTest {
   @Test
   void everyRequestHasAnId() {
     assertThat(RequestCodec.KINDS)
-        .containsExactlyInAnyOrderElementsOf(
-            Stream.of(ControllerRequest.class.getPermittedSubclasses())
-                .flatMap(family -> Stream.of(family.getPermittedSubclasses()))
-                .toList());
+        .containsExactlyInAnyOrderElementsOf(kinds(ControllerRequest.class).toList());
+  }
+
+  private static Stream<Class<?>> kinds(Class<?> type) {
+    return type.isSealed()
+        ? Stream.of(type.getPermittedSubclasses()).flatMap(RequestCodecTest::kinds)
+        : Stream.of(type);
   }
 
   @Test

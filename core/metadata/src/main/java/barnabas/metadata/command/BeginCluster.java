@@ -10,7 +10,7 @@ import java.util.List;
 
 /// Bootstraps a new cluster, or raises [Features#BARNABAS_VERSION] of a cluster that an earlier
 /// release created on a single node. It finalizes the highest levels that the requester supports.
-public record BeginCluster(String clusterId) implements Command<Verdict> {
+public record BeginCluster(String clusterId) implements Command.WithVerdict {
   @Override
   public Decision<Verdict> decide(Situation situation) {
     if (!situation.image().clusterId().isEmpty()) {
@@ -38,10 +38,5 @@ public record BeginCluster(String clusterId) implements Command<Verdict> {
   @Override
   public boolean urgent() {
     return true;
-  }
-
-  @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
   }
 }

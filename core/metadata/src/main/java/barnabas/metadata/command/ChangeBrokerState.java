@@ -9,7 +9,7 @@ import java.util.List;
 ///
 /// @param reason for the controller's log
 public record ChangeBrokerState(int brokerId, long brokerEpoch, Broker.State state, String reason)
-    implements Command<Verdict> {
+    implements Command.WithVerdict {
 
   @Override
   public Decision<Verdict> decide(Situation situation) {
@@ -25,11 +25,6 @@ public record ChangeBrokerState(int brokerId, long brokerEpoch, Broker.State sta
     elections.settleAll();
     String what = state == Broker.State.ACTIVE ? " is unfenced: " : " is fenced: ";
     return elections.decision(Verdict.NONE, "broker " + brokerId + what + reason);
-  }
-
-  @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
   }
 
   @Override

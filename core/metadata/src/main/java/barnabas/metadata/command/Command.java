@@ -1,5 +1,6 @@
 package barnabas.metadata.command;
 
+import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Requester;
@@ -18,31 +19,18 @@ public sealed interface Command<A> extends ControllerRequest<A>
         AlterIsr,
         AlterQuotas,
         AlterUsers,
-        BeginCluster,
-        ChangeBrokerState,
         CreateAcls,
         CreatePartitions,
-        CreateToken,
         CreateTopics,
         DeleteAcls,
         DeleteTopics,
         ElectLeaders,
-        FenceAllBrokers,
-        FinishMoves,
         MovePartitions,
-        ReadIndex,
         RegisterBroker,
         RegisterWithLogs,
-        RemoveExpiredTokens,
-        ReturnLeaders,
         SetTokenExpiry,
-        SettlePartitions,
-        ResignFromIsr,
-        ResignFromIsr.WithLog,
-        SkipProducerIds,
         TakeProducerIds,
-        UnregisterBroker,
-        UpdateFeatures {
+        Command.WithVerdict {
 
   /// Computes the events, and the response to send once they are committed. Has no side effects.
   Decision<A> decide(Situation situation);
@@ -61,6 +49,29 @@ public sealed interface Command<A> extends ControllerRequest<A>
   /// Whether it takes the lead from healthy leaders, which are drained first.
   default boolean changesLeadersByPlan() {
     return false;
+  }
+
+  /// A command whose response only says whether it was done.
+  sealed interface WithVerdict extends Command<Verdict>
+      permits BeginCluster,
+          ChangeBrokerState,
+          CreateToken,
+          FenceAllBrokers,
+          FinishMoves,
+          ReadIndex,
+          RemoveExpiredTokens,
+          ResignFromIsr,
+          ResignFromIsr.WithLog,
+          ReturnLeaders,
+          SettlePartitions,
+          SkipProducerIds,
+          UnregisterBroker,
+          UpdateFeatures {
+
+    @Override
+    default Verdict refused(Verdict refusal) {
+      return refusal;
+    }
   }
 
   /// The outcome of a command: events that take effect atomically, or none.

@@ -16,18 +16,13 @@ import java.util.List;
 ///
 /// @param needsUser whether the requester has authenticated as a stored user. Its connection
 ///   outlives the user's deletion, and must not get a new credential then
-public record CreateToken(DelegationToken token, boolean needsUser) implements Command<Verdict> {
+public record CreateToken(DelegationToken token, boolean needsUser) implements Command.WithVerdict {
   static final int TOKENS_MAX = 10_000;
   static final int TOKENS_OF_OWNER_MAX = 1_000;
   static final int RENEWERS_MAX = 20;
 
   /// For all principals of one token together.
   private static final int CHARACTERS_MAX = 2_048;
-
-  @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
-  }
 
   @Override
   public Decision<Verdict> decide(Situation situation) {

@@ -209,14 +209,7 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
           wanted.replicationFactor() > 0
               ? wanted.replicationFactor()
               : (int) situation.configs().brokerNumber(image, "default.replication.factor");
-      Verdict limits =
-          PartitionRules.count(
-              situation.configs(),
-              image,
-              wanted.name(),
-              0,
-              partitions,
-              PARTITIONS_MAX - partitionsMade);
+      Verdict limits = checkCount(wanted, partitions);
       if (limits.refused()) {
         return limits;
       }
@@ -235,14 +228,7 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
             "Number of partitions and replication factor must be -1 when replicas are assigned.");
       }
       int partitions = wanted.assignments().size();
-      Verdict limits =
-          PartitionRules.count(
-              situation.configs(),
-              image,
-              wanted.name(),
-              0,
-              partitions,
-              PARTITIONS_MAX - partitionsMade);
+      Verdict limits = checkCount(wanted, partitions);
       if (limits.refused()) {
         return limits;
       }
@@ -255,6 +241,16 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
       replicas.addAll(wanted.assignments().values());
       var room = new ReplicaLimits(situation.configs(), image).of(wanted.name(), partitions);
       return PartitionRules.assignment(image, room, replicas, replicas.getFirst().size());
+    }
+
+    private Verdict checkCount(Wanted wanted, long partitions) {
+      return PartitionRules.count(
+          situation.configs(),
+          image,
+          wanted.name(),
+          0,
+          partitions,
+          PARTITIONS_MAX - partitionsMade);
     }
 
     private Made make(Wanted wanted, List<List<Integer>> replicas) {

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// Fences all brokers at once, so that every in-sync replica stays eligible. Of brokers that are
 /// fenced one by one, only the last `min.insync.replicas` do.
-public record FenceAllBrokers() implements Command<Verdict> {
+public record FenceAllBrokers() implements Command.WithVerdict {
 
   @Override
   public Decision<Verdict> decide(Situation situation) {
@@ -20,11 +20,6 @@ public record FenceAllBrokers() implements Command<Verdict> {
     elections.settleAll();
     return elections.decision(
         Verdict.NONE, "all brokers are fenced: no registered process is alive");
-  }
-
-  @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
   }
 
   @Override

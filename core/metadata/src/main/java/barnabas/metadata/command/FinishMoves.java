@@ -6,7 +6,7 @@ import java.util.List;
 
 /// Completes reassignments that remove the current leader, once its successor has all its records.
 /// `DepartingLeaders` schedules it.
-public record FinishMoves(List<PartitionId> partitions) implements Command<Verdict> {
+public record FinishMoves(List<PartitionId> partitions) implements Command.WithVerdict {
   public FinishMoves {
     partitions = List.copyOf(partitions);
   }
@@ -20,11 +20,6 @@ public record FinishMoves(List<PartitionId> partitions) implements Command<Verdi
       }
     }
     return elections.decision(Verdict.NONE, "the departing leaders are drained");
-  }
-
-  @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
   }
 
   @Override

@@ -8,12 +8,7 @@ import java.util.List;
 /// Removes the delegation tokens that have expired.
 ///
 /// @param nowMs the requester's wall clock
-public record RemoveExpiredTokens(long nowMs) implements Command<Verdict> {
-
-  @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
-  }
+public record RemoveExpiredTokens(long nowMs) implements Command.WithVerdict {
 
   /// The command is idempotent.
   @Override

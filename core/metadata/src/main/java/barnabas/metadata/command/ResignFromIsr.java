@@ -13,7 +13,7 @@ import java.util.List;
 ///
 /// @param reason for the controller's log
 public record ResignFromIsr(int brokerId, long brokerEpoch, List<Replica> replicas, String reason)
-    implements Command<Verdict> {
+    implements Command.WithVerdict {
   public ResignFromIsr {
     replicas = List.copyOf(replicas);
   }
@@ -39,11 +39,6 @@ public record ResignFromIsr(int brokerId, long brokerEpoch, List<Replica> replic
   }
 
   @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
-  }
-
-  @Override
   public boolean urgent() {
     return true;
   }
@@ -60,7 +55,7 @@ public record ResignFromIsr(int brokerId, long brokerEpoch, List<Replica> replic
   ///   then replaces a damaged leader if it reaches this offset. The largest number for other
   ///   topics
   public record WithLog(PartitionId id, int leaderEpoch, LogReport log, long committedOffset)
-      implements Command<Verdict> {
+      implements Command.WithVerdict {
 
     @Override
     public Decision<Verdict> decide(Situation situation) {
@@ -88,11 +83,6 @@ public record ResignFromIsr(int brokerId, long brokerEpoch, List<Replica> replic
                                   && !other.isDamaged()
                                   && other.endOffset() >= committedOffset
                                   && partition.elr().isEmpty())));
-    }
-
-    @Override
-    public Verdict refused(Verdict refusal) {
-      return refusal;
     }
 
     @Override

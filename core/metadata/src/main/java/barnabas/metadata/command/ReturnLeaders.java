@@ -6,7 +6,7 @@ import barnabas.metadata.image.PartitionState;
 import java.util.List;
 
 /// Moves leadership back to the preferred replicas. `PreferredLeaders` schedules it.
-public record ReturnLeaders(List<PartitionId> partitions) implements Command<Verdict> {
+public record ReturnLeaders(List<PartitionId> partitions) implements Command.WithVerdict {
   public ReturnLeaders {
     partitions = List.copyOf(partitions);
   }
@@ -36,10 +36,5 @@ public record ReturnLeaders(List<PartitionId> partitions) implements Command<Ver
   @Override
   public boolean changesLeadersByPlan() {
     return true;
-  }
-
-  @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 ///
 /// Brokers hold blocks of lower ids. They drop a block once it is [#isRetired], so the next id
 /// advances by more than that distance.
-public record SkipProducerIds(long usedId) implements Command<Verdict> {
+public record SkipProducerIds(long usedId) implements Command.WithVerdict {
   private static final long RETIRED_DISTANCE = 1_000_000;
 
   /// Whether an id is no longer given to producers.
@@ -23,11 +23,6 @@ public record SkipProducerIds(long usedId) implements Command<Verdict> {
         ? Decision.nothing(Verdict.NONE)
         : new Decision<>(
             List.of(new ProducerIdsTaken(usedId + 2 * RETIRED_DISTANCE, -1, -1)), Verdict.NONE);
-  }
-
-  @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.util.Objects;
 
 /// Removes a broker permanently. Its replicas stay assigned to its id, but elections no longer wait
 /// for them, and reassignments to it are cancelled. If its process is still running, it stops.
-public record UnregisterBroker(int brokerId) implements Command<Verdict> {
+public record UnregisterBroker(int brokerId) implements Command.WithVerdict {
   @Override
   public Decision<Verdict> decide(Situation situation) {
     ClusterImage image = situation.image();
@@ -48,11 +48,6 @@ public record UnregisterBroker(int brokerId) implements Command<Verdict> {
     }
     elections.settleAll();
     return elections.decision(Verdict.NONE, "broker " + brokerId + " is unregistered on request");
-  }
-
-  @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
   }
 
   @Override

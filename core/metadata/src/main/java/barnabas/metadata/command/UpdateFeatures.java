@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param validateOnly whether to validate the request without applying it
 public record UpdateFeatures(List<Update> updates, boolean validateOnly)
-    implements Command<Verdict> {
+    implements Command.WithVerdict {
 
   public UpdateFeatures {
     updates = List.copyOf(updates);
@@ -59,11 +59,6 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     public static Allowed of(byte code) {
       return code > 0 && code < values().length ? values()[code] : UNKNOWN;
     }
-  }
-
-  @Override
-  public Verdict refused(Verdict refusal) {
-    return refusal;
   }
 
   @Override
