@@ -6,7 +6,6 @@ import barnabas.log.file.LogId;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionLookup;
-import barnabas.metadata.image.PartitionState;
 import barnabas.quorum.NodeFailure;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
@@ -73,8 +72,7 @@ final class NodeLogs {
       if (shard.owner(log.topicId(), log.partition()) != shard) {
         continue;
       }
-      PartitionState partition = lookup.partition(new PartitionId(log.topicId(), log.partition()));
-      if (partition == null || !partition.replicas().contains(node.id())) {
+      if (!lookup.hasReplica(new PartitionId(log.topicId(), log.partition()), node.id())) {
         LOG.info("log {} in {} belongs to no partition of this node", log, directory.path());
         shard.logs().delete(log);
       }

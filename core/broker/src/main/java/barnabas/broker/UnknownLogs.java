@@ -1,12 +1,14 @@
 package barnabas.broker;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
 import barnabas.metadata.Metadata;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionId;
-import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.PartitionLookup;
 import barnabas.metadata.image.RecoveredImage;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
@@ -72,15 +74,15 @@ final class UnknownLogs {
 
   private boolean isUnknown(LogId log) {
     ClusterImage image = metadata.image();
-    PartitionState partition = image.partition(new PartitionId(log.topicId(), log.partition()));
-    if (partition == null || !partition.replicas().contains(nodeId)) {
+    var id = new PartitionId(log.topicId(), log.partition());
+    if (!new PartitionLookup(image).hasReplica(id, nodeId)) {
       return true;
     }
     // The lost voters and the recovered cluster may each have added this partition to its topic.
     Broker known = image.brokers().get(nodeId);
     return known != null
         && RecoveredImage.predatesRecovery(image, known)
-        && !RecoveredImage.wasRecovered(partition);
+        && !RecoveredImage.wasRecovered(requireNonNull(image.partition(id)));
   }
 
   private void setAside(

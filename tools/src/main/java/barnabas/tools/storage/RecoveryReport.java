@@ -8,6 +8,7 @@ import barnabas.metadata.QuorumRecovery;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionLookup;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.Topic;
@@ -114,10 +115,9 @@ record RecoveryReport(Terminal terminal, QuorumRecovery stored) {
   private Table addUnknown(Table table, Path directory, Folder folder) throws IOException {
     Identity.read(folder, new Identity.Wanted(stored.survivor().identity().clusterId(), nodeId()));
     var inspection = new LogInspection(folder);
+    var lookup = new PartitionLookup(stored.image());
     for (LogId log : inspection.logs()) {
-      PartitionState partition =
-          stored.image().partition(new PartitionId(log.topicId(), log.partition()));
-      if (partition == null || !partition.replicas().contains(nodeId())) {
+      if (!lookup.hasReplica(new PartitionId(log.topicId(), log.partition()), nodeId())) {
         table.add(log, directory.toString(), LogCommand.bytes(inspection.segments(log)));
       }
     }

@@ -25,4 +25,10 @@ public final class PartitionLookup {
     Topic topic = topic(id.topicId());
     return topic == null ? null : topic.partition(id.index());
   }
+
+  /// Whether the partition exists and is assigned to the broker. If not, its log there is a stray.
+  public boolean hasReplica(PartitionId id, int brokerId) {
+    PartitionState partition = partition(id);
+    return partition != null && partition.replicas().contains(brokerId);
+  }
 }
