@@ -37,6 +37,15 @@ public interface Loop {
     }
   }
 
+  /// Runs `task` at once if the caller is on this loop, and posts it otherwise.
+  default void runOrPost(Runnable task) {
+    if (current()) {
+      task.run();
+    } else {
+      post(task);
+    }
+  }
+
   /// The nanoseconds that this loop has spent in turns so far; 0 if it does not measure them. Only
   /// on this loop.
   default long busyNanos() {

@@ -162,13 +162,8 @@ final class HostListener implements Network.Listener, WaitStrategy.Ready {
       SocketChannel socket, Network.Address remote, Network.Acceptor taker, Runnable whenGone) {
     HostLoop loop = loops.get(nextLoop);
     nextLoop = (nextLoop + 1) % loops.size();
-    Runnable begin = () -> opening.begin(new NewSocket(loop, socket, remote, whenGone), taker);
-    if (loop.current()) {
-      // A loop that ends with this turn closes only the sockets that it watches.
-      begin.run();
-    } else {
-      loop.post(begin);
-    }
+    // A loop that ends with this turn closes only the sockets that it watches.
+    loop.runOrPost(() -> opening.begin(new NewSocket(loop, socket, remote, whenGone), taker));
   }
 
   private void warnOfLimit(InetAddress from) {

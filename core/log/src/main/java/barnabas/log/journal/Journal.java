@@ -385,7 +385,7 @@ public final class Journal {
   private final class Inbox implements JournalWriter.Receiver {
     @Override
     public void handOver(JournalWriter writer, List<FrameBuffer.Frame> frames) {
-      onLoop(
+      loop.runOrPost(
           () -> {
             queue.add(writer, frames);
             dueWrite();
@@ -394,20 +394,11 @@ public final class Journal {
 
     @Override
     public void mark(JournalWriter writer, Outcome<Long> outcome) {
-      onLoop(
+      loop.runOrPost(
           () -> {
             queue.mark(writer, outcome);
             dueWrite();
           });
-    }
-
-    /// Runs a writer's messages in order; immediately if the writer is on this loop.
-    private void onLoop(Runnable message) {
-      if (loop.current()) {
-        message.run();
-      } else {
-        loop.post(message);
-      }
     }
 
     @Override

@@ -116,7 +116,7 @@ public final class FollowerSession implements LinkHandler {
 
   private void notifyAllLoops(int brokerId, ObjIntConsumer<ReplicationSenders> news) {
     for (LoopRef<ReplicationSenders> each : allLoops) {
-      runOn(each.loop(), () -> news.accept(each.value().get(), brokerId));
+      each.loop().runOrPost(() -> news.accept(each.value().get(), brokerId));
     }
   }
 
@@ -146,14 +146,6 @@ public final class FollowerSession implements LinkHandler {
     }
   }
 
-  private static void runOn(Loop target, Runnable task) {
-    if (target.current()) {
-      task.run();
-    } else {
-      target.post(task);
-    }
-  }
-
   /// One loop's sender, and its share of the current poll.
   private final class Branch {
     private final Loop owner;
@@ -168,7 +160,10 @@ public final class FollowerSession implements LinkHandler {
       owner = senders.loop();
       sender =
           new ReplicationSender(
-              senders, to.peerId(), brokerEpoch, delivery -> runOn(loop, () -> send(to, delivery)));
+              senders,
+              to.peerId(),
+              brokerEpoch,
+              delivery -> loop.runOrPost(() -> send(to, delivery)));
     }
 
     void forward(long brokerEpoch, int shareBytes) {
@@ -193,7 +188,7 @@ public final class FollowerSession implements LinkHandler {
       closes.clear();
       opens.clear();
       reports.clear();
-      runOn(owner, () -> sender.take(share));
+      owner.runOrPost(() -> sender.take(share));
     }
 
     private void send(Link to, Delivery delivery) {

@@ -359,17 +359,16 @@ public final class HostDisk implements Disk {
     try {
       value = operation.run();
     } catch (IOException e) {
-      deliver(owner, () -> outcome.failed(withClearMessage(e)));
+      owner.runOrPost(() -> outcome.failed(withClearMessage(e)));
       return;
     } catch (RuntimeException | Error e) {
-      deliver(
-          owner,
+      owner.runOrPost(
           () -> {
             throw new IllegalStateException("a disk task threw", e);
           });
       return;
     }
-    deliver(owner, () -> outcome.done(value));
+    owner.runOrPost(() -> outcome.done(value));
   }
 
   /// Java's message for a denied access is only the file name.
@@ -383,14 +382,6 @@ public final class HostDisk implements Disk {
             denied.getFile(), denied.getOtherFile(), "permission denied to the user " + user);
     named.initCause(e);
     return named;
-  }
-
-  private static void deliver(Loop owner, Runnable message) {
-    if (owner.current()) {
-      message.run();
-    } else {
-      owner.post(message);
-    }
   }
 
   private static boolean mayBlock(Loop owner) {

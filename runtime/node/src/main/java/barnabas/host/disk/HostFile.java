@@ -2,6 +2,8 @@ package barnabas.host.disk;
 
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.SendableFile;
+import barnabas.world.FileSlice;
+import barnabas.world.LeasedFile;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.EOFException;
@@ -251,9 +253,9 @@ final class HostFile implements LeasedFile, SendableFile {
   }
 
   @Override
-  public HostSlice slice(long position, int size) {
+  public FileSlice slice(long position, int size) {
     beginLease();
-    return new HostSlice(this, position, size);
+    return new FileSlice(this, position, size);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package barnabas.host.disk;
 
+import barnabas.world.FileSlice;
+import barnabas.world.LeasedFile;
 import java.nio.ByteBuffer;
 
 /// An open file of a [MemoryDisk]. Owned by the loop that uses it. It holds no resources, but
@@ -52,12 +54,12 @@ final class MemoryFile implements LeasedFile {
   }
 
   @Override
-  public HostSlice slice(long position, int size) {
+  public FileSlice slice(long position, int size) {
     if (leases == 0) {
       throw new IllegalStateException(path + " is closed");
     }
     leases++;
-    return new HostSlice(this, position, size);
+    return new FileSlice(this, position, size);
   }
 
   @Override

@@ -3,6 +3,7 @@ package barnabas.sim.ports;
 import barnabas.wire.Payload;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.FileSlice;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.nio.ByteBuffer;
@@ -349,9 +350,9 @@ public final class SimConnection implements Connection {
         sequence.parts().forEach(part -> bytes.put(bytesOf(part)));
         return bytes.flip();
       }
-      case SimFile.Slice slice -> {
+      case FileSlice slice when slice.file() instanceof SimFile file -> {
         ByteBuffer bytes = ByteBuffer.allocate(slice.size());
-        slice.file().readCached(slice.position(), bytes);
+        file.readCached(slice.position(), bytes);
         if (bytes.hasRemaining()) {
           throw new IllegalStateException("a slice extends past the end of its file");
         }

@@ -1,16 +1,16 @@
 package barnabas.sim.ports;
 
 import barnabas.sim.ports.DiskFaults.Kind;
-import barnabas.world.DiskFile;
 import barnabas.world.FileSlice;
 import barnabas.world.Folder;
+import barnabas.world.LeasedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /// An open simulated file, valid for the lifetime of one process. Owned by its disk. Misuse (after
 /// closing, unaligned, or from another process run) is a bug and throws.
-public final class SimFile implements DiskFile {
+public final class SimFile implements LeasedFile {
   private final SimDisk disk;
   private final String path;
   private final SimInode inode;
@@ -157,7 +157,7 @@ public final class SimFile implements DiskFile {
   public FileSlice slice(long position, int size) {
     requireOpen();
     beginLease();
-    return new Slice(this, position, size);
+    return new FileSlice(this, position, size);
   }
 
   /// Keeps the file usable, though it be closed, until [#endLease].
@@ -166,7 +166,8 @@ public final class SimFile implements DiskFile {
     leases++;
   }
 
-  void endLease() {
+  @Override
+  public void endLease() {
     if (--leases == 0 && closed) {
       disk.closed();
     }
@@ -204,43 +205,5 @@ public final class SimFile implements DiskFile {
       throw new IllegalStateException(path + " is closed");
     }
     disk.requireAlive();
-  }
-
-  /// A slice of a file. Owned by its receiver.
-  static final class Slice implements FileSlice {
-    private final SimFile file;
-    private final long position;
-    private final int size;
-    private boolean released;
-
-    Slice(SimFile file, long position, int size) {
-      this.file = file;
-      this.position = position;
-      this.size = size;
-    }
-
-    @Override
-    public SimFile file() {
-      return file;
-    }
-
-    @Override
-    public long position() {
-      return position;
-    }
-
-    @Override
-    public int size() {
-      return size;
-    }
-
-    @Override
-    public void release() {
-      if (released) {
-        throw new IllegalStateException("a slice of " + file.path + " was released twice");
-      }
-      released = true;
-      file.endLease();
-    }
   }
 }

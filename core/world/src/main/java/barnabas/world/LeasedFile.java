@@ -1,10 +1,8 @@
-package barnabas.host.disk;
-
-import barnabas.world.DiskFile;
+package barnabas.world;
 
 /// A reference-counted file. The opener and each unsent slice hold a lease, and releasing the last
 /// one closes the file.
-sealed interface LeasedFile extends DiskFile permits HostFile, MemoryFile {
+public interface LeasedFile extends DiskFile {
 
   /// Releases a lease.
   void endLease();
