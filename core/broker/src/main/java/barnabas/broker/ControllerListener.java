@@ -19,7 +19,6 @@ import barnabas.broker.shard.AclAuthorizer;
 import barnabas.broker.shard.BugReporter;
 import barnabas.broker.shard.ControllerClient;
 import barnabas.wire.ApiKey;
-import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -120,7 +119,7 @@ final class ControllerListener {
         new WriterPool(MEMORY_BYTES),
         listener.security().protocol() == SecurityProtocol.PLAINTEXT
             ? apis
-            : new DeferredRequests(apis),
+            : apis.interceptedBy(request -> handleOrDefer(request, apis)),
         AclAuthorizer.of(node.settings().configs(), node::image, node.metadata()::hasCaughtUp),
         new RefusalLog(loop),
         new NoQuotas(),
@@ -130,36 +129,17 @@ final class ControllerListener {
   }
 
   /// Defers the admin requests of a secured listener until [#securityApplied].
-  private final class DeferredRequests implements RequestDispatcher {
-    private final RequestDispatcher apis;
-
-    DeferredRequests(RequestDispatcher apis) {
-      this.apis = apis;
-    }
-
-    @Override
-    public void handle(RequestContext request) {
-      if (securityApplied || SERVED_AT_START.contains(request.key())) {
-        apis.handle(request);
-      } else {
-        held.put(request, apis);
-        request.onClosed(
-            () -> {
-              if (held.remove(request) != null) {
-                request.answerNothing();
-              }
-            });
-      }
-    }
-
-    @Override
-    public void refuse(RequestContext request, ErrorCode error, String message) {
-      apis.refuse(request, error, message);
-    }
-
-    @Override
-    public void failed(RequestContext request, RuntimeException bug) {
-      apis.failed(request, bug);
+  private void handleOrDefer(RequestContext request, RequestDispatcher apis) {
+    if (securityApplied || SERVED_AT_START.contains(request.key())) {
+      apis.handle(request);
+    } else {
+      held.put(request, apis);
+      request.onClosed(
+          () -> {
+            if (held.remove(request) != null) {
+              request.answerNothing();
+            }
+          });
     }
   }
 

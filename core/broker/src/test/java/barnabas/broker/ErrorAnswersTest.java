@@ -2,7 +2,6 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.RequestDispatcher;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
@@ -29,8 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ErrorAnswersTest {
   private static final int TRIES = 30;
 
-  private final OneNode node =
-      new OneNode(new SimWorld(1), (loop, handlers) -> new Refusing(handlers));
+  private final OneNode node = new OneNode(new SimWorld(1), (loop, handlers) -> refusing(handlers));
   private Caller caller = node.caller();
 
   @ParameterizedTest
@@ -115,20 +113,8 @@ class ErrorAnswersTest {
   }
 
   /// Refuses every request before it is handled.
-  private record Refusing(RequestDispatcher handlers) implements RequestDispatcher {
-    @Override
-    public void handle(RequestContext request) {
-      refuse(request, ErrorCode.UNKNOWN_SERVER_ERROR, "A bug.");
-    }
-
-    @Override
-    public void refuse(RequestContext request, ErrorCode error, String message) {
-      handlers.refuse(request, error, message);
-    }
-
-    @Override
-    public void failed(RequestContext request, RuntimeException bug) {
-      handlers.failed(request, bug);
-    }
+  private static RequestDispatcher refusing(RequestDispatcher handlers) {
+    return handlers.interceptedBy(
+        request -> handlers.refuse(request, ErrorCode.UNKNOWN_SERVER_ERROR, "A bug."));
   }
 }

@@ -16,8 +16,6 @@ import barnabas.auth.ScramClient;
 import barnabas.auth.Secret;
 import barnabas.auth.ServerExchange;
 import barnabas.auth.ServerMechanism;
-import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.RequestDispatcher;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsRequest;
 import barnabas.wire.ApiVersionsResponse;
@@ -248,7 +246,13 @@ class LoginTest {
   @Test
   void aClientIdIsCutUntilTheLogin() {
     List<Integer> lengths = new ArrayList<>();
-    broker.nodes.interception = (_, handlers) -> new ClientIds(handlers, lengths);
+    broker.nodes.interception =
+        (_, handlers) ->
+            handlers.interceptedBy(
+                request -> {
+                  lengths.add(request.clientId().length());
+                  handlers.handle(request);
+                });
     broker.nodes.machine(1).kill();
     broker.nodes.start(1);
     var wordy =
@@ -288,25 +292,6 @@ class LoginTest {
             (verdict, _) -> verdicts.add(verdict));
     nodes.world.runFor(500);
     return verdicts;
-  }
-
-  private record ClientIds(RequestDispatcher handlers, List<Integer> lengths)
-      implements RequestDispatcher {
-    @Override
-    public void handle(RequestContext request) {
-      lengths.add(request.clientId().length());
-      handlers.handle(request);
-    }
-
-    @Override
-    public void refuse(RequestContext request, ErrorCode error, String message) {
-      handlers.refuse(request, error, message);
-    }
-
-    @Override
-    public void failed(RequestContext request, RuntimeException bug) {
-      handlers.failed(request, bug);
-    }
   }
 
   private static ByteBuffer framed(byte[] bytes) {

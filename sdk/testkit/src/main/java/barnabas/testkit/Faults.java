@@ -37,59 +37,39 @@ final class Faults implements Interception {
 
   @Override
   public RequestDispatcher before(Loop loop, RequestDispatcher handlers) {
-    return new Faulty(loop, handlers);
+    return handlers.interceptedBy(request -> intercept(request, loop, handlers));
   }
 
-  /// Intercepts the requests of one loop before their handlers. Every fault counts each request,
-  /// and the first that is due is applied. Owned by the loop.
-  private final class Faulty implements RequestDispatcher {
-    private final Loop loop;
-    private final RequestDispatcher handlers;
-
-    Faulty(Loop loop, RequestDispatcher handlers) {
-      this.loop = loop;
-      this.handlers = handlers;
+  /// Runs on the request's loop. Every fault counts each request, and the first that is due is
+  /// applied.
+  private void intercept(RequestContext request, Loop loop, RequestDispatcher handlers) {
+    Action chosen = null;
+    for (Fault fault : faults) {
+      Action action = fault.at(request);
+      chosen = chosen == null ? action : chosen;
     }
+    if (chosen == null) {
+      handlers.handle(request);
+    } else {
+      happen(chosen, request, loop, handlers);
+    }
+  }
 
-    @Override
-    public void handle(RequestContext request) {
-      Action chosen = null;
-      for (Fault fault : faults) {
-        Action action = fault.at(request);
-        chosen = chosen == null ? action : chosen;
+  /// Kept off the path of normal requests: linking a switch over types takes a cold JVM 20 ms.
+  private void happen(
+      Action action, RequestContext request, Loop loop, RequestDispatcher handlers) {
+    switch (action) {
+      case Fault.Delay(long ms) -> loop.after(ms, () -> handlers.handle(request));
+      case Fault.Advance(long nanos) -> {
+        clock.advance(nanos);
+        loop.after(1, () -> handlers.handle(request));
       }
-      if (chosen == null) {
+      case Fault.Answer(ErrorCode error) -> handlers.refuse(request, error, WORDS);
+      case Fault.Disconnect _ -> request.close(WORDS);
+      case Fault.LoseAnswer _ -> {
         handlers.handle(request);
-      } else {
-        happen(chosen, request);
+        request.session().close(WORDS);
       }
-    }
-
-    /// Kept off the path of normal requests: linking a switch over types takes a cold JVM 20 ms.
-    private void happen(Action action, RequestContext request) {
-      switch (action) {
-        case Fault.Delay(long ms) -> loop.after(ms, () -> handlers.handle(request));
-        case Fault.Advance(long nanos) -> {
-          clock.advance(nanos);
-          loop.after(1, () -> handlers.handle(request));
-        }
-        case Fault.Answer(ErrorCode error) -> handlers.refuse(request, error, WORDS);
-        case Fault.Disconnect _ -> request.close(WORDS);
-        case Fault.LoseAnswer _ -> {
-          handlers.handle(request);
-          request.session().close(WORDS);
-        }
-      }
-    }
-
-    @Override
-    public void refuse(RequestContext request, ErrorCode error, String message) {
-      handlers.refuse(request, error, message);
-    }
-
-    @Override
-    public void failed(RequestContext request, RuntimeException bug) {
-      handlers.failed(request, bug);
     }
   }
 }

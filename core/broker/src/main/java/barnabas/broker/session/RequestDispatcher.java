@@ -1,6 +1,7 @@
 package barnabas.broker.session;
 
 import barnabas.wire.ErrorCode;
+import java.util.function.Consumer;
 
 /// Passes the requests of a client connection to their handlers. Called on the connection's loop.
 public interface RequestDispatcher {
@@ -13,4 +14,24 @@ public interface RequestDispatcher {
 
   /// Fails a request after an internal error, and closes its connection.
   void failed(RequestContext request, RuntimeException bug);
+
+  /// A dispatcher that gives requests to `interceptor`, and leaves errors to this one.
+  default RequestDispatcher interceptedBy(Consumer<RequestContext> interceptor) {
+    return new RequestDispatcher() {
+      @Override
+      public void handle(RequestContext request) {
+        interceptor.accept(request);
+      }
+
+      @Override
+      public void refuse(RequestContext request, ErrorCode error, String message) {
+        RequestDispatcher.this.refuse(request, error, message);
+      }
+
+      @Override
+      public void failed(RequestContext request, RuntimeException bug) {
+        RequestDispatcher.this.failed(request, bug);
+      }
+    };
+  }
 }
