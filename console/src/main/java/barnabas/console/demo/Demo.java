@@ -8,20 +8,19 @@ import barnabas.host.config.LocalNodes;
 import barnabas.host.config.StartRefused;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
+import barnabas.process.FileTrees;
 import barnabas.process.text.LauncherName;
 import barnabas.world.LogLevels;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -125,10 +124,8 @@ public final class Demo implements Callable<Integer> {
 
   private static void remove(List<Server> servers, Path folder) {
     servers.parallelStream().forEach(Server::stopWithCluster);
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      FileTrees.delete(folder);
     } catch (IOException e) {
       System.err.println("barnabas demo: failed to delete " + folder + ": " + e);
     }

@@ -2,11 +2,11 @@ package barnabas.connect.installer;
 
 import barnabas.connect.Coordinates;
 import barnabas.connect.Plugin;
+import barnabas.process.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -52,7 +52,7 @@ final class PluginFolders {
   void removeAllBut(Set<Path> used) throws IOException {
     try (Stream<Path> folders = Files.list(root)) {
       for (Path folder : folders.filter(each -> !used.contains(each)).toList()) {
-        delete(folder);
+        FileTrees.delete(folder);
       }
     }
   }
@@ -92,7 +92,7 @@ final class PluginFolders {
 
   private void fill(Path folder, List<Pin> pins) throws IOException, NotInstalled {
     List<Path> files = repositories.fetch(pins.stream().map(Pin::jar).toList());
-    delete(folder);
+    FileTrees.delete(folder);
     Files.createDirectories(folder.resolve("jars"));
     for (int i = 0; i < pins.size(); i++) {
       Pin pin = pins.get(i);
@@ -116,15 +116,5 @@ final class PluginFolders {
 
   private static Path place(Path folder, Pin pin) {
     return folder.resolve("jars").resolve(pin.jar().fileName());
-  }
-
-  private static void delete(Path folder) throws IOException {
-    if (Files.exists(folder)) {
-      try (Stream<Path> all = Files.walk(folder)) {
-        for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
   }
 }

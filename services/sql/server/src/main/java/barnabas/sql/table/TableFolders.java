@@ -2,6 +2,7 @@ package barnabas.sql.table;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.process.FileTrees;
 import barnabas.sql.expression.Source;
 import barnabas.sql.topic.TableStore;
 import barnabas.sql.type.SqlRefusal;
@@ -18,9 +19,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -184,21 +183,11 @@ public final class TableFolders implements AutoCloseable {
   }
 
   static void delete(Path folder) throws IOException {
-    if (Files.exists(folder)) {
-      // What a kill leaves of the folder must not open.
-      if (Files.isDirectory(folder)) {
-        Files.deleteIfExists(folder.resolve("CURRENT"));
-      }
-      List<Path> files;
-      try (Stream<Path> tree = Files.walk(folder)) {
-        files = tree.sorted(Comparator.reverseOrder()).toList();
-      } catch (UncheckedIOException e) {
-        throw e.getCause();
-      }
-      for (Path file : files) {
-        Files.delete(file);
-      }
+    // What a kill leaves of the folder must not open.
+    if (Files.isDirectory(folder)) {
+      Files.deleteIfExists(folder.resolve("CURRENT"));
     }
+    FileTrees.delete(folder);
   }
 
   private synchronized void load() {

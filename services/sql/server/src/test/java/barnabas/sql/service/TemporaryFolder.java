@@ -1,11 +1,10 @@
 package barnabas.sql.service;
 
+import barnabas.process.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /// A temporary folder for fields that are initialized before JUnit injects its own.
 record TemporaryFolder(Path path) implements AutoCloseable {
@@ -15,10 +14,8 @@ record TemporaryFolder(Path path) implements AutoCloseable {
 
   @Override
   public void close() {
-    try (Stream<Path> tree = Files.walk(path)) {
-      for (Path file : tree.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      FileTrees.delete(path);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
