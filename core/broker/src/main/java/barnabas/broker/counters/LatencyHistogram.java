@@ -1,11 +1,11 @@
 package barnabas.broker.counters;
 
+import static barnabas.wire.LatencyBuckets.FIRST_POWER;
+
 /// A latency histogram. Owned by the loop that records into it.
 ///
 /// The buckets' bounds are powers of two, so that finding one takes an instruction or two.
 public final class LatencyHistogram {
-  /// The bound of the first bucket: 2^13 ns, some 8 µs.
-  private static final int FIRST_POWER = 13;
 
   /// The last bound is 2^35 ns, some 34 s; a longer duration counts only in the sum.
   private static final int BUCKETS = 23;

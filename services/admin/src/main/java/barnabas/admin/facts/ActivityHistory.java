@@ -1,5 +1,7 @@
 package barnabas.admin.facts;
 
+import static barnabas.wire.LatencyBuckets.FIRST_POWER;
+
 import barnabas.wire.DescribeActivityResponse;
 import barnabas.wire.DescribeActivityResponse.HistoryRow;
 import java.util.Collection;
@@ -15,8 +17,7 @@ final class ActivityHistory {
   /// The column at which a node's latency buckets begin.
   private static final int LATENCIES = 3;
 
-  /// The end of the first latency bucket; each further one ends at twice the time.
-  private static final double FIRST_BUCKET_MS = 8_192 / 1e6;
+  private static final double FIRST_BUCKET_MS = (1 << FIRST_POWER) / 1e6;
 
   private ActivityHistory() {}
 
