@@ -1,5 +1,6 @@
 package barnabas.host;
 
+import static barnabas.host.SocketCaller.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -38,11 +39,6 @@ class ServerTest {
         new TreeMap<>(
             Map.of("listeners", listeners, "log.dirs", folder.resolve("data").toString())),
         failures::add);
-  }
-
-  private static int port(Server server) {
-    String address = server.listeners().getFirst();
-    return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
   }
 
   /// Asks for ApiVersions 0 and gives the error code.

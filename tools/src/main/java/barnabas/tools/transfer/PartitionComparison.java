@@ -53,11 +53,6 @@ final class PartitionComparison {
     this.copy = copy;
   }
 
-  /// The number of records that were found on both sides.
-  long records() {
-    return records;
-  }
-
   /// The first difference among the last records before `end`; null if there is none.
   @Nullable String ofLastRecords(long start, long end) {
     acceptsGaps = true;

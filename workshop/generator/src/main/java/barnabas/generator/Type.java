@@ -35,10 +35,6 @@ sealed interface Type {
       return this == STRING || this == BYTES || this == RECORDS;
     }
 
-    boolean isPrimitive() {
-      return Character.isLowerCase(java.charAt(0));
-    }
-
     String boxed() {
       return switch (java) {
         case "boolean" -> "Boolean";

@@ -35,8 +35,8 @@ public final class Folders {
     }
   }
 
-  /// Unpacks what [#pack] or git packed.
-  public static void unpack(Path archive, Path folder) throws IOException {
+  /// Unpacks what [#pack] or git packed, and returns `folder`.
+  public static Path unpack(Path archive, Path folder) throws IOException {
     try (ZipFile zip = new ZipFile(archive.toFile())) {
       for (ZipEntry entry : zip.stream().filter(each -> !each.isDirectory()).toList()) {
         Path file = folder.resolve(entry.getName());
@@ -44,6 +44,7 @@ public final class Folders {
         Files.copy(zip.getInputStream(entry), file);
       }
     }
+    return folder;
   }
 
   /// Copies all files below a folder into another one.

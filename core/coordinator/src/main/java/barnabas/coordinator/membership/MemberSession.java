@@ -27,7 +27,9 @@ public final class MemberSession {
     int timeoutMs();
 
     /// The reason not to expire the session right now, for the log; null if there is none.
-    @Nullable String reasonToKeep();
+    default @Nullable String reasonToKeep() {
+      return null;
+    }
 
     /// The member is kept despite the timeout.
     ///

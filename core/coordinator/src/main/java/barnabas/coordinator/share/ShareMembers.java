@@ -335,11 +335,6 @@ public final class ShareMembers {
     }
 
     @Override
-    public @Nullable String reasonToKeep() {
-      return null;
-    }
-
-    @Override
     public void stays(String why) {
       LOG.info("{}: share group {}: member {} {}", context.name(), key.groupId, key.memberId, why);
     }

@@ -172,11 +172,6 @@ public final class StreamsSessions {
     }
 
     @Override
-    public @Nullable String reasonToKeep() {
-      return null;
-    }
-
-    @Override
     public void stays(String why) {
       LOG.info("{}: streams group {}: member {} {}", context.name(), groupId, memberId, why);
     }

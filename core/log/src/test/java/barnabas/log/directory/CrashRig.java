@@ -196,11 +196,6 @@ final class CrashRig {
     await(incarnation, () -> log.log != null || failures.size() > failed);
   }
 
-  /// Whether all went well: every log is open and nothing failed.
-  boolean serves() {
-    return logs.stream().allMatch(log -> log.log != null && log.log.acceptsAppends());
-  }
-
   /// Runs until a condition holds; false if the node's life ended before.
   boolean await(int incarnation, java.util.function.BooleanSupplier condition) {
     boolean held =

@@ -51,11 +51,6 @@ public final class HostRig implements Rig {
     return meter;
   }
 
-  /// What escaped from a message, if anything did.
-  Throwable escaped() {
-    return escaped.get();
-  }
-
   @Override
   public Loop loop(String name) {
     return loops.computeIfAbsent(name, n -> HostLoop.selecting(n, meter, this::escaped));

@@ -1,6 +1,8 @@
 package barnabas.chaos.client;
 
 import barnabas.client.TopicPartition;
+import barnabas.sim.check.Violation;
+import java.util.List;
 import java.util.Map;
 
 /// A workload that uses the broker during faults. It runs on its own threads and replaces its
@@ -24,4 +26,15 @@ public interface Workload {
   ///
   /// @return whether it ended in time
   boolean join(long timeoutMs) throws InterruptedException;
+
+  /// Stops all workloads, and then waits for each.
+  static void stopAll(List<Workload> workloads, long timeoutMs) throws InterruptedException {
+    workloads.forEach(Workload::stop);
+    for (Workload workload : workloads) {
+      if (!workload.join(timeoutMs)) {
+        throw new Violation(
+            "a recovered broker serves requests", workload.name() + " did not stop");
+      }
+    }
+  }
 }

@@ -167,12 +167,8 @@ public final class Workloads {
   }
 
   private void end(List<Workload> players) throws InterruptedException {
-    players.forEach(Workload::stop);
+    Workload.stopAll(players, DRAIN_TIMEOUT_MS);
     for (Workload workload : players) {
-      if (!workload.join(DRAIN_TIMEOUT_MS)) {
-        throw new Violation(
-            "a recovered broker serves requests", workload.name() + " did not stop");
-      }
       if (writers.contains(workload) && !workload.done(Map.of())) {
         throw new Violation(
             "a recovered broker serves requests", workload.name() + " has unacknowledged records");

@@ -106,7 +106,7 @@ public final class QueueScenario implements Scenario.Summarized {
     drain(writer);
     target.killQuietly();
     drain(start(new QueueWriter(context, "w1", topics, random.split())));
-    end(clients);
+    Workload.stopAll(clients, END_TIMEOUT_MS);
     check();
     if (context.witness().violation() == null) {
       target.compareReplicas();
@@ -145,7 +145,7 @@ public final class QueueScenario implements Scenario.Summarized {
 
   private void drain(QueueWriter writer) throws InterruptedException {
     context.await(writer.name() + " has written", writer::hasWritten);
-    end(List.of(writer));
+    Workload.stopAll(List.of(writer), END_TIMEOUT_MS);
     if (!writer.done(Map.of())) {
       throw new Violation(
           "a recovered broker serves requests", writer.name() + " has unacknowledged records");
@@ -192,15 +192,6 @@ public final class QueueScenario implements Scenario.Summarized {
                 contents.records().size(),
                 contents.letters().size(),
                 queue.ordersKeys() ? "with" : "no");
-  }
-
-  private static void end(List<Workload> ending) throws InterruptedException {
-    ending.forEach(Workload::stop);
-    for (Workload client : ending) {
-      if (!client.join(END_TIMEOUT_MS)) {
-        throw new Violation("a recovered broker serves requests", client.name() + " did not stop");
-      }
-    }
   }
 
   @Override

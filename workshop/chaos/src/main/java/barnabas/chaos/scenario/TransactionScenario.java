@@ -93,7 +93,7 @@ public final class TransactionScenario implements Scenario.Summarized {
     read.requireAllEnded();
     context.await(
         "consumers have read all records", () -> areDone(readers, behindLastRecords(before)));
-    end(readers);
+    Workload.stopAll(readers, END_TIMEOUT_MS);
     target.killQuietly();
     var after = read.of(context.topics());
     judged = history.judge(after);
@@ -142,7 +142,7 @@ public final class TransactionScenario implements Scenario.Summarized {
   private void drain(FinalRead read) throws InterruptedException {
     players().forEach(Workload::settle);
     context.await("each writer commits again", () -> areDone(writers, Map.of()));
-    end(writers);
+    Workload.stopAll(writers, END_TIMEOUT_MS);
     var input = read.of(List.of(context.topics().getFirst()));
     TransactionHistory.requireStable(input);
     context.await(
@@ -153,7 +153,7 @@ public final class TransactionScenario implements Scenario.Summarized {
           return behindLastRecords(input).entrySet().stream()
               .allMatch(end -> committed.getOrDefault(end.getKey(), 0L) >= end.getValue());
         });
-    end(copiers);
+    Workload.stopAll(copiers, END_TIMEOUT_MS);
   }
 
   private static Map<TopicPartition, Long> behindLastRecords(
@@ -170,16 +170,6 @@ public final class TransactionScenario implements Scenario.Summarized {
     return players.stream().allMatch(workload -> workload.done(offsets));
   }
 
-  private void end(List<Workload> players) throws InterruptedException {
-    players.forEach(Workload::stop);
-    for (Workload workload : players) {
-      if (!workload.join(END_TIMEOUT_MS)) {
-        throw new Violation(
-            "a recovered broker serves requests", workload.name() + " did not stop");
-      }
-    }
-  }
-
   private List<Workload> players() {
     return Stream.of(writers, copiers, readers).flatMap(List::stream).toList();
   }
@@ -192,6 +182,6 @@ public final class TransactionScenario implements Scenario.Summarized {
   @Override
   public void abandon() throws InterruptedException {
     players().forEach(Workload::settle);
-    end(players());
+    Workload.stopAll(players(), END_TIMEOUT_MS);
   }
 }

@@ -76,7 +76,7 @@ final class AvroPipelineTest {
     }
   }
 
-  private static void awaitTotals(Postgres database) {
+  static void awaitTotals(Postgres database) {
     List<String> expected =
         database.sql(
             "SELECT item, day, count(*), sum(price) FROM orders GROUP BY 1, 2 ORDER BY 1, 2");

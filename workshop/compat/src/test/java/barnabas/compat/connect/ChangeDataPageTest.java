@@ -1,7 +1,5 @@
 package barnabas.compat.connect;
 
-import static barnabas.compat.harness.Scenarios.RECOVERY_S;
-import static barnabas.compat.harness.Scenarios.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
@@ -56,7 +54,7 @@ final class ChangeDataPageTest {
       cli.run("connect add " + PostgresPipelineTest.SINK + " --file " + sinkSettings(shop));
 
       assertThat(row).contains("tea", "10.50", "2026-03-01T08:30:00.000");
-      awaitTotals(database);
+      AvroPipelineTest.awaitTotals(database);
 
       database.sql(
           """
@@ -66,13 +64,13 @@ final class ChangeDataPageTest {
           DELETE FROM orders WHERE id = 2;
           """);
 
-      awaitTotals(database);
+      AvroPipelineTest.awaitTotals(database);
       assertThat(sql(cli, statements.get(2))).contains("10.50", "-9.99").doesNotContain("BBo=");
 
       broker.killAndRestart();
       database.sql("UPDATE orders SET id = 4, item = 'tea' WHERE id = 3");
 
-      awaitTotals(database);
+      AvroPipelineTest.awaitTotals(database);
       assertThat(database.sql("SELECT total FROM totals ORDER BY 1"))
           .containsExactly("-9.99", "100.00");
       try (var letters = new Changes(broker, "dead-letters.totals")) {
@@ -121,20 +119,6 @@ final class ChangeDataPageTest {
     try (var changes = new Changes(broker, topic)) {
       changes.await(count);
     }
-  }
-
-  private static void awaitTotals(Postgres database) {
-    List<String> expected =
-        database.sql(
-            "SELECT item, day, count(*), sum(price) FROM orders GROUP BY 1, 2 ORDER BY 1, 2");
-    await(
-        "the totals " + expected,
-        RECOVERY_S,
-        () ->
-            !database.sql("SELECT 1 FROM pg_tables WHERE tablename = 'totals'").isEmpty()
-                && database
-                    .sql("SELECT item, day, n, total FROM totals ORDER BY 1, 2")
-                    .equals(expected));
   }
 
   private static Path sinkSettings(Shop shop) throws IOException {

@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 
 /// The data folders that `workshop/releases/store-sql` has made with releases, at another path.
 /// Each has an event for each key, replies to the first 100, and three queries with RocksDB's
@@ -49,17 +47,6 @@ final class SqlStoredFolder {
         """
             .formatted(port);
     return new Setup(Map.of("CONTROLLER", port), quorum + settings, List.of());
-  }
-
-  static Path unpack(Path archive, Path folder) throws IOException {
-    try (var zip = new ZipFile(archive.toFile())) {
-      for (ZipEntry entry : zip.stream().filter(each -> !each.isDirectory()).toList()) {
-        Path file = folder.resolve(entry.getName());
-        Files.createDirectories(file.getParent());
-        Files.copy(zip.getInputStream(entry), file);
-      }
-    }
-    return folder;
   }
 
   /// Each key gets a second event of amount 1, and the keys without a reply get one.

@@ -6,6 +6,7 @@ import barnabas.compat.Cli;
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Scenarios;
+import barnabas.harness.Folders;
 import barnabas.harness.Ports;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ class SqlTutorialsTest {
   private static Broker startOn(Path archive, int sqlPort) throws Exception {
     // The tutorials' dates are old, and any producer would bring a deleted topic back.
     return Broker.start(
-        SqlStoredFolder.unpack(archive, Checkout.newFolder("moved data")),
+        Folders.unpack(archive, Checkout.newFolder("moved data")),
         SqlStoredFolder.setup(
             archive,
             String.join(

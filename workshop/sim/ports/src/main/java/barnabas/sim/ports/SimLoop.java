@@ -28,7 +28,6 @@ public final class SimLoop implements Loop {
   private boolean turnDue;
   private long blockedUntilNanos;
   private long busyNanos;
-  private long turns;
   private long handOvers;
 
   SimLoop(SimWorld world, SimNode.ProcessRun processRun, String name, boolean mayBlock) {
@@ -129,11 +128,6 @@ public final class SimLoop implements Loop {
     return run.node();
   }
 
-  /// The turns that it has taken.
-  public long turns() {
-    return turns;
-  }
-
   /// The messages that it has got from other loops, except from those that may block.
   public long handOvers() {
     return handOvers;
@@ -176,7 +170,6 @@ public final class SimLoop implements Loop {
 
   private void turn() {
     turnDue = false;
-    turns++;
     world.running(this);
     charge(mailbox.size());
     for (int waiting = mailbox.size(); waiting > 0 && run.alive(); waiting--) {
