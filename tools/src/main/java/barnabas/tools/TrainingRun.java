@@ -12,7 +12,6 @@ import barnabas.metadata.image.EventCodec;
 import barnabas.tools.output.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -46,10 +45,7 @@ public final class TrainingRun {
 
   /// Takes one argument: the data directory, which the broker creates. The cluster's is beside it.
   public static void main(String[] args) throws IOException {
-    int port;
-    try (var free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+    int port = LocalNodes.freePort();
     String address = "127.0.0.1:" + port;
     barnabas.host.Main.main(
         new String[] {

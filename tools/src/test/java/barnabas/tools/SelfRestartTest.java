@@ -2,9 +2,8 @@ package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.host.config.LocalNodes;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -71,9 +70,7 @@ class SelfRestartTest {
   }
 
   private void start(Path launcher) throws IOException {
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      address = "127.0.0.1:" + free.getLocalPort();
-    }
+    address = "127.0.0.1:" + LocalNodes.freePort();
     node =
         new ProcessBuilder(
                 launcher.toString(), "start", "--override", "listeners=PLAINTEXT://" + address)

@@ -2,6 +2,7 @@ package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.host.config.LocalNodes;
 import barnabas.tools.output.Terminal;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -235,10 +236,7 @@ class UsageTest {
   @ParameterizedTest
   @MethodSource("needBroker")
   void withoutABrokerThatIsSaidSoon(String command) throws IOException {
-    int port;
-    try (var free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+    int port = LocalNodes.freePort();
     var args = (command + " -X default.api.timeout.ms=200 -b 127.0.0.1:" + port).split(" ");
     long before = System.nanoTime();
 

@@ -2,10 +2,9 @@ package barnabas.tools.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.host.config.LocalNodes;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -26,10 +25,7 @@ class NodeAccessTest {
         Files.writeString(
             folder.resolve("controller.properties"),
             "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=" + LOGIN);
-    String voter;
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      voter = "127.0.0.1:" + free.getLocalPort();
-    }
+    String voter = "127.0.0.1:" + LocalNodes.freePort();
 
     try (var _ = node("1", "controller", "VOTERS://" + voter, voter);
         var broker = node("2", "broker", "PLAINTEXT://127.0.0.1:0", voter)) {

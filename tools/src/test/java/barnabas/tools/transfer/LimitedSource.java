@@ -2,6 +2,7 @@ package barnabas.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import barnabas.host.config.LocalNodes;
 import barnabas.tools.Broker;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -33,9 +34,7 @@ final class LimitedSource implements AutoCloseable {
 
   LimitedSource(Path folder, Set<Integer> hiddenKeys) throws Exception {
     this.hiddenKeys = hiddenKeys;
-    try (var free = new ServerSocket(0, 1, proxy.getInetAddress())) {
-      brokerPort = free.getLocalPort();
-    }
+    brokerPort = LocalNodes.freePort();
     broker =
         new Broker(
             folder,

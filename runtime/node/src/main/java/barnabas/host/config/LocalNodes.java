@@ -38,6 +38,11 @@ public record LocalNodes(List<Integer> ports) {
     return new LocalNodes(ports);
   }
 
+  /// A port of [#HOST] that is free now.
+  public static int freePort() throws IOException {
+    return of(1, 0).ports().getFirst();
+  }
+
   /// Keeps each port open until all are found, so that none is returned twice.
   private static void addFree(List<Integer> ports, int count) throws IOException {
     if (count > 0) {
