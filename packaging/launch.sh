@@ -226,7 +226,7 @@ USAGE
   usage_of 'connect ...' 'move data between topics and databases, with Kafka Connect'
   usage_of 'sql ...' 'query and transform topics with SQL'
   usage_of 'import --from HOST:PORT' 'copy a running Kafka, with the same offsets'
-  usage_of 'backup|restore PLACE' 'copy the cluster to a folder or an S3 bucket, and back'
+  usage_of 'backup|restore ...' 'copy the cluster to a folder or an S3 bucket, and back'
   usage_of doctor 'check limits, disks, clocks and settings, and write a support bundle'
   usage_of bench 'measure the rate and the latency of a cluster'
   usage_of 'profiles ...' 'save the address and the credentials of a cluster under a name'

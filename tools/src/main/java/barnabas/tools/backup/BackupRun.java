@@ -120,7 +120,7 @@ final class BackupRun {
     boolean narrows = selection.namesTopics() && !before.startsWith("--topics");
     if (narrows || (!isFull && !before.equals(selection.text()))) {
       throw new ToolFailure(
-          "the backups there are of %s; use another place%s"
+          "the backups there are of %s; use another destination%s"
               .formatted(
                   before.isEmpty() ? "all topics" : "'" + before + "'",
                   narrows ? " for single topics" : ", or give --full to change that"));

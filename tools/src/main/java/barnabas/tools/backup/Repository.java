@@ -78,7 +78,8 @@ final class Repository implements AutoCloseable {
       if (!creates) {
         throw new ToolFailure(location + " has no backups: there is no " + HEADER);
       } else if (!names.stream().allMatch(Repository::isIgnored)) {
-        throw new ToolFailure(location + " is not empty, and has no backups; name an empty place");
+        throw new ToolFailure(
+            location + " is not empty, and has no backups; name an empty destination");
       }
       var header = new Header(VERSION, password == null ? null : Encryption.newKey(password));
       // Of two first backups at once, both must use the same key.
@@ -221,7 +222,8 @@ final class Repository implements AutoCloseable {
       return null;
     } else if (key == null) {
       throw new ToolFailure(
-          location + " is not encrypted; leave out --password-file, or back up to an empty place");
+          location
+              + " is not encrypted; leave out --password-file, or back up to an empty destination");
     } else if (password == null) {
       throw new ToolFailure(location + " is encrypted; give --password-file FILE");
     }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 final class RepositoryOptions {
   @Parameters(
       arity = "0..1",
-      paramLabel = "PLACE",
+      paramLabel = "DESTINATION",
       description =
           "A folder, or s3://BUCKET/PREFIX with the AWS_ variables or files of AWS's tools.")
   @Nullable String location;
@@ -28,13 +28,13 @@ final class RepositoryOptions {
           "Has the password of encrypted backups. The first backup decides on encryption.")
   @Nullable Path passwordFile;
 
-  /// @param creates whether an empty place becomes a repository
+  /// @param creates whether an empty destination becomes a repository
   Repository open(boolean creates) throws IOException {
-    String place = requireLocation();
+    String destination = requireLocation();
     Secret password = passwordFile == null ? null : Passwords.read(passwordFile);
-    ObjectStore store = store(place);
+    ObjectStore store = store(destination);
     try {
-      return Repository.open(store, place, password, creates);
+      return Repository.open(store, destination, password, creates);
     } catch (IOException | ToolFailure e) {
       store.close();
       throw e;
@@ -48,9 +48,9 @@ final class RepositoryOptions {
     return location;
   }
 
-  private static ObjectStore store(String place) throws IOException {
+  private static ObjectStore store(String destination) throws IOException {
     try {
-      return ObjectStores.open(place);
+      return ObjectStores.open(destination);
     } catch (MalformedURLException e) {
       throw ToolFailure.usage(String.valueOf(e.getMessage()));
     } catch (UnsupportedOperationException e) {
