@@ -12,20 +12,28 @@ kafka_folders=(
   /tmp/kafka-logs:/tmp/kafka-logs
 )
 
+# Prints the source, options, file system type and mount point of each mount, with tabs between.
+mounts() {
+  local source point options rest
+  [ -r "$root/proc/self/mountinfo" ] || return 0
+  while read -r _ _ _ source point options rest; do
+    rest=${rest#*- }
+    printf '%s\t%s\t%s\t%s\n' "$source" "$options" "${rest%% *}" "${point//\\040/ }"
+  done <"$root/proc/self/mountinfo"
+}
+
 # Prints the mount point of the writable volume that holds a path; nothing for the container's own file system or a
 # tmpfs. With `lasting`, also nothing for an emptyDir or an anonymous volume, which has 64 hex digits in its source.
 # `any` is like `lasting`, but includes read-only volumes.
 #   volume_of PATH [lasting|any]
 volume_of() {
-  local source point options rest found='' usable=''
-  [ -r "$root/proc/self/mountinfo" ] || return 0
-  while read -r _ _ _ source point options rest; do
-    point=${point//\\040/ }
+  local source options type point found='' usable=''
+  while IFS=$'\t' read -r source options type point; do
     [[ $1/ = "$point"/* && ${#point} -ge ${#found} ]] || continue
     found=$point usable=$point
-    [[ ($options = rw* || ${2:-} = any) && ! " $rest" =~ \ -\ (tmpfs|ramfs)\  ]] || usable=
+    [[ ($options = rw* || ${2:-} = any) && $type != tmpfs && $type != ramfs ]] || usable=
     [[ -z ${2:-} || ! $source/ =~ /([0-9a-f]{64}|kubernetes.io~(empty-dir|configmap))/ ]] || usable=
-  done <"$root/proc/self/mountinfo"
+  done <<<"$(mounts)"
   printf '%s' "$usable"
 }
 
@@ -74,9 +82,7 @@ has_data_name() {
 other_volumes() {
   local point entry purposes='^/(proc|sys|dev|etc|run|var/run|var/log)/|^/tmp/$'
   purposes+='|[/_-](conf|configs?|certs|secrets|ssl|tls|scripts|libs?|jars|plugins|connectors|backups?)/$|/zookeeper'
-  [ -r "$root/proc/self/mountinfo" ] || return 0
-  while read -r _ _ _ _ point _; do
-    point=${point//\\040/ }
+  while IFS=$'\t' read -r _ _ _ point; do
     [[ $point = "$root"/?* && $point != "$own" && -d $point && ! ${point#"$root"}/ =~ $purposes ]] || continue
     for entry in "${kafka_folders[@]}"; do
       [[ $root${entry%:*}/ != "$point"/* || $point/ != "$root${entry##*:}"/* ]] || continue 2
@@ -88,7 +94,7 @@ other_volumes() {
       [ -n "$(first_file "$point" -maxdepth 3 \( -name meta.properties -o -name barnabas.identity \))" ]; then
       printf '%s\n' "$point"
     fi
-  done <"$root/proc/self/mountinfo" | sort -u
+  done <<<"$(mounts)" | sort -u
 }
 
 # Prints the one of `other_volumes` that has a name for data; nothing if that is ambiguous.
