@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.broker.peer.BrokerMessage;
 import barnabas.broker.peer.LoadMeasured;
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.config.ConfigResource;
@@ -58,14 +57,12 @@ class BalancingTest {
   @Test
   void beforeFinalizeOnlyClientsHaveTheLoadMeasured() {
     start(Map.of(INTERVAL, "1000", "balance.enable", "true", Features.LEVEL_MAX_KEY, "4"));
-    var set = new AlterConfigs.Operation("balance.enable", AlterConfigs.ChangeKind.SET, "true");
-    var change = new AlterConfigs.Change(ConfigResource.ALL_BROKERS, List.of(set));
+    var change = Requests.setConfig(ConfigResource.ALL_BROKERS, "balance.enable", "true");
 
     produceFor(3_000);
 
     assertThat(preferredLeaders()).containsOnly(1);
-    assertThat(three.nodes.submit(new AlterConfigs(List.of(change), false, false)).toString())
-        .contains("cluster finalize");
+    assertThat(three.nodes.submit(change).toString()).contains("cluster finalize");
     assertThat(load(1).partitions()).hasSize(3).allMatch(each -> each.sizeBytes() > 100_000);
     assertThat(load(2).partitions()).isEmpty();
   }

@@ -143,17 +143,7 @@ class BugTest {
   }
 
   private ErrorCode commit() {
-    OffsetCommitRequest request =
-        OffsetCommitRequest.DEFAULT
-            .withGroupId("g")
-            .withTopics(
-                List.of(
-                    OffsetCommitRequest.OffsetCommitRequestTopic.DEFAULT
-                        .withName("flights")
-                        .withPartitions(
-                            List.of(
-                                OffsetCommitRequest.OffsetCommitRequestPartition.DEFAULT
-                                    .withCommittedOffset(1)))));
+    OffsetCommitRequest request = Requests.commit("g", "flights", 1);
     OffsetCommitResponse response = node.caller().call(request, 9, OffsetCommitResponse.class);
     return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
   }

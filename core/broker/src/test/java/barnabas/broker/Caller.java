@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.sim.ports.FrameCollector;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
@@ -11,22 +12,15 @@ import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseHeader;
 import barnabas.wire.ResponseMessage;
 import barnabas.wire.Writer;
-import barnabas.world.Connection;
-import barnabas.world.ConnectionHandler;
 import barnabas.world.Network;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.List;
 
 /// A simulated client connection that sends encoded messages or arbitrary bytes to a broker.
-public final class Caller implements ConnectionHandler {
+public final class Caller extends FrameCollector {
   private static final long PATIENCE_MS = 20_000;
 
   private final SimWorld world;
-  private ByteBuffer input = ByteBuffer.allocate(64 << 10);
-  private final ArrayDeque<ByteBuffer> frames = new ArrayDeque<>();
-  private Connection connection;
-  private String closed;
   private int lastCorrelationId;
   private final String clientId;
 
@@ -36,6 +30,7 @@ public final class Caller implements ConnectionHandler {
 
   /// @param clientId what it calls itself
   Caller(SimNode from, Network.Address to, String clientId) {
+    super(64 << 10);
     this.clientId = clientId;
     this.world = from.world();
     from.network().connect(from.loop("caller"), to, this);
@@ -127,38 +122,6 @@ public final class Caller implements ConnectionHandler {
 
   void resume() {
     connection.resumeReading();
-  }
-
-  @Override
-  public void opened(Connection opened) {
-    connection = opened;
-  }
-
-  @Override
-  public ByteBuffer readBuffer() {
-    if (!input.hasRemaining()) {
-      input = ByteBuffer.allocate(2 * input.capacity()).put(input.flip());
-    }
-    return input;
-  }
-
-  @Override
-  public void received(int count) {
-    input.flip();
-    while (input.remaining() >= 4 && input.remaining() >= 4 + input.getInt(input.position())) {
-      byte[] frame = new byte[input.getInt()];
-      input.get(frame);
-      frames.add(ByteBuffer.wrap(frame));
-    }
-    input.compact();
-  }
-
-  @Override
-  public void drained() {}
-
-  @Override
-  public void closed(String reason) {
-    closed = reason;
   }
 
   private static ByteBuffer bytes(List<Payload> payloads) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.measure.PartitionMetrics;
 import barnabas.metadata.command.AlterConfigs;
-import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.TopicNames;
 import barnabas.sim.ports.SimWorld;
@@ -49,8 +48,6 @@ import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -302,12 +299,7 @@ class ClusterApisTest {
   }
 
   private void create(String name, Integer... replicas) {
-    nodes.submit(
-        new CreateTopics(
-            List.of(
-                new CreateTopics.Wanted(
-                    name, -1, -1, new TreeMap<>(Map.of(0, List.of(replicas))), List.of())),
-            false));
+    nodes.submit(Requests.assignTopic(name, 1, List.of(replicas)));
     nodes.world.runFor(100);
   }
 

@@ -13,16 +13,13 @@ import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.ListGroupsRequest;
 import barnabas.wire.ListGroupsResponse;
-import barnabas.wire.OffsetCommitRequest;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestTopic;
 import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.OffsetFetchRequest;
 import barnabas.wire.OffsetFetchResponse;
 import barnabas.wire.Uuid;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -170,18 +167,8 @@ class ClusterGroupsTest {
   }
 
   private ErrorCode commit(int broker, long offset) {
-    var partition = OffsetCommitRequestPartition.DEFAULT.withCommittedOffset(offset);
-    var topic =
-        OffsetCommitRequestTopic.DEFAULT
-            .withName("flights")
-            .withPartitions(Stream.of(0, 1, 2).map(partition::withPartitionIndex).toList());
-    var answer =
-        nodes
-            .caller(broker)
-            .call(
-                OffsetCommitRequest.DEFAULT.withGroupId("g").withTopics(List.of(topic)),
-                8,
-                OffsetCommitResponse.class);
+    var request = Requests.commit("g", "flights", IntStream.range(0, 3), offset, "");
+    var answer = nodes.caller(broker).call(request, 8, OffsetCommitResponse.class);
     return ErrorCode.of(answer.topics().getFirst().partitions().getFirst().errorCode());
   }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import barnabas.auth.ListenerSecurity;
 import barnabas.link.Peer;
 import barnabas.log.file.LogId;
-import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.command.RegisterBroker;
 import barnabas.quorum.Discovery;
 import barnabas.quorum.IncarnationMarker;
@@ -22,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -175,11 +173,8 @@ class ClusterStartTest {
   }
 
   private void createOrdersOnTwoAndThree(Nodes nodes, int minIsr) {
-    var replicas = new TreeMap<>(Map.of(0, List.of(2, 3)));
-    var configs = List.of(new CreateTopics.Config("min.insync.replicas", String.valueOf(minIsr)));
     nodes.submit(
-        new CreateTopics(
-            List.of(new CreateTopics.Wanted("orders", -1, -1, replicas, configs)), false));
+        Requests.assignTopic("orders", 1, List.of(2, 3), "min.insync.replicas", "" + minIsr));
     world.runFor(200);
   }
 

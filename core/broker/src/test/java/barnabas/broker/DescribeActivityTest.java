@@ -17,9 +17,6 @@ import barnabas.wire.DescribeActivityResponse.TopicRow;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.FindCoordinatorRequest;
-import barnabas.wire.OffsetCommitRequest;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestTopic;
 import barnabas.wire.ProduceResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -253,13 +250,8 @@ class DescribeActivityTest {
   /// Commits one offset in the topic's first partitions.
   private void commit(String group, String topic, int partitions, long offset) {
     guarded.call(FindCoordinatorRequest.DEFAULT.withCoordinatorKeys(List.of(group)));
-    var one = OffsetCommitRequestPartition.DEFAULT.withCommittedOffset(offset);
-    var offsets = IntStream.range(0, partitions).mapToObj(one::withPartitionIndex).toList();
-    var request =
-        OffsetCommitRequest.DEFAULT
-            .withGroupId(group)
-            .withTopics(
-                List.of(OffsetCommitRequestTopic.DEFAULT.withName(topic).withPartitions(offsets)));
+
+    var request = Requests.commit(group, topic, IntStream.range(0, partitions), offset, "");
     for (int attempt = 0; !GuardedNode.errors(guarded.call(request, 9)).isEmpty(); attempt++) {
       assertThat(attempt).isLessThan(100);
       node.world.runFor(100);

@@ -27,13 +27,10 @@ import barnabas.wire.ListOffsetsResponse;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.OffsetCommitRequest;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestTopic;
 import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -150,15 +147,7 @@ class DiskFaultsTest {
   }
 
   private static ListOffsetsRequest endOf(String topic) {
-    return ListOffsetsRequest.DEFAULT
-        .withReplicaId(-1)
-        .withTopics(
-            List.of(
-                ListOffsetsRequest.ListOffsetsTopic.DEFAULT
-                    .withName(topic)
-                    .withPartitions(
-                        List.of(
-                            ListOffsetsRequest.ListOffsetsPartition.DEFAULT.withTimestamp(-1)))));
+    return Requests.listOffsets(topic, -1);
   }
 
   private <R extends ResponseMessage> R prompt(RequestMessage request, int version, Class<R> kind) {
@@ -198,15 +187,7 @@ class DiskFaultsTest {
   }
 
   private ErrorCode commit() {
-    OffsetCommitRequest request =
-        OffsetCommitRequest.DEFAULT
-            .withGroupId("readers")
-            .withTopics(
-                List.of(
-                    OffsetCommitRequestTopic.DEFAULT
-                        .withName("flights")
-                        .withPartitions(
-                            List.of(OffsetCommitRequestPartition.DEFAULT.withCommittedOffset(1)))));
+    OffsetCommitRequest request = Requests.commit("readers", "flights", 1);
     OffsetCommitResponse response = other.call(request, 8, OffsetCommitResponse.class);
     return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
   }

@@ -363,17 +363,7 @@ class FetchTest {
 
   private static ListOffsetsResponse.ListOffsetsPartitionResponse list(
       Caller caller, long timestamp, int version) {
-    ListOffsetsRequest request =
-        ListOffsetsRequest.DEFAULT
-            .withReplicaId(-1)
-            .withTopics(
-                List.of(
-                    ListOffsetsRequest.ListOffsetsTopic.DEFAULT
-                        .withName("flights")
-                        .withPartitions(
-                            List.of(
-                                ListOffsetsRequest.ListOffsetsPartition.DEFAULT.withTimestamp(
-                                    timestamp)))));
+    ListOffsetsRequest request = Requests.listOffsets("flights", timestamp);
     return caller
         .call(request, version, ListOffsetsResponse.class)
         .topics()

@@ -12,13 +12,10 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.JoinGroupRequest;
-import barnabas.wire.JoinGroupRequest.JoinGroupRequestProtocol;
 import barnabas.wire.JoinGroupResponse;
 import barnabas.wire.ListGroupsRequest;
 import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.OffsetCommitRequest;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestTopic;
 import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.OffsetFetchRequest;
 import barnabas.wire.OffsetFetchRequest.OffsetFetchRequestGroup;
@@ -187,13 +184,7 @@ class GroupLimitsTest {
   }
 
   private static JoinGroupRequest join(String group) {
-    ByteBuffer metadata = ByteBuffer.wrap(new byte[] {0, 1});
-    return JoinGroupRequest.DEFAULT
-        .withGroupId(group)
-        .withSessionTimeoutMs(10_000)
-        .withRebalanceTimeoutMs(10_000)
-        .withProtocolType("consumer")
-        .withProtocols(List.of(new JoinGroupRequestProtocol("range", metadata, List.of())));
+    return Requests.join(group, new byte[] {0, 1});
   }
 
   private static SyncGroupRequest sync(String group, String member) {
@@ -205,15 +196,7 @@ class GroupLimitsTest {
   }
 
   private static OffsetCommitRequest commitOf(String group, long offset) {
-    return OffsetCommitRequest.DEFAULT
-        .withGroupId(group)
-        .withTopics(
-            List.of(
-                OffsetCommitRequestTopic.DEFAULT
-                    .withName("flights")
-                    .withPartitions(
-                        List.of(
-                            OffsetCommitRequestPartition.DEFAULT.withCommittedOffset(offset)))));
+    return Requests.commit(group, "flights", offset);
   }
 
   private ErrorCode commit(String group, long offset) {

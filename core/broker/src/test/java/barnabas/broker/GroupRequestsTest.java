@@ -27,13 +27,11 @@ import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.HeartbeatRequest;
 import barnabas.wire.HeartbeatResponse;
 import barnabas.wire.JoinGroupRequest;
-import barnabas.wire.JoinGroupRequest.JoinGroupRequestProtocol;
 import barnabas.wire.JoinGroupResponse;
 import barnabas.wire.LeaveGroupRequest;
 import barnabas.wire.LeaveGroupRequest.MemberIdentity;
 import barnabas.wire.LeaveGroupResponse;
 import barnabas.wire.OffsetCommitRequest;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
 import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestTopic;
 import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.OffsetDeleteRequest;
@@ -49,6 +47,7 @@ import barnabas.wire.SyncGroupResponse;
 import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -222,13 +221,7 @@ class GroupRequestsTest {
   }
 
   private static JoinGroupRequest join(String group) {
-    ByteBuffer metadata = ByteBuffer.wrap(new byte[] {0, 1});
-    return JoinGroupRequest.DEFAULT
-        .withGroupId(group)
-        .withSessionTimeoutMs(10_000)
-        .withRebalanceTimeoutMs(10_000)
-        .withProtocolType("consumer")
-        .withProtocols(List.of(new JoinGroupRequestProtocol("range", metadata, List.of())));
+    return Requests.join(group, new byte[] {0, 1});
   }
 
   private JoinGroupResponse joined(JoinGroupRequest request, int version) {
@@ -281,18 +274,7 @@ class GroupRequestsTest {
   }
 
   private static OffsetCommitRequest at(String topic, int partition, String metadata) {
-    return OffsetCommitRequest.DEFAULT
-        .withGroupId("alone")
-        .withTopics(
-            List.of(
-                OffsetCommitRequestTopic.DEFAULT
-                    .withName(topic)
-                    .withPartitions(
-                        List.of(
-                            OffsetCommitRequestPartition.DEFAULT
-                                .withPartitionIndex(partition)
-                                .withCommittedOffset(3)
-                                .withCommittedMetadata(metadata)))));
+    return Requests.commit("alone", topic, IntStream.of(partition), 3, metadata);
   }
 
   private static OffsetCommitRequest commit(String group, int generation) {

@@ -23,8 +23,6 @@ import barnabas.wire.InitProducerIdResponse;
 import barnabas.wire.JoinGroupRequest;
 import barnabas.wire.JoinGroupRequest.JoinGroupRequestProtocol;
 import barnabas.wire.OffsetCommitRequest;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestTopic;
 import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.OffsetFetchRequest;
 import barnabas.wire.OffsetFetchRequest.OffsetFetchRequestGroup;
@@ -302,9 +300,8 @@ class HeapLimitsTest {
   }
 
   private static OffsetCommitRequest commitRequest(String group) {
-    var offset = OffsetCommitRequestPartition.DEFAULT.withCommittedMetadata("x".repeat(4_000));
-    var topic = OffsetCommitRequestTopic.DEFAULT.withName("t").withPartitions(List.of(offset));
-    return OffsetCommitRequest.DEFAULT.withGroupId(group).withTopics(List.of(topic));
+
+    return Requests.commit(group, "t", IntStream.of(0), 0, "x".repeat(4_000));
   }
 
   private OffsetFetchResponse fetchOffsets(OffsetFetchRequestGroup... groups) {

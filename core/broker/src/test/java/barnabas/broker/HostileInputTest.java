@@ -17,8 +17,6 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.ListOffsetsRequest;
-import barnabas.wire.ListOffsetsRequest.ListOffsetsPartition;
-import barnabas.wire.ListOffsetsRequest.ListOffsetsTopic;
 import barnabas.wire.ListOffsetsResponse;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
@@ -317,14 +315,7 @@ class HostileInputTest {
   @ParameterizedTest
   @ValueSource(ints = {-2, -1, 0, 1, 7})
   void whoeverAsksForOffsetsIsAnsweredAsAConsumer(int replicaId) {
-    ListOffsetsRequest earliest =
-        ListOffsetsRequest.DEFAULT
-            .withReplicaId(replicaId)
-            .withTopics(
-                List.of(
-                    ListOffsetsTopic.DEFAULT
-                        .withName("flights")
-                        .withPartitions(List.of(ListOffsetsPartition.DEFAULT.withTimestamp(-2)))));
+    ListOffsetsRequest earliest = Requests.listOffsets("flights", -2).withReplicaId(replicaId);
     OffsetForLeaderEpochRequest epoch =
         OffsetForLeaderEpochRequest.DEFAULT
             .withReplicaId(replicaId)
@@ -379,13 +370,7 @@ class HostileInputTest {
     "1,3,INVALID_REPLICATION_FACTOR"
   })
   void topicsThatCannotBeAreRefused(int partitions, short replicas, ErrorCode expected) {
-    CreateTopicsRequest request =
-        CreateTopicsRequest.DEFAULT.withTopics(
-            List.of(
-                CreateTopicsRequest.CreatableTopic.DEFAULT
-                    .withName("odd")
-                    .withNumPartitions(partitions)
-                    .withReplicationFactor(replicas)));
+    CreateTopicsRequest request = Requests.createTopic("odd", partitions, replicas);
 
     short error =
         node.caller().call(request, CreateTopicsResponse.class).topics().getFirst().errorCode();
@@ -394,13 +379,7 @@ class HostileInputTest {
   }
 
   private short create(String name) {
-    CreateTopicsRequest request =
-        CreateTopicsRequest.DEFAULT.withTopics(
-            List.of(
-                CreateTopicsRequest.CreatableTopic.DEFAULT
-                    .withName(name)
-                    .withNumPartitions(1)
-                    .withReplicationFactor((short) 1)));
+    CreateTopicsRequest request = Requests.createTopic(name, 1, 1);
     return node.caller().call(request, CreateTopicsResponse.class).topics().getFirst().errorCode();
   }
 

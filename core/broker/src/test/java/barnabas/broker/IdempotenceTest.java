@@ -7,13 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.broker.session.SessionLimits;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.DiskFaults;
-import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
-import barnabas.wire.CreateTopicsRequest;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.MetadataRequest;
@@ -76,14 +74,7 @@ class IdempotenceTest {
       List<Caller> callers = IntStream.range(0, 4).mapToObj(_ -> node.caller()).toList();
       Caller creator = callers.getFirst();
       Caller watcher = callers.get((int) (seed % 3) + 1);
-      creator.send(
-          CreateTopicsRequest.DEFAULT.withTopics(
-              List.of(
-                  CreateTopicsRequest.CreatableTopic.DEFAULT
-                      .withName("flights")
-                      .withNumPartitions(4)
-                      .withReplicationFactor((short) -1))),
-          7);
+      creator.send(Requests.createTopic("flights", 4, -1), 7);
       while (!sees(watcher)) {}
 
       for (int i = 1; i < callers.size(); i++) {
@@ -160,10 +151,7 @@ class IdempotenceTest {
     node.machine
         .medium("data")
         .faults(
-            operation ->
-                operation.kind() == Kind.SYNC || operation.kind() == Kind.DURABLE_WRITE
-                    ? new DiskFaults.Slow(3_000_000_000L)
-                    : Fault.NONE);
+            DiskFaults.always(new DiskFaults.Slow(3_000_000_000L), Kind.SYNC, Kind.DURABLE_WRITE));
     return node;
   }
 

@@ -307,9 +307,8 @@ class ImportRecordsTest {
   }
 
   private ErrorCode setSource(String value) {
-    var set = new AlterConfigs.Operation("import.source", AlterConfigs.ChangeKind.SET, value);
-    var change = new AlterConfigs.Change(ConfigResource.topic(TOPIC), List.of(set));
-    AlterConfigs.Answer answer = nodes.submit(new AlterConfigs(List.of(change), false, false));
+    var change = Requests.setConfig(ConfigResource.topic(TOPIC), "import.source", value);
+    AlterConfigs.Answer answer = nodes.submit(change);
     world.runFor(100);
     return answer.resources().getFirst().refusal().code();
   }

@@ -11,8 +11,6 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.OffsetCommitRequest;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
-import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestTopic;
 import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.ProduceResponse;
 import java.nio.ByteBuffer;
@@ -225,18 +223,7 @@ class LagWatchTest {
         FindCoordinatorRequest.DEFAULT.withCoordinatorKeys(List.of(group)),
         FindCoordinatorResponse.class);
     OffsetCommitRequest request =
-        OffsetCommitRequest.DEFAULT
-            .withGroupId(group)
-            .withTopics(
-                List.of(
-                    OffsetCommitRequestTopic.DEFAULT
-                        .withName(topic)
-                        .withPartitions(
-                            List.of(
-                                OffsetCommitRequestPartition.DEFAULT
-                                    .withPartitionIndex(partition)
-                                    .withCommittedOffset(offset)
-                                    .withCommittedMetadata("")))));
+        Requests.commit(group, topic, IntStream.of(partition), offset, "");
     for (int i = 0; i < 100; i++) {
       OffsetCommitResponse response = caller.call(request, 9, OffsetCommitResponse.class);
       short code = response.topics().getFirst().partitions().getFirst().errorCode();

@@ -3,7 +3,6 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.QuorumRecovery;
-import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.command.TakeProducerIds;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionState;
@@ -25,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /// A simulated cluster with three voters that loses its quorum, and the operator's commands. The
@@ -156,10 +154,7 @@ public final class LostQuorum {
   }
 
   void create(String topic, Integer... replicas) {
-    var assignment = new TreeMap<>(Map.of(0, List.of(replicas)));
-    nodes.submit(
-        new CreateTopics(
-            List.of(new CreateTopics.Wanted(topic, -1, -1, assignment, List.of())), false));
+    nodes.submit(Requests.assignTopic(topic, 1, List.of(replicas)));
     world.runFor(200);
   }
 

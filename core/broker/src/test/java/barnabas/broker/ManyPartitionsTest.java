@@ -2,7 +2,6 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.DeleteTopics;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.sim.ports.SimWorld;
@@ -57,9 +56,7 @@ class ManyPartitionsTest {
   }
 
   private void set(ConfigResource resource, String key, String value) {
-    var operation = new AlterConfigs.Operation(key, AlterConfigs.ChangeKind.SET, value);
-    var change = new AlterConfigs.Change(resource, List.of(operation));
-    nodes.submit(new AlterConfigs(List.of(change), false, false));
+    nodes.configure(resource, key, value);
     nodes.world.runFor(100);
   }
 }

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -330,37 +331,15 @@ class MemoryTest {
 
   /// Commits an offset of a hundred partitions each; the answer for the first.
   private ErrorCode commit(String group, String metadata) {
-    List<OffsetCommitRequest.OffsetCommitRequestPartition> partitions = new ArrayList<>();
-    for (int index = 0; index < 100; index++) {
-      partitions.add(
-          OffsetCommitRequest.OffsetCommitRequestPartition.DEFAULT
-              .withPartitionIndex(index)
-              .withCommittedMetadata(metadata));
-    }
+
     OffsetCommitRequest request =
-        OffsetCommitRequest.DEFAULT
-            .withGroupId(group)
-            .withGenerationIdOrMemberEpoch(-1)
-            .withTopics(
-                List.of(
-                    OffsetCommitRequest.OffsetCommitRequestTopic.DEFAULT
-                        .withName("wide")
-                        .withPartitions(partitions)));
+        Requests.commit(group, "wide", IntStream.range(0, 100), 0, metadata);
     OffsetCommitResponse response = node.caller().call(request, 8, OffsetCommitResponse.class);
     return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
   }
 
   private static JoinGroupRequest join(String group, byte[] subscription) {
-    return JoinGroupRequest.DEFAULT
-        .withGroupId(group)
-        .withSessionTimeoutMs(100_000)
-        .withRebalanceTimeoutMs(10_000)
-        .withProtocolType("consumer")
-        .withProtocols(
-            List.of(
-                JoinGroupRequest.JoinGroupRequestProtocol.DEFAULT
-                    .withName("range")
-                    .withMetadata(ByteBuffer.wrap(subscription))));
+    return Requests.join(group, subscription).withSessionTimeoutMs(100_000);
   }
 
   private Caller member() {

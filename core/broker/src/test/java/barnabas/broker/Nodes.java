@@ -10,7 +10,6 @@ import barnabas.broker.shard.Shard;
 import barnabas.link.Peer;
 import barnabas.log.cache.CacheSettings;
 import barnabas.log.journal.JournalSettings;
-import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.Command;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigResource;
@@ -265,9 +264,7 @@ public final class Nodes {
   }
 
   void configure(ConfigResource resource, String key, String value) {
-    var set = new AlterConfigs.Operation(key, AlterConfigs.ChangeKind.SET, value);
-    submit(
-        new AlterConfigs(List.of(new AlterConfigs.Change(resource, List.of(set))), false, false));
+    submit(Requests.setConfig(resource, key, value));
   }
 
   public void await(String what, BooleanSupplier condition) {

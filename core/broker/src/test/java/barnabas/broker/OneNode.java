@@ -199,11 +199,7 @@ public final class OneNode {
 
   /// Changes the metadata without a request.
   void submit(Command<?> command) {
-    List<Object> answers = new ArrayList<>(1);
-    node.submit(command, 10_000, answers::add);
-    if (!world.runUntil(() -> !answers.isEmpty(), 60_000)) {
-      throw new AssertionError("no answer to " + command);
-    }
+    world.await(60_000, done -> node.submit(command, 10_000, done::accept));
   }
 
   /// What the broker tells of itself.
@@ -212,21 +208,12 @@ public final class OneNode {
   }
 
   NodeMetrics snapshot(MetricsQuery query) {
-    List<NodeMetrics> reported = new ArrayList<>(1);
-    node.collectMetrics(query, reported::add);
-    if (!world.runUntil(() -> !reported.isEmpty(), 60_000)) {
-      throw new AssertionError("tells nothing of itself");
-    }
-    return reported.getFirst();
+    return world.await(60_000, done -> node.collectMetrics(query, done));
   }
 
   /// Stops the broker as SIGTERM does, and ends its life.
   void stop() {
-    boolean[] stopped = {false};
-    node.stop(() -> stopped[0] = true);
-    if (!world.runUntil(() -> stopped[0], 60_000)) {
-      throw new AssertionError("does not stop");
-    }
+    world.awaitDone(60_000, node::stop);
     machine.kill();
   }
 

@@ -9,7 +9,6 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
-import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.CreateAcls;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.config.ConfigResource;
@@ -108,12 +107,7 @@ final class OutdatedSurvivorTest {
             5,
             DeleteTopicsResponse.class);
     cluster.commit(TOPIC, "a");
-    var limit = new AlterConfigs.Operation("max.message.bytes", AlterConfigs.ChangeKind.SET, "100");
-    nodes.submit(
-        new AlterConfigs(
-            List.of(new AlterConfigs.Change(ConfigResource.topic(TOPIC), List.of(limit))),
-            false,
-            false));
+    nodes.submit(Requests.setConfig(ConfigResource.topic(TOPIC), "max.message.bytes", "100"));
     cluster.world.runFor(200);
     assertThat(nodes.produce(TOPIC, 0, "x".repeat(200))).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
     nodes.submit(

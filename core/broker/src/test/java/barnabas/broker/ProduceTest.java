@@ -312,11 +312,7 @@ class ProduceTest {
     send(caller, batch("warm"));
     node.machine
         .medium("data")
-        .faults(
-            operation ->
-                operation.kind() == Kind.SYNC || operation.kind() == Kind.DURABLE_WRITE
-                    ? Fault.broken()
-                    : Fault.NONE);
+        .faults(DiskFaults.always(Fault.broken(), Kind.SYNC, Kind.DURABLE_WRITE));
 
     var answer = send(caller, batch("lost"));
     node.world.runFor(1_000);
@@ -397,11 +393,7 @@ class ProduceTest {
   private static void slowDown(OneNode node, long nanos) {
     node.machine
         .medium("data")
-        .faults(
-            operation ->
-                operation.kind() == Kind.SYNC || operation.kind() == Kind.DURABLE_WRITE
-                    ? new DiskFaults.Slow(nanos)
-                    : Fault.NONE);
+        .faults(DiskFaults.always(new DiskFaults.Slow(nanos), Kind.SYNC, Kind.DURABLE_WRITE));
   }
 
   private static PartitionProduceResponse send(Caller caller, ByteBuffer batch) {

@@ -15,7 +15,6 @@ import barnabas.wire.AlterClientQuotasRequest.EntryData;
 import barnabas.wire.AlterClientQuotasRequest.OpData;
 import barnabas.wire.AlterClientQuotasResponse;
 import barnabas.wire.ApiKey;
-import barnabas.wire.CreateTopicsRequest;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchResponse;
@@ -222,14 +221,7 @@ class QuotaTest {
   private static CreateTopicsResponse created(
       Caller caller, String name, int partitions, int version) {
     return caller.call(
-        CreateTopicsRequest.DEFAULT
-            .withTimeoutMs(10_000)
-            .withTopics(
-                List.of(
-                    CreateTopicsRequest.CreatableTopic.DEFAULT
-                        .withName(name)
-                        .withNumPartitions(partitions)
-                        .withReplicationFactor((short) 1))),
+        Requests.createTopic(name, partitions, 1).withTimeoutMs(10_000),
         version,
         CreateTopicsResponse.class);
   }

@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Random;
 
 /// Generates well-formed but nonsensical requests. Every field is random, and half of the values
@@ -57,12 +56,10 @@ public final class RandomRequests {
 
   /// A request to that API.
   public RequestMessage request(ApiKey key) {
-    StringBuilder name = new StringBuilder("barnabas.wire.");
-    for (String word : key.name().split("_", -1)) {
-      name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
-    }
+
     try {
-      return (RequestMessage) struct(Class.forName(name.append("Request").toString()));
+      return (RequestMessage)
+          struct(Class.forName("barnabas.wire." + key.protocolName() + "Request"));
     } catch (ReflectiveOperationException e) {
       throw new AssertionError(e);
     }

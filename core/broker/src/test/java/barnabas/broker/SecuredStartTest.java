@@ -12,7 +12,6 @@ import barnabas.auth.SecurityProtocol;
 import barnabas.broker.shard.ClusterTrust;
 import barnabas.link.DialCredentials;
 import barnabas.link.Peer;
-import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
@@ -46,10 +45,8 @@ class SecuredStartTest {
   void anEarlyLoginChangesNothingIfStoredConfigsReplaceTheUsersOfTheFile(boolean replaced) {
     Nodes nodes = new Nodes(new SimWorld(1), 3);
     if (replaced) {
-      var users =
-          new AlterConfigs.Operation("sasl.jaas.config", AlterConfigs.ChangeKind.SET, "others");
-      var change = new AlterConfigs.Change(ConfigResource.broker(1), List.of(users));
-      nodes.submit(new AlterConfigs(List.of(change), false, false));
+      var change = Requests.setConfig(ConfigResource.broker(1), "sasl.jaas.config", "others");
+      nodes.submit(change);
     }
     for (int id = 1; id <= 3; id++) {
       nodes.kill(id);

@@ -3,14 +3,12 @@ package barnabas.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.record.BatchBuilder;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 
@@ -42,12 +40,7 @@ abstract class ShareFixture {
   }
 
   void configure(String key, String value) {
-    var set = new AlterConfigs.Operation(key, AlterConfigs.ChangeKind.SET, value);
-    node.submit(
-        new AlterConfigs(
-            List.of(new AlterConfigs.Change(ConfigResource.group("g"), List.of(set))),
-            false,
-            false));
+    node.submit(Requests.setConfig(ConfigResource.group("g"), key, value));
     node.world.runFor(20);
   }
 

@@ -31,11 +31,7 @@ class SharePrefetchTest extends ShareFixture {
     assertThat(worker.fetch(9, 100)).isEmpty();
     node.machine
         .medium("data")
-        .faults(
-            operation ->
-                operation.kind() == DiskFaults.Kind.READ
-                    ? new DiskFaults.Slow(100_000_000)
-                    : DiskFaults.Fault.NONE);
+        .faults(DiskFaults.always(new DiskFaults.Slow(100_000_000), DiskFaults.Kind.READ));
     while (node.machine.wallMs() < firstMs - 1_000) {
       assertThat(worker.fetch(9, 500)).isEmpty();
     }

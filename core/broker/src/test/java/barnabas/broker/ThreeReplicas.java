@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.broker.shard.Shard;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
-import barnabas.metadata.command.AlterConfigs;
-import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.PartitionState;
@@ -25,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -54,20 +51,12 @@ public final class ThreeReplicas {
 
   /// Makes a topic whose partitions are all placed in the same way.
   void create(String topic, int partitions) {
-    var assignment = new TreeMap<Integer, List<Integer>>();
-    for (int index = 0; index < partitions; index++) {
-      assignment.put(index, List.of(1, 2, 3));
-    }
-    nodes.submit(
-        new CreateTopics(
-            List.of(new CreateTopics.Wanted(topic, -1, -1, assignment, List.of())), false));
+    nodes.submit(Requests.assignTopic(topic, partitions, List.of(1, 2, 3)));
     world.runFor(200);
   }
 
   void configure(ConfigResource resource, String key, String value) {
-    var set = new AlterConfigs.Operation(key, AlterConfigs.ChangeKind.SET, value);
-    nodes.submit(
-        new AlterConfigs(List.of(new AlterConfigs.Change(resource, List.of(set))), false, false));
+    nodes.configure(resource, key, value);
     world.runFor(20);
   }
 

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.journal.JournalSettings;
 import barnabas.log.producer.AbortedIndex;
-import barnabas.metadata.command.AlterConfigs;
-import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.quorum.QuorumSettings;
 import barnabas.record.BatchBuilder;
@@ -22,7 +20,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -247,14 +244,9 @@ record UsedDisks(
             return partition;
           });
       for (int i = 0; i < 6; i++) {
-        var set =
-            new AlterConfigs.Operation(
-                "max.message.bytes", AlterConfigs.ChangeKind.SET, "" + (1_000_000 + serial++));
         nodes.submit(
-            new AlterConfigs(
-                List.of(new AlterConfigs.Change(ConfigResource.topic("flights"), List.of(set))),
-                false,
-                false));
+            Requests.setConfig(
+                ConfigResource.topic("flights"), "max.message.bytes", "" + (1_000_000 + serial++)));
       }
       world.runFor(1_000);
     }
@@ -292,15 +284,7 @@ record UsedDisks(
     }
 
     private void create(String topic, int partitions, String... configs) {
-      var assignment = new TreeMap<Integer, List<Integer>>();
-      IntStream.range(0, partitions).forEach(index -> assignment.put(index, ids));
-      List<CreateTopics.Config> settings = new ArrayList<>();
-      for (int i = 0; i < configs.length; i += 2) {
-        settings.add(new CreateTopics.Config(configs[i], configs[i + 1]));
-      }
-      nodes.submit(
-          new CreateTopics(
-              List.of(new CreateTopics.Wanted(topic, -1, -1, assignment, settings)), false));
+      nodes.submit(Requests.assignTopic(topic, partitions, ids, configs));
       world.runFor(200);
     }
   }

@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import static barnabas.client.Clients.wide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.FaultProxy.Action;
@@ -241,10 +242,6 @@ class AdminTest {
         a.configs().alter(topic(name), new TreeMap<>(Map.of(key, value)), wide(reply));
   }
 
-  private static <T> Reply<T> wide(Reply<Object> reply) {
-    return Reply.of(reply::answered, reply::failed);
-  }
-
   private DescribeConfigsResponse.DescribeConfigsResult configs(ConfigAdmin.Resource of) {
     return done((a, reply) -> a.configs().describe(of, reply));
   }
@@ -255,30 +252,19 @@ class AdminTest {
   }
 
   private <T> T done(BiConsumer<Admin, Reply<T>> action) {
-    Answer<T> answer = answer(action);
-    assertThat(answer.failure).isNull();
-    return answer.value;
+    return Clients.call(node, admin, action).requireValue();
   }
 
   private String asked(BiConsumer<Admin, Reply<Object>> action) {
-    return answer(action).failure;
-  }
-
-  private <T> Answer<T> answer(BiConsumer<Admin, Reply<T>> action) {
-    Answer<T> answer = new Answer<>();
-    node.loop("l").post(() -> action.accept(admin, answer));
-    assertThat(world.runUntil(answer::settled, 60_000)).isTrue();
-    return answer;
+    return Clients.call(node, admin, action).failure;
   }
 
   private Admin admin(String bootstrap) {
-    return new Admin(
-        node.loop("l"),
-        node.network(),
-        ClientSettings.of(
-            Map.of(
-                "bootstrap.servers", bootstrap,
-                "request.timeout.ms", "3000",
-                "default.api.timeout.ms", "15000")));
+    return Clients.admin(
+        node,
+        Map.of(
+            "bootstrap.servers", bootstrap,
+            "request.timeout.ms", "3000",
+            "default.api.timeout.ms", "15000"));
   }
 }

@@ -1,5 +1,7 @@
 package barnabas.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import barnabas.wire.ErrorCode;
 
 /// Captures the result of an asynchronous call. A second result is a bug.
@@ -10,6 +12,12 @@ final class Answer<T> implements Reply<T> {
 
   boolean settled() {
     return answers > 0;
+  }
+
+  /// The value of a call that must have succeeded.
+  T requireValue() {
+    assertThat(failure).isNull();
+    return value;
   }
 
   @Override

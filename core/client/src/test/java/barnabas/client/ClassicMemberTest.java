@@ -61,11 +61,7 @@ class ClassicMemberTest {
     List<String> scenario = List.copyOf(unchanged.scenario);
     unchanged.close();
     SimNode node = world.node("admin");
-    Admin admin =
-        new Admin(
-            node.loop("l"),
-            node.network(),
-            ClientSettings.of(Map.of("bootstrap.servers", front.address.toString())));
+    Admin admin = Clients.admin(node, Map.of("bootstrap.servers", front.address.toString()));
 
     admin.createPartitions("t", 5, new Answer<>());
     world.runFor(1_000);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.client.FaultProxy.Action;
-import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
@@ -77,7 +76,7 @@ class ConsumerMemberTest {
   }
 
   private void twoShareAndOneStays() {
-    write(0, 30);
+    broker.write(0, 30);
     Reading first = joined("c1", Map.of());
     assertThat(world.runUntil(() -> read(first).size() == 30, 60_000)).isTrue();
     Reading second = joined("c2", Map.of());
@@ -85,7 +84,7 @@ class ConsumerMemberTest {
     first.close();
 
     assertThat(world.runUntil(() -> second.assigned.size() == 3, 60_000)).isTrue();
-    write(30, 40);
+    broker.write(30, 40);
     assertThat(world.runUntil(() -> read(second).contains("r39"), 60_000)).isTrue();
     assertThat(first.failures).isEmpty();
     assertThat(second.failures).isEmpty();
@@ -146,7 +145,7 @@ class ConsumerMemberTest {
 
   @Test
   void whatIsGivenUpIsCommittedBeforeAnotherBeginsToReadIt() {
-    write(0, 30);
+    broker.write(0, 30);
     Map<String, String> seldom = Map.of("auto.commit.interval.ms", "600000");
     Reading first = joined("c1", seldom);
     assertThat(world.runUntil(() -> first.count() == 30, 20_000)).isTrue();
@@ -278,13 +277,13 @@ class ConsumerMemberTest {
 
   @Test
   void anExpressionFollowsTopicsThatComeLater() {
-    write("apple", 0, 3);
-    write("pear", 0, 3);
+    broker.write("apple", 0, 3);
+    broker.write("pear", 0, 3);
     Reading reading = reading("c", Map.of());
     reading.run(c -> c.subscribeMatching("a.*"));
     assertThat(world.runUntil(() -> reading.count() == 3, 20_000)).isTrue();
 
-    write("apricot", 0, 4);
+    broker.write("apricot", 0, 4);
 
     assertThat(world.runUntil(() -> reading.count() == 7, 20_000)).isTrue();
     assertThat(reading.assigned).extracting(TopicPartition::topic).doesNotContain("pear");
@@ -292,8 +291,8 @@ class ConsumerMemberTest {
 
   @Test
   void namesTakeThePlaceOfAnExpression() {
-    write("apple", 0, 3);
-    write("pear", 0, 3);
+    broker.write("apple", 0, 3);
+    broker.write("pear", 0, 3);
     Reading reading = reading("c", Map.of());
     reading.run(c -> c.subscribeMatching("a.*"));
     assertThat(world.runUntil(() -> reading.count() == 3, 20_000)).isTrue();
@@ -376,32 +375,5 @@ class ConsumerMemberTest {
     Map<String, String> settings = new TreeMap<>(SETTINGS);
     settings.putAll(own);
     return new Reading(world, name, meddler.address, "g", settings);
-  }
-
-  private void write(int from, int to) {
-    write("t", from, to);
-  }
-
-  private void write(String topic, int from, int to) {
-    SimNode node = world.node("p-" + topic + from);
-    Producer producer =
-        new Producer(
-            node.loop("l"),
-            node.network(),
-            node.randomness(),
-            ProducerSettings.of(Map.of("bootstrap.servers", RealBroker.ADDRESS.toString())));
-    boolean[] done = {false};
-    node.loop("l")
-        .post(
-            () -> {
-              for (int i = from; i < to; i++) {
-                producer.send(
-                    new ProducerRecord(
-                        topic, 0, ProducerRecord.NOW, null, Texts.bytes("r" + i), List.of()),
-                    Delivery.of((p, o) -> {}, (code, message) -> {}));
-              }
-              producer.close(() -> done[0] = true);
-            });
-    assertThat(world.runUntil(() -> done[0], 200_000)).isTrue();
   }
 }

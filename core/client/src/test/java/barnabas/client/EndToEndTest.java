@@ -40,7 +40,7 @@ class EndToEndTest {
             List.of(new barnabas.record.Header("h", Texts.bytes("1"))));
 
     on("p", () -> producer.send(record, delivery("it")));
-    flush(producer);
+    Clients.flush(world.node("p"), producer);
     Reading reading = reading("c", null, Map.of("auto.offset.reset", "earliest"));
     reading.run(c -> c.assign(List.of(new TopicPartition("t", 2))));
     world.runUntil(() -> reading.count() == 1, 20_000);
@@ -66,7 +66,7 @@ class EndToEndTest {
       broker.machine.cutPower();
       broker.start();
     }
-    flush(producer);
+    Clients.flush(world.node("p"), producer);
     Reading reading = reading("c", null, Map.of("auto.offset.reset", "earliest"));
     reading.run(c -> c.assign(List.of(new TopicPartition("t", 0))));
     world.runUntil(() -> reading.count() >= 400, 60_000);
@@ -79,14 +79,14 @@ class EndToEndTest {
   void aGroupGoesOnWhereItHasCommitted() {
     Producer producer = producer(Map.of());
     sendAll(producer, 0, 50);
-    flush(producer);
+    Clients.flush(world.node("p"), producer);
     Reading first = reading("c1", "g", Map.of("auto.offset.reset", "earliest"));
     first.run(c -> c.subscribe(List.of("t")));
     assertThat(world.runUntil(() -> first.count() == 50, 60_000)).isTrue();
     first.close();
 
     sendAll(producer, 50, 80);
-    flush(producer);
+    Clients.flush(world.node("p"), producer);
     Reading second = reading("c2", "g", Map.of("auto.offset.reset", "earliest"));
     second.run(c -> c.subscribe(List.of("t")));
     assertThat(world.runUntil(() -> second.count() == 30, 60_000)).isTrue();
@@ -105,7 +105,7 @@ class EndToEndTest {
           new ProducerRecord("t", 0, 1_000L * i, null, Texts.bytes(name), List.of());
       on("p", () -> producer.send(record, delivery(name)));
     }
-    flush(producer);
+    Clients.flush(world.node("p"), producer);
     Reading reading = reading("c", null, Map.of("auto.offset.reset", "earliest"));
     reading.run(c -> c.assign(List.of(new TopicPartition("t", 0), new TopicPartition("t", 1))));
     assertThat(world.runUntil(() -> reading.count() == 10, 60_000)).isTrue();
@@ -124,7 +124,7 @@ class EndToEndTest {
   void aMemberLeavesForATimeAndComesBack() {
     Producer producer = producer(Map.of());
     sendAll(producer, 0, 5);
-    flush(producer);
+    Clients.flush(world.node("p"), producer);
     Reading reading = reading("c1", "g", Map.of("auto.offset.reset", "earliest"));
     reading.run(c -> c.subscribe(List.of("t")));
     assertThat(world.runUntil(() -> reading.count() == 5, 60_000)).isTrue();
@@ -134,7 +134,7 @@ class EndToEndTest {
     reading.run(c -> c.unsubscribe(() -> gone[0] = true));
     assertThat(world.runUntil(() -> gone[0], 60_000)).isTrue();
     sendAll(producer, 5, 8);
-    flush(producer);
+    Clients.flush(world.node("p"), producer);
     reading.run(c -> c.committed(List.of(new TopicPartition("t", 0)), committed));
     assertThat(world.runUntil(committed::settled, 60_000)).isTrue();
     int before = reading.count();
@@ -151,7 +151,7 @@ class EndToEndTest {
   void membersShareThePartitionsAndTakeOverThoseOfTheDead() {
     Producer producer = producer(Map.of());
     sendAll(producer, 0, 1);
-    flush(producer);
+    Clients.flush(world.node("p"), producer);
     Map<String, String> settings =
         Map.of("auto.offset.reset", "earliest", "session.timeout.ms", "6000");
     Reading one = reading("c1", "g", settings);
@@ -173,7 +173,7 @@ class EndToEndTest {
   void seekingPausingAndCommittingByHand() {
     Producer producer = producer(Map.of());
     sendAll(producer, 0, 10);
-    flush(producer);
+    Clients.flush(world.node("p"), producer);
     TopicPartition zero = new TopicPartition("t", 0);
     Map<String, String> byHand =
         Map.of("auto.offset.reset", "latest", "enable.auto.commit", "false");
@@ -209,7 +209,7 @@ class EndToEndTest {
   void anOffsetThatIsGoneIsResetAsTheSettingsSay() {
     Producer producer = producer(Map.of());
     sendAll(producer, 0, 10);
-    flush(producer);
+    Clients.flush(world.node("p"), producer);
     TopicPartition zero = new TopicPartition("t", 0);
     Reading reading = reading("c", null, Map.of("auto.offset.reset", "earliest"));
     reading.run(
@@ -234,8 +234,7 @@ class EndToEndTest {
     SimNode node = world.node("p");
     Map<String, String> all = new TreeMap<>(settings);
     all.put("bootstrap.servers", "broker:9092");
-    return new Producer(
-        node.loop("l"), node.network(), node.randomness(), ProducerSettings.of(all));
+    return Clients.producer(node, all);
   }
 
   private void on(String node, Runnable action) {
@@ -258,12 +257,6 @@ class EndToEndTest {
     return Delivery.of(
         (partition, offset) -> delivered.put(name, offset),
         (code, message) -> failed.put(name, code));
-  }
-
-  private void flush(Producer producer) {
-    boolean[] done = {false};
-    on("p", () -> producer.flush(() -> done[0] = true));
-    assertThat(world.runUntil(() -> done[0], 200_000)).isTrue();
   }
 
   private static List<String> names(int from, int to) {

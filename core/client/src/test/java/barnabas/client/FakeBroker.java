@@ -2,6 +2,7 @@ package barnabas.client;
 
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
+import barnabas.sim.ports.FrameCollector;
 import barnabas.sim.ports.SimNode;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsResponse;
@@ -9,7 +10,6 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.Frame;
-import barnabas.wire.FrameReader;
 import barnabas.wire.InitProducerIdResponse;
 import barnabas.wire.ListOffsetsRequest;
 import barnabas.wire.ListOffsetsResponse;
@@ -26,7 +26,6 @@ import barnabas.wire.ResponseMessage;
 import barnabas.wire.Uuid;
 import barnabas.wire.Writer;
 import barnabas.world.Connection;
-import barnabas.world.ConnectionHandler;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
@@ -289,11 +288,14 @@ final class FakeBroker {
   }
 
   /// One connection.
-  private final class Session implements ConnectionHandler {
-    private final FrameReader frames = new FrameReader(16 << 10);
-    private Connection connection;
+  private final class Session extends FrameCollector {
+
     private boolean dead;
     private boolean deaf;
+
+    Session() {
+      super(16 << 10);
+    }
 
     @Override
     public void opened(Connection opened) {
@@ -302,18 +304,10 @@ final class FakeBroker {
     }
 
     @Override
-    public ByteBuffer readBuffer() {
-      return frames.readBuffer();
-    }
-
-    @Override
     public void received(int count) {
-      for (ByteBuffer frame = frames.next(ResponseFrames.BYTES_MAX);
-          frame != null;
-          frame = frames.next(ResponseFrames.BYTES_MAX)) {
-        if (!dead) {
-          received(frame);
-        }
+      super.received(count);
+      while (!dead && !frames.isEmpty()) {
+        received(frames.remove());
       }
     }
 
@@ -339,9 +333,6 @@ final class FakeBroker {
       dead = true;
       connection.close("a mishap");
     }
-
-    @Override
-    public void drained() {}
 
     @Override
     public void closed(String reason) {

@@ -1,9 +1,9 @@
 package barnabas.client;
 
+import barnabas.sim.ports.FrameCollector;
 import barnabas.sim.ports.SimNode;
 import barnabas.wire.ApiKey;
 import barnabas.wire.Frame;
-import barnabas.wire.FrameReader;
 import barnabas.wire.Payload;
 import barnabas.wire.Reader;
 import barnabas.wire.RequestHeader;
@@ -12,7 +12,6 @@ import barnabas.wire.ResponseHeader;
 import barnabas.wire.ResponseMessage;
 import barnabas.wire.Writer;
 import barnabas.world.Connection;
-import barnabas.world.ConnectionHandler;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
@@ -116,14 +115,17 @@ final class FaultProxy {
   }
 
   /// A client's connection and the one to the broker behind it.
-  private final class Session implements ConnectionHandler {
-    private final FrameReader frames = new FrameReader(16 << 10);
+  private final class Session extends FrameCollector {
     private final ArrayDeque<Exchange> exchanges = new ArrayDeque<>();
     private final List<List<Payload>> early = new ArrayList<>();
     private Connection client;
     private Connection upstream;
     private boolean deaf;
     private boolean dead;
+
+    Session() {
+      super(16 << 10);
+    }
 
     @Override
     public void opened(Connection connection) {
@@ -132,16 +134,10 @@ final class FaultProxy {
     }
 
     @Override
-    public ByteBuffer readBuffer() {
-      return frames.readBuffer();
-    }
-
-    @Override
     public void received(int count) {
-      for (ByteBuffer frame = frames.next(ResponseFrames.BYTES_MAX);
-          frame != null && !dead;
-          frame = frames.next(ResponseFrames.BYTES_MAX)) {
-        request(frame);
+      super.received(count);
+      while (!dead && !frames.isEmpty()) {
+        request(frames.remove());
       }
     }
 
@@ -215,20 +211,17 @@ final class FaultProxy {
     }
 
     @Override
-    public void drained() {}
-
-    @Override
     public void closed(String reason) {
       die();
     }
   }
 
   /// The broker's side of a session.
-  private static final class Upstream implements ConnectionHandler {
+  private static final class Upstream extends FrameCollector {
     private final Session session;
-    private final FrameReader frames = new FrameReader(16 << 10);
 
     Upstream(Session session) {
+      super(16 << 10);
       this.session = session;
     }
 
@@ -243,21 +236,12 @@ final class FaultProxy {
     }
 
     @Override
-    public ByteBuffer readBuffer() {
-      return frames.readBuffer();
-    }
-
-    @Override
     public void received(int count) {
-      for (ByteBuffer frame = frames.next(ResponseFrames.BYTES_MAX);
-          frame != null && !session.dead; ) {
-        session.response(frame);
-        frame = frames.next(ResponseFrames.BYTES_MAX);
+      super.received(count);
+      while (!session.dead && !frames.isEmpty()) {
+        session.response(frames.remove());
       }
     }
-
-    @Override
-    public void drained() {}
 
     @Override
     public void closed(String reason) {

@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import static barnabas.client.Clients.wide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.FaultProxy.Action;
@@ -32,14 +33,12 @@ class GroupAdminTest {
   private final RealBroker broker = new RealBroker(world, meddler.address);
   private final SimNode node = world.node("admin");
   private final Admin admin =
-      new Admin(
-          node.loop("l"),
-          node.network(),
-          ClientSettings.of(
-              Map.of(
-                  "bootstrap.servers", meddler.address.toString(),
-                  "request.timeout.ms", "3000",
-                  "default.api.timeout.ms", "15000")));
+      Clients.admin(
+          node,
+          Map.of(
+              "bootstrap.servers", meddler.address.toString(),
+              "request.timeout.ms", "3000",
+              "default.api.timeout.ms", "15000"));
 
   @Test
   void aGroupIsListedAndDescribedWithItsMembersAndTheirParts() {
@@ -209,24 +208,11 @@ class GroupAdminTest {
     return (g, reply) -> g.delete(group, wide(reply));
   }
 
-  private static <T> Reply<T> wide(Reply<Object> reply) {
-    return Reply.of(reply::answered, reply::failed);
-  }
-
   private <T> T done(BiConsumer<GroupAdmin, Reply<T>> action) {
-    Answer<T> answer = answer(action);
-    assertThat(answer.failure).isNull();
-    return answer.value;
+    return Clients.call(node, admin.groups(), action).requireValue();
   }
 
   private String asked(BiConsumer<GroupAdmin, Reply<Object>> action) {
-    return answer(action).failure;
-  }
-
-  private <T> Answer<T> answer(BiConsumer<GroupAdmin, Reply<T>> action) {
-    Answer<T> answer = new Answer<>();
-    node.loop("l").post(() -> action.accept(admin.groups(), answer));
-    assertThat(world.runUntil(answer::settled, 60_000)).isTrue();
-    return answer;
+    return Clients.call(node, admin.groups(), action).failure;
   }
 }

@@ -44,12 +44,7 @@ class GroupCrowdTest {
     world = new SimWorld(seed, SimTuning.ROUGH);
     broker = new RealBroker(world);
     SimNode node = world.node("p");
-    producer =
-        new Producer(
-            node.loop("l"),
-            node.network(),
-            node.randomness(),
-            ProducerSettings.of(Map.of("bootstrap.servers", "broker:9092")));
+    producer = Clients.producer(node, Map.of("bootstrap.servers", "broker:9092"));
 
     for (int step = 0; step < 40; step++) {
       act(step, world.random().nextInt(10));

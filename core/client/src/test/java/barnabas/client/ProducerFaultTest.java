@@ -72,7 +72,7 @@ class ProducerFaultTest {
     Producer producer = producer(Map.of("batch.size", "200", "request.timeout.ms", "2000"));
 
     sendAll(producer, 0, 100);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(failed).isEmpty();
     assertThat(delivered).hasSize(100);
@@ -88,7 +88,7 @@ class ProducerFaultTest {
     world.runFor(900);
     assertThat(producer.trouble()).contains("KAFKA_STORAGE_ERROR");
 
-    flush(producer);
+    Clients.flush(node, producer);
     assertThat(producer.trouble()).isNull();
   }
 
@@ -102,13 +102,13 @@ class ProducerFaultTest {
     Producer producer =
         producer(Map.of("batch.size", "1", "linger.ms", "0", "request.timeout.ms", "2000"));
     sendAll(producer, 0, 1);
-    flush(producer);
+    Clients.flush(node, producer);
     meddler.next(ApiKey.PRODUCE, loss);
 
     sendAll(producer, 1, 9);
     world.runFor(80);
     List<FaultProxy.Seen> before = meddler.seen(ApiKey.PRODUCE);
-    flush(producer);
+    Clients.flush(node, producer);
 
     if (loss instanceof Action.Silence) {
       assertThat(before).as("one before, and five in flight").hasSize(6);
@@ -150,7 +150,7 @@ class ProducerFaultTest {
       sendAll(producer, i, i + 20);
       world.runFor(random.nextInt(1_500));
     }
-    flush(producer);
+    Clients.flush(node, producer);
 
     List<String> log = log();
     assertThat(delivered.size() + failed.size()).isEqualTo(200);
@@ -191,10 +191,10 @@ class ProducerFaultTest {
     meddler.next(api, Refusals.saying(code));
     Producer producer = producer(Map.of());
     sendAll(producer, 0, 3);
-    flush(producer);
+    Clients.flush(node, producer);
 
     sendAll(producer, 3, 6);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(failed).containsOnlyKeys("r0", "r1", "r2");
     assertThat(delivered).containsOnlyKeys("r3", "r4", "r5");
@@ -204,7 +204,7 @@ class ProducerFaultTest {
   void aMissingSequenceNumberLeadsToAnEpochInWhichTheyBeginAgain() {
     Producer producer = producer(Map.of());
     sendAll(producer, 0, 3);
-    flush(producer);
+    Clients.flush(node, producer);
     meddler.next(
         ApiKey.PRODUCE,
         new Action.Instead(
@@ -212,7 +212,7 @@ class ProducerFaultTest {
                 Refusals.refused(answerOf("t", 0), ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER.code())));
 
     sendAll(producer, 3, 6);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(failed).isEmpty();
     assertThat(log()).isEqualTo(names(0, 6));
@@ -222,16 +222,16 @@ class ProducerFaultTest {
   void aProducerWhoseEpochHasPassedGoesOnUnderAnotherId() {
     Producer producer = producer(Map.of());
     sendAll(producer, 0, 3);
-    flush(producer);
+    Clients.flush(node, producer);
     meddler.next(
         ApiKey.PRODUCE,
         new Action.Instead(
             r -> Refusals.refused(answerOf("t", 0), ErrorCode.INVALID_PRODUCER_EPOCH.code())));
 
     sendAll(producer, 3, 4);
-    flush(producer);
+    Clients.flush(node, producer);
     sendAll(producer, 4, 6);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(failed).containsOnlyKeys("r3");
     assertThat(log()).containsExactly("r0", "r1", "r2", "r4", "r5");
@@ -244,7 +244,7 @@ class ProducerFaultTest {
     Producer producer = producer(Map.of());
 
     sendAll(producer, 0, 2);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(delivered.values()).containsOnly(Delivery.UNKNOWN_OFFSET);
     assertThat(log()).isEqualTo(names(0, 2));
@@ -257,10 +257,10 @@ class ProducerFaultTest {
         new Action.Change(answer -> ((ProduceResponse) answer).withThrottleTimeMs(4_000)));
     Producer producer = producer(Map.of());
     sendAll(producer, 0, 1);
-    flush(producer);
+    Clients.flush(node, producer);
 
     sendAll(producer, 1, 2);
-    flush(producer);
+    Clients.flush(node, producer);
 
     List<FaultProxy.Seen> seen = meddler.seen(ApiKey.PRODUCE);
     assertThat(seen.get(1).nanos() - seen.get(0).nanos()).isGreaterThan(3_990_000_000L);
@@ -271,12 +271,7 @@ class ProducerFaultTest {
   void recordsThatNoBrokerTakesAreGivenUpInTime() {
     world.node("p").network();
     Producer producer =
-        new Producer(
-            node.loop("l"),
-            node.network(),
-            node.randomness(),
-            ProducerSettings.of(
-                Map.of("bootstrap.servers", "nowhere:9092", "max.block.ms", "5000")));
+        Clients.producer(node, Map.of("bootstrap.servers", "nowhere:9092", "max.block.ms", "5000"));
 
     sendAll(producer, 0, 2);
     world.runFor(6_000);
@@ -313,8 +308,7 @@ class ProducerFaultTest {
   private Producer producer(Map<String, String> settings) {
     Map<String, String> all = new TreeMap<>(settings);
     all.put("bootstrap.servers", meddler.address.toString());
-    return new Producer(
-        node.loop("l"), node.network(), node.randomness(), ProducerSettings.of(all));
+    return Clients.producer(node, all);
   }
 
   private void sendAll(Producer producer, int from, int to) {
@@ -329,12 +323,6 @@ class ProducerFaultTest {
         world.runFor(2);
       }
     }
-  }
-
-  private void flush(Producer producer) {
-    boolean[] done = {false};
-    node.loop("l").post(() -> producer.flush(() -> done[0] = true));
-    assertThat(world.runUntil(() -> done[0], 200_000)).as(world::lastEvents).isTrue();
   }
 
   private static List<String> names(int from, int to) {

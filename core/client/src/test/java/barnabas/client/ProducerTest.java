@@ -37,7 +37,7 @@ class ProducerTest {
     Producer producer = producer(Map.of());
 
     sendAll(producer, 0, 500, 16);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(delivered).hasSize(500);
     assertThat(broker.values("t", 1)).isEqualTo(names(500));
@@ -53,7 +53,7 @@ class ProducerTest {
     Producer producer = producer(Map.of("batch.size", "300", "request.timeout.ms", "2000"));
 
     sendAll(producer, 0, 200, 16);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(delivered).hasSize(200);
     assertThat(broker.values("t", 1)).isEqualTo(names(200));
@@ -73,7 +73,7 @@ class ProducerTest {
       sendAll(producer, i, i + 50, 10);
       world.runFor(random.nextInt(2_000));
     }
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(delivered).hasSize(300);
     assertThat(broker.values("t", 1)).isEqualTo(names(300));
@@ -85,7 +85,7 @@ class ProducerTest {
     Producer producer = producer(Map.of("batch.size", "200", "linger.ms", "0"));
 
     sendAll(producer, 0, 100, 10);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(failed).isNotEmpty();
     assertThat(failed.values()).containsOnly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
@@ -102,7 +102,7 @@ class ProducerTest {
     IntStream.range(0, 100).forEach(i -> broker.script.add(Mishap.IGNORED));
 
     sendAll(producer, 0, 3, 10);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(failed).hasSize(3);
     assertThat(failed.values()).containsOnly(ErrorCode.REQUEST_TIMED_OUT);
@@ -115,7 +115,7 @@ class ProducerTest {
     Producer producer = producer(Map.of("batch.size", "4000"));
 
     sendAll(producer, 0, 200, 30);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(delivered).hasSize(200);
     assertThat(broker.values("t", 1)).isEqualTo(names(200));
@@ -127,7 +127,7 @@ class ProducerTest {
     Producer producer = producer(Map.of("compression.type", compression.key()));
 
     sendAll(producer, 0, 100, 10);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(broker.values("t", 1)).isEqualTo(names(100));
     assertThat(broker.logs.get(new TopicPartition("t", 1)).batches)
@@ -140,7 +140,7 @@ class ProducerTest {
     Producer producer = producer(Map.of());
 
     sendAll(producer, 0, 10, 10);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(delivered).hasSize(10);
   }
@@ -151,7 +151,7 @@ class ProducerTest {
     Producer producer = producer(Map.of("compression.type", "zstd"));
 
     sendAll(producer, 0, 10, 10);
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(failed.values()).hasSize(10).containsOnly(ErrorCode.UNSUPPORTED_VERSION);
   }
@@ -184,7 +184,7 @@ class ProducerTest {
     Producer producer = producer(Map.of("acks", "0"));
 
     sendAll(producer, 0, 20, 10);
-    flush(producer);
+    Clients.flush(node, producer);
     world.runFor(1_000);
 
     assertThat(delivered.values()).containsOnly(Delivery.UNKNOWN_OFFSET);
@@ -204,7 +204,7 @@ class ProducerTest {
               producer.send(ProducerRecord.of("bad topic", null, null), refusals);
               producer.send(new ProducerRecord("t", 99, -1, null, null, List.of()), refusals);
             });
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(codes)
         .containsExactlyInAnyOrder(
@@ -226,7 +226,7 @@ class ProducerTest {
                     Delivery.of((p, o) -> delivered.put(p + "@" + o, o), (c, w) -> {}));
               }
             });
-    flush(producer);
+    Clients.flush(node, producer);
 
     assertThat(delivered).hasSize(5_000);
     for (int p = 0; p < 3; p++) {
@@ -330,7 +330,7 @@ class ProducerTest {
     Producer producer =
         producer(Map.of("delivery.timeout.ms", "2000", "request.timeout.ms", "60000"));
     sendAll(producer, 0, 1, 1);
-    flush(producer);
+    Clients.flush(node, producer);
     broker.script.add(Mishap.IGNORED);
     sendAll(producer, 1, 2, 1);
     world.runFor(3_000);
@@ -370,8 +370,7 @@ class ProducerTest {
   private Producer producer(Map<String, String> settings) {
     Map<String, String> all = new TreeMap<>(settings);
     all.put("bootstrap.servers", "broker:9092");
-    return new Producer(
-        node.loop("l"), node.network(), node.randomness(), ProducerSettings.of(all));
+    return Clients.producer(node, all);
   }
 
   private void sendAll(Producer producer, int from, int to, int perTurn) {
@@ -396,12 +395,6 @@ class ProducerTest {
         Delivery.of(
             (partition, offset) -> delivered.put(name, offset),
             (code, message) -> failed.put(name, code)));
-  }
-
-  private void flush(Producer producer) {
-    boolean[] done = {false};
-    node.loop("l").post(() -> producer.flush(() -> done[0] = true));
-    assertThat(world.runUntil(() -> done[0], 200_000)).isTrue();
   }
 
   private static List<String> names(int count) {

@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
+import barnabas.sim.ports.StubHandler;
 import barnabas.wire.ApiKey;
 import barnabas.wire.Payload;
-import barnabas.world.Connection;
-import barnabas.world.ConnectionHandler;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
@@ -171,10 +170,7 @@ class ReachabilityTest {
   }
 
   private Admin admin(Network.Address bootstrap, String key, String value) {
-    return new Admin(
-        node.loop("l"),
-        node.network(),
-        ClientSettings.of(Map.of("bootstrap.servers", bootstrap.toString(), key, value)));
+    return Clients.admin(node, Map.of("bootstrap.servers", bootstrap.toString(), key, value));
   }
 
   /// Has somebody who is no broker say something at the first bytes that come.
@@ -196,24 +192,13 @@ class ReachabilityTest {
                 }));
   }
 
-  private static final class Stranger implements ConnectionHandler {
+  private static final class Stranger extends StubHandler {
     private final byte[] words;
     private final boolean closes;
-    private Connection connection;
 
     Stranger(byte[] words, boolean closes) {
       this.words = words;
       this.closes = closes;
-    }
-
-    @Override
-    public void opened(Connection opened) {
-      connection = opened;
-    }
-
-    @Override
-    public ByteBuffer readBuffer() {
-      return ByteBuffer.allocate(1000);
     }
 
     @Override
@@ -224,11 +209,5 @@ class ReachabilityTest {
         connection.close("no word");
       }
     }
-
-    @Override
-    public void drained() {}
-
-    @Override
-    public void closed(String reason) {}
   }
 }

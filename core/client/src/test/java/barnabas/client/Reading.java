@@ -1,7 +1,5 @@
 package barnabas.client;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import barnabas.record.Record;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
@@ -79,9 +77,7 @@ final class Reading implements ConsumerListener {
   }
 
   void close() {
-    boolean[] done = {false};
-    run(c -> c.close(() -> done[0] = true));
-    assertThat(world.runUntil(() -> done[0], 120_000)).isTrue();
+    world.awaitDone(120_000, done -> run(c -> c.close(done)));
   }
 
   int count() {

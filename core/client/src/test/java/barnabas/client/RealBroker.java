@@ -101,13 +101,12 @@ final class RealBroker {
 
   /// Has a producer of its own write records `r` with these numbers into `t-0`.
   void write(int from, int to) {
-    SimNode writer = world.node("p" + from);
-    Producer producer =
-        new Producer(
-            writer.loop("l"),
-            writer.network(),
-            writer.randomness(),
-            ProducerSettings.of(Map.of("bootstrap.servers", ADDRESS.toString())));
+    write("t", from, to);
+  }
+
+  void write(String topic, int from, int to) {
+    SimNode writer = world.node("p-" + topic + from);
+    Producer producer = Clients.producer(writer, Map.of("bootstrap.servers", ADDRESS.toString()));
     boolean[] written = {false};
     writer
         .loop("l")
@@ -116,7 +115,7 @@ final class RealBroker {
               for (int i = from; i < to; i++) {
                 producer.send(
                     new ProducerRecord(
-                        "t", 0, ProducerRecord.NOW, null, Texts.bytes("r" + i), List.of()),
+                        topic, 0, ProducerRecord.NOW, null, Texts.bytes("r" + i), List.of()),
                     Delivery.of((p, o) -> {}, (code, message) -> {}));
               }
               producer.close(() -> written[0] = true);

@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import static barnabas.client.Clients.wide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.Mutant;
@@ -31,10 +32,7 @@ class TopicChangesTest {
   private final RealBroker broker = new RealBroker(world, meddler.address);
   private final SimNode node = world.node("admin");
   private final Admin admin =
-      new Admin(
-          node.loop("l"),
-          node.network(),
-          ClientSettings.of(Map.of("bootstrap.servers", meddler.address.toString())));
+      Clients.admin(node, Map.of("bootstrap.servers", meddler.address.toString()));
 
   @ParameterizedTest
   @ValueSource(ints = {0, 3_000})
@@ -163,15 +161,12 @@ class TopicChangesTest {
     make();
     broker.write(0, 1);
     Producer producer =
-        new Producer(
-            node.loop("l"),
-            node.network(),
-            node.randomness(),
-            ProducerSettings.of(
-                Map.of(
-                    "bootstrap.servers", meddler.address.toString(),
-                    "request.timeout.ms", "3000",
-                    "delivery.timeout.ms", "5000")));
+        Clients.producer(
+            node,
+            Map.of(
+                "bootstrap.servers", meddler.address.toString(),
+                "request.timeout.ms", "3000",
+                "delivery.timeout.ms", "5000"));
     meddler.always(ApiKey.PRODUCE, Refusals.saying(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
     Answer<Long> answer = new Answer<>();
     ProducerRecord record =
@@ -200,11 +195,7 @@ class TopicChangesTest {
   void aProducerBacksOffIfARecreatedTopicLacksItsPartition() {
     make();
     Producer producer =
-        new Producer(
-            node.loop("l"),
-            node.network(),
-            node.randomness(),
-            ProducerSettings.of(Map.of("bootstrap.servers", meddler.address.toString())));
+        Clients.producer(node, Map.of("bootstrap.servers", meddler.address.toString()));
     var record = new ProducerRecord("t", 2, ProducerRecord.NOW, null, Texts.bytes("r"), List.of());
     Answer<Long> answer = new Answer<>();
     meddler.always(ApiKey.PRODUCE, Refusals.saying(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
@@ -227,15 +218,7 @@ class TopicChangesTest {
   }
 
   private <R> R done(BiConsumer<Admin, Reply<R>> action) {
-    Answer<R> answer = new Answer<>();
-    node.loop("l").post(() -> action.accept(admin, answer));
-    assertThat(world.runUntil(answer::settled, 60_000)).isTrue();
-    assertThat(answer.failure).isNull();
-    return answer.value;
-  }
-
-  private static <R> Reply<R> wide(Reply<Object> reply) {
-    return Reply.of(reply::answered, reply::failed);
+    return Clients.call(node, admin, action).requireValue();
   }
 
   private Reading reading(String group, Map<String, String> settings) {

@@ -212,9 +212,7 @@ class TransactionsTest {
               "batch.size", "1",
               "request.timeout.ms", "2000",
               "max.block.ms", "20000");
-      producer =
-          new Producer(
-              node.loop("l"), node.network(), node.randomness(), ProducerSettings.of(settings));
+      producer = Clients.producer(node, settings);
     }
 
     Writer open(String... values) {

@@ -8,8 +8,6 @@ import barnabas.coordinator.classic.LiveMember;
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ClassicGroupMember;
-import barnabas.coordinator.state.GroupMemory;
-import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimRandomness;
@@ -122,13 +120,10 @@ final class ClassicGroupSimulation {
     incarnation++;
     open = 0;
     coordinator =
-        new GroupCoordinator(
-            0,
+        TestCoordinators.create(
+            node,
             node.loop("loop"),
-            node.randomness(),
             TestSettings.GROUPS,
-            new GroupMemory(1 << 24, 1 << 24),
-            new TrustedClock(node.loop("loop").wallMs(), node.loop("loop").nanos()),
             new ClusterTopics(ClusterImage.EMPTY, null),
             log);
     coordinator.load(refusal -> assertThat(refusal).isNull());

@@ -55,7 +55,7 @@ class ConsumerGroupTest {
   }
 
   private void start(ConsumerGroupSettings settings) {
-    coordinator = Loaded.coordinator(node, settings, topics, log);
+    coordinator = TestCoordinators.loaded(node, settings, topics, log);
   }
 
   @Test

@@ -19,7 +19,8 @@ class LargeCommitTest {
 
   private final MemoryLog log = new MemoryLog();
   private final GroupCoordinator coordinator =
-      Loaded.coordinator(new SimWorld(1).node("n"), TestSettings.CONSUMER, new FakeTopics(), log);
+      TestCoordinators.loaded(
+          new SimWorld(1).node("n"), TestSettings.CONSUMER, new FakeTopics(), log);
 
   @Test
   void oneConsumerCommitsTwelveThousandPartitions() {

@@ -57,7 +57,7 @@ class MigrationTest {
             Integer.MAX_VALUE,
             Assignor.ALL,
             migration);
-    coordinator = Loaded.coordinator(node, settings, topics, log);
+    coordinator = TestCoordinators.loaded(node, settings, topics, log);
   }
 
   @Test

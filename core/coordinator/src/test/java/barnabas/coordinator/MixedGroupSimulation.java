@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.coordinator.assignment.FakeTopics;
 import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ConsumerGroup;
-import barnabas.coordinator.state.GroupMemory;
 import barnabas.coordinator.state.GroupState;
-import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.image.PartitionId;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimRandomness;
@@ -167,15 +165,7 @@ final class MixedGroupSimulation {
     incarnation++;
     people.forEach(SimulatedMember::cutOff);
     coordinator =
-        new GroupCoordinator(
-            0,
-            node.loop("loop"),
-            node.randomness(),
-            TestSettings.GROUPS,
-            new GroupMemory(1 << 24, 1 << 24),
-            new TrustedClock(node.loop("loop").wallMs(), node.loop("loop").nanos()),
-            topics,
-            log);
+        TestCoordinators.create(node, node.loop("loop"), TestSettings.GROUPS, topics, log);
     coordinator.load(refusal -> assertThat(refusal).isNull());
   }
 

@@ -3,8 +3,6 @@ package barnabas.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.coordinator.assignment.ClusterTopics;
-import barnabas.coordinator.state.GroupMemory;
-import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
@@ -22,13 +20,10 @@ class OwnLoopTest {
     SimNode node = world.node("n");
     SimLoop loop = node.loop("loop");
     GroupCoordinator coordinator =
-        new GroupCoordinator(
-            0,
+        TestCoordinators.create(
+            node,
             loop,
-            node.randomness(),
             TestSettings.GROUPS,
-            new GroupMemory(1 << 24, 1 << 24),
-            new TrustedClock(loop.wallMs(), loop.nanos()),
             new ClusterTopics(ClusterImage.EMPTY, null),
             new MemoryLog());
 

@@ -3,8 +3,6 @@ package barnabas.coordinator;
 import barnabas.coordinator.assignment.ClusterTopics;
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.coordinator.membership.GroupSettings;
-import barnabas.coordinator.state.GroupMemory;
-import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
@@ -71,15 +69,8 @@ final class Script {
   private void start() {
     SimLoop loop = node.loop("loop");
     coordinator =
-        new GroupCoordinator(
-            0,
-            loop,
-            node.randomness(),
-            settings,
-            new GroupMemory(1 << 24, 1 << 24),
-            new TrustedClock(loop.wallMs(), loop.nanos()),
-            new ClusterTopics(ClusterImage.EMPTY, null),
-            log);
+        TestCoordinators.create(
+            node, loop, settings, new ClusterTopics(ClusterImage.EMPTY, null), log);
   }
 
   private void step(String line) {

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
-import barnabas.world.Connection;
+import barnabas.sim.ports.StubHandler;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -51,22 +50,8 @@ class ProtocolDetectorTest {
     assertThat(handler.disconnects).containsExactly(Disconnect.tlsFailed("bad record"));
   }
 
-  private static final class Silent implements ConnectionHandler {
+  private static final class Silent extends StubHandler {
     final List<Disconnect> disconnects = new ArrayList<>();
-
-    @Override
-    public void opened(Connection connection) {}
-
-    @Override
-    public ByteBuffer readBuffer() {
-      return ByteBuffer.allocate(1);
-    }
-
-    @Override
-    public void received(int count) {}
-
-    @Override
-    public void drained() {}
 
     @Override
     public void closed(String reason) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.directory.LogWorld;
 import barnabas.sim.ports.DiskFaults;
-import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
 import org.junit.jupiter.api.Test;
 
@@ -93,7 +92,7 @@ class RelaxedLogTest {
   }
 
   private static DiskFaults hanging(Kind kind) {
-    return operation -> operation.kind() == kind ? new DiskFaults.Hangs() : Fault.NONE;
+    return DiskFaults.always(new DiskFaults.Hangs(), kind);
   }
 
   private static LogWorld relaxed(long messages, long ms) {

@@ -51,12 +51,7 @@ class TimestampSearchTest {
     w.until(() -> w.log.syncedOffset() == 2);
     w.stopAndStart();
 
-    w.medium()
-        .faults(
-            operation ->
-                operation.kind() == DiskFaults.Kind.READ
-                    ? DiskFaults.Fault.broken()
-                    : DiskFaults.Fault.NONE);
+    w.medium().faults(DiskFaults.always(DiskFaults.Fault.broken(), DiskFaults.Kind.READ));
     w.onLoop(() -> w.log.settings(w.settings));
     w.onLoop(() -> w.log.sweep(2, Long.MAX_VALUE));
     w.world.runFor(1_000);

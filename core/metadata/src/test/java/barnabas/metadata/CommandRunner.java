@@ -89,13 +89,17 @@ public final class CommandRunner {
 
   public Verdict alter(
       ConfigResource resource, String key, AlterConfigs.ChangeKind action, String value) {
-    AlterConfigs.Operation operation = new AlterConfigs.Operation(key, action, value);
-    return decide(
-            new AlterConfigs(
-                List.of(new AlterConfigs.Change(resource, List.of(operation))), false, false))
-        .resources()
-        .getFirst()
-        .refusal();
+    return decide(alteration(resource, key, action, value)).resources().getFirst().refusal();
+  }
+
+  public static AlterConfigs alteration(
+      ConfigResource resource, String key, AlterConfigs.ChangeKind action, String value) {
+    return new AlterConfigs(
+        List.of(
+            new AlterConfigs.Change(
+                resource, List.of(new AlterConfigs.Operation(key, action, value)))),
+        false,
+        false);
   }
 
   public void set(Broker.State state, int... ids) {

@@ -1,5 +1,6 @@
 package barnabas.metadata;
 
+import static barnabas.metadata.CommandRunner.alteration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.command.AlterConfigs;
@@ -52,7 +53,7 @@ class ForwardingTest {
     var ids = requester.submit(new TakeProducerIds(4, MetadataNode.epoch(requester.image(), 4)));
     var altered =
         requester.submit(
-            alter(
+            alteration(
                 ConfigResource.ALL_BROKERS, "log.retention.ms", AlterConfigs.ChangeKind.SET, "5"));
     Verdict made = houses.create(4, "t", 1).refusal();
     houses.await(() -> !ids.isEmpty() && !altered.isEmpty());
@@ -100,7 +101,7 @@ class ForwardingTest {
     Uuid old = houses.create(4, "again", 1).topicId();
     houses.answer(
         requester,
-        alter(ConfigResource.broker(5), "log.retention.ms", AlterConfigs.ChangeKind.SET, "5"));
+        alteration(ConfigResource.broker(5), "log.retention.ms", AlterConfigs.ChangeKind.SET, "5"));
     houses.isolate(4);
     houses.machine(4).resetConnections();
     houses.answer(houses.house(1), deletion("again"));
@@ -130,7 +131,7 @@ class ForwardingTest {
 
     houses.answer(
         other,
-        alter(
+        alteration(
             ConfigResource.broker(5),
             "log.cleanup.policy",
             AlterConfigs.ChangeKind.APPEND,
@@ -187,15 +188,5 @@ class ForwardingTest {
 
   private static DeleteTopics deletion(String name) {
     return new DeleteTopics(List.of(new DeleteTopics.Wanted(name, Uuid.ZERO)));
-  }
-
-  private static AlterConfigs alter(
-      ConfigResource resource, String key, AlterConfigs.ChangeKind action, String value) {
-    return new AlterConfigs(
-        List.of(
-            new AlterConfigs.Change(
-                resource, List.of(new AlterConfigs.Operation(key, action, value)))),
-        false,
-        false);
   }
 }

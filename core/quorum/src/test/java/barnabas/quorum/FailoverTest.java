@@ -236,9 +236,6 @@ class FailoverTest {
   }
 
   private void onSync(int id, DiskFaults.Fault fault) {
-    cluster
-        .medium(id)
-        .faults(
-            operation -> operation.kind() == DiskFaults.Kind.SYNC ? fault : DiskFaults.Fault.NONE);
+    cluster.medium(id).faults(DiskFaults.always(fault, DiskFaults.Kind.SYNC));
   }
 }

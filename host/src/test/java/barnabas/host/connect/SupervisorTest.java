@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.host.child.Child;
 import barnabas.host.child.RestartPolicy;
-import barnabas.process.Message;
+import barnabas.host.child.ScriptedChild;
 import barnabas.process.Message.Kind;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
@@ -227,42 +227,13 @@ class SupervisorTest {
     world.runFor(10);
   }
 
-  /// A process whose part the test plays.
-  private final class Played implements Child {
+  /// A process, with the plugin folders that it was given.
+  private final class Played extends ScriptedChild {
     final Map<String, String> folders;
-    final Child.Listener listener;
-    boolean stopped;
-    boolean killed;
 
     Played(Map<String, String> folders, Child.Listener listener) {
+      super(listener, SupervisorTest.this::on);
       this.folders = folders;
-      this.listener = listener;
-    }
-
-    void say(Kind kind, String... fields) {
-      on(() -> listener.onMessage(Message.of(kind, fields)));
-    }
-
-    void end(int exitCode) {
-      on(() -> listener.onExit(exitCode));
-    }
-
-    @Override
-    public long pid() {
-      return 1;
-    }
-
-    @Override
-    public void send(Message message) {}
-
-    @Override
-    public void stop() {
-      stopped = true;
-    }
-
-    @Override
-    public void kill() {
-      killed = true;
     }
   }
 

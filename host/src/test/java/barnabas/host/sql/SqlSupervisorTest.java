@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.host.child.Child;
 import barnabas.host.child.RestartPolicy;
+import barnabas.host.child.ScriptedChild;
 import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.process.Message;
 import barnabas.process.Message.Kind;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SqlSupervisorTest {
   private final SimWorld world = new SimWorld(1);
   private final Loop loop = world.node("broker").loop("sql");
-  private final List<Played> servers = new ArrayList<>();
+  private final List<ScriptedChild> servers = new ArrayList<>();
   private final SqlSupervisor supervisor =
       new SqlSupervisor(loop, new PlayedProgram(), Meter.NONE, next -> reported = next);
   private SqlSupervisor.Status reported;
@@ -156,46 +157,6 @@ class SqlSupervisorTest {
     world.runFor(10);
   }
 
-  /// A process whose part the test plays.
-  private final class Played implements Child {
-    final Listener listener;
-    final List<Message> heard = new ArrayList<>();
-    boolean stopped;
-    boolean killed;
-
-    Played(Listener listener) {
-      this.listener = listener;
-    }
-
-    void say(Kind kind, String... fields) {
-      on(() -> listener.onMessage(Message.of(kind, fields)));
-    }
-
-    void end(int exitCode) {
-      on(() -> listener.onExit(exitCode));
-    }
-
-    @Override
-    public long pid() {
-      return 1;
-    }
-
-    @Override
-    public void send(Message message) {
-      heard.add(message);
-    }
-
-    @Override
-    public void stop() {
-      stopped = true;
-    }
-
-    @Override
-    public void kill() {
-      killed = true;
-    }
-  }
-
   private final class PlayedProgram implements Program {
     @Override
     public Child start(Child.Listener listener) throws IOException {
@@ -203,7 +164,7 @@ class SqlSupervisorTest {
         throw new IOException(refusal);
       }
       newLogin = false;
-      servers.add(new Played(listener));
+      servers.add(new ScriptedChild(listener, SqlSupervisorTest.this::on));
       return servers.getLast();
     }
 

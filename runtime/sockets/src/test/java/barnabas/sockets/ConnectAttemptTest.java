@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.sim.ports.StubHandler;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Disconnect;
@@ -16,7 +17,6 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,22 +137,11 @@ class ConnectAttemptTest {
     return heard.orTimeout(30, TimeUnit.SECONDS).join();
   }
 
-  private final class Hearer implements ConnectionHandler {
+  private final class Hearer extends StubHandler {
     @Override
     public void opened(Connection connection) {
       heard.complete(connection.remote().host());
     }
-
-    @Override
-    public ByteBuffer readBuffer() {
-      return ByteBuffer.allocate(1);
-    }
-
-    @Override
-    public void received(int count) {}
-
-    @Override
-    public void drained() {}
 
     @Override
     public void closed(String reason) {

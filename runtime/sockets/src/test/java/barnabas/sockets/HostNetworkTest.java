@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.sim.ports.StubHandler;
 import barnabas.wire.Payload;
-import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
@@ -40,20 +40,12 @@ class HostNetworkTest {
   private final List<Echo> accepted = new ArrayList<>();
 
   /// Sends back what it hears.
-  private static final class Echo implements ConnectionHandler {
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(1024);
-    private Connection connection;
+  private static final class Echo extends StubHandler {
     private Loop loop;
     private String closedFor = "";
 
-    @Override
-    public void opened(Connection opened) {
-      connection = opened;
-    }
-
-    @Override
-    public ByteBuffer readBuffer() {
-      return buffer.clear();
+    Echo() {
+      super(ByteBuffer.allocateDirect(1024));
     }
 
     @Override
@@ -62,9 +54,6 @@ class HostNetworkTest {
       buffer.get(0, bytes);
       connection.send(List.of(Payload.of(ByteBuffer.wrap(bytes))));
     }
-
-    @Override
-    public void drained() {}
 
     @Override
     public void closed(String reason) {
@@ -255,32 +244,11 @@ class HostNetworkTest {
 
   @Test
   void aNameThatNobodyHasIsAReason() {
-    var reasons = new ArrayList<String>();
-    var handler =
-        new ConnectionHandler() {
-          @Override
-          public void opened(Connection connection) {}
-
-          @Override
-          public ByteBuffer readBuffer() {
-            return ByteBuffer.allocate(1);
-          }
-
-          @Override
-          public void received(int count) {}
-
-          @Override
-          public void drained() {}
-
-          @Override
-          public void closed(String reason) {
-            reasons.add(reason);
-          }
-        };
+    var handler = new StubHandler();
 
     network.connect(loop, new Network.Address("no.such.name.invalid", 1), handler);
+    until(() -> handler.closed != null);
 
-    until(() -> !reasons.isEmpty());
-    assertThat(reasons.getFirst()).isEqualTo("unknown host no.such.name.invalid");
+    assertThat(handler.closed).isEqualTo("unknown host no.such.name.invalid");
   }
 }

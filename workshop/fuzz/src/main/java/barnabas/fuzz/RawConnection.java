@@ -1,34 +1,28 @@
 package barnabas.fuzz;
 
+import barnabas.sim.ports.FrameCollector;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.Frame;
 import barnabas.wire.Payload;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseHeader;
 import barnabas.wire.ResponseMessage;
-import barnabas.world.Connection;
-import barnabas.world.ConnectionHandler;
 import barnabas.world.Network;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated client connection that sends arbitrary bytes and collects the response frames.
-final class RawConnection implements ConnectionHandler {
+final class RawConnection extends FrameCollector {
   private static final long PATIENCE_MS = 4_000;
 
   private final SimWorld world;
-  private final ArrayDeque<ByteBuffer> frames = new ArrayDeque<>();
-  private ByteBuffer input = ByteBuffer.allocate(1 << 10);
-  private @Nullable Connection connection;
-  private boolean closed;
 
   RawConnection(SimWorld world, Network.Address to) {
+    super(1 << 10);
     this.world = world;
     SimNode machine = world.node("client");
     machine.network().connect(machine.loop("loop"), to, this);
@@ -37,14 +31,14 @@ final class RawConnection implements ConnectionHandler {
   }
 
   void send(byte[] bytes) {
-    if (connection != null && !closed && bytes.length > 0) {
+    if (connection != null && closed == null && bytes.length > 0) {
       connection.send(List.of(Payload.of(ByteBuffer.wrap(bytes))));
     }
   }
 
   /// The next frame, null if none arrives soon.
   @Nullable ByteBuffer receive() {
-    world.runUntil(() -> closed || !frames.isEmpty(), PATIENCE_MS);
+    world.runUntil(() -> closed != null || !frames.isEmpty(), PATIENCE_MS);
     return frames.poll();
   }
 
@@ -71,39 +65,6 @@ final class RawConnection implements ConnectionHandler {
   }
 
   boolean closesWithin(long ms) {
-    return world.runUntil(() -> closed, ms);
-  }
-
-  @Override
-  public void opened(Connection opened) {
-    connection = opened;
-  }
-
-  @Override
-  public ByteBuffer readBuffer() {
-    if (!input.hasRemaining()) {
-      input = ByteBuffer.allocate(2 * input.capacity()).put(input.flip());
-    }
-    return input;
-  }
-
-  @Override
-  public void received(int count) {
-    input.flip();
-    while (input.remaining() >= Frame.LENGTH_BYTES
-        && input.remaining() - Frame.LENGTH_BYTES >= input.getInt(input.position())) {
-      byte[] frame = new byte[input.getInt()];
-      input.get(frame);
-      frames.add(ByteBuffer.wrap(frame));
-    }
-    input.compact();
-  }
-
-  @Override
-  public void drained() {}
-
-  @Override
-  public void closed(String reason) {
-    closed = true;
+    return world.runUntil(() -> closed != null, ms);
   }
 }

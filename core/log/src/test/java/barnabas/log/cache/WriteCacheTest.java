@@ -91,7 +91,7 @@ final class WriteCacheTest {
 
   @Test
   void aSmallAppendIsNotAcknowledgedBeforeAnEarlierLargeOne() {
-    w.medium().faults(op -> op.kind() == Kind.SYNC ? new DiskFaults.Hangs() : Fault.NONE);
+    w.medium().faults(DiskFaults.always(new DiskFaults.Hangs(), Kind.SYNC));
 
     w.append(LogWorld.value(1, 100_000));
     w.append("small");

@@ -13,10 +13,8 @@ import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
-import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
-import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -51,7 +49,7 @@ final class BatchRunsTest {
               return Fault.NONE;
             });
 
-    ByteBuffer copy = inTask(folder -> compacted(folder, 0, 0, 1 << 20, new long[0]));
+    ByteBuffer copy = w.onDisk(folder -> compacted(folder, 0, 0, 1 << 20, new long[0]));
 
     assertThat(copy.remaining()).isBetween(1_000_000, 1_010_000);
     assertThat(bytesRead).isBetween(11_000_000L, 11_020_000L);
@@ -72,9 +70,9 @@ final class BatchRunsTest {
       long from = random.nextInt(20);
       int mapBytes = OffsetMap.SLOT_BYTES * (15 + random.nextInt(30));
 
-      ByteBuffer skipping = inTask(folder -> compacted(folder, from, 0, mapBytes, remembered));
+      ByteBuffer skipping = w.onDisk(folder -> compacted(folder, from, 0, mapBytes, remembered));
       ByteBuffer reading =
-          inTask(folder -> compacted(folder, from, WITHOUT_RUNS, mapBytes, remembered));
+          w.onDisk(folder -> compacted(folder, from, WITHOUT_RUNS, mapBytes, remembered));
 
       assertThat(skipping.mismatch(reading)).as("seed %s", seed).isEqualTo(-1);
     }
@@ -111,13 +109,6 @@ final class BatchRunsTest {
 
   private static ByteBuffer key(int number) {
     return ByteBuffer.allocate(Integer.BYTES).putInt(0, number);
-  }
-
-  private <T> T inTask(Disk.Task<T> task) {
-    List<T> results = new ArrayList<>();
-    w.registry.disk().run(w.loop(), 0, task, Outcome.of(results::add, LogWorld::fail));
-    w.until(() -> !results.isEmpty());
-    return results.getFirst();
   }
 
   /// Writes the batches as one segment, and returns the bytes of its compacted copy.

@@ -85,8 +85,7 @@ final class CrashTest {
             seed,
             Kind.CRASHES,
             CrashTrace.UNTOLD,
-            operation ->
-                operation.kind() == lyingAbout ? new DiskFaults.Lies() : DiskFaults.Fault.NONE,
+            DiskFaults.always(new DiskFaults.Lies(), lyingAbout),
             false);
       } catch (AssertionError noticed) {
         return seed;

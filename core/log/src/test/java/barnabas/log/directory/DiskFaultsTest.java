@@ -57,11 +57,7 @@ class DiskFaultsTest {
     }
   }
 
-  private static final DiskFaults FULL =
-      operation ->
-          operation.kind() == Kind.WRITE || operation.kind() == Kind.OPEN
-              ? Fault.full()
-              : Fault.NONE;
+  private static final DiskFaults FULL = DiskFaults.always(Fault.full(), Kind.WRITE, Kind.OPEN);
 
   @Test
   void aFailedSyncTakesTheDirectoryOfflineAndIsNotTriedAgain() {

@@ -23,6 +23,7 @@ import barnabas.sim.ports.SimWorld;
 import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 import barnabas.wire.Uuid;
+import barnabas.world.Disk;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -121,25 +122,11 @@ public final class LogWorld {
   }
 
   public void create(LogId id) {
-    PartitionLog[] created = new PartitionLog[1];
-    loop()
-        .post(
-            () ->
-                registry.create(
-                    id, settings, hearing(), Outcome.of(l -> created[0] = l, LogWorld::fail)));
-    until(() -> created[0] != null);
-    log = created[0];
+    log = await(loop(), outcome -> registry.create(id, settings, hearing(), outcome));
   }
 
   public void open(LogId id) {
-    PartitionLog[] opened = new PartitionLog[1];
-    loop()
-        .post(
-            () ->
-                registry.open(
-                    id, settings, hearing(), Outcome.of(l -> opened[0] = l, LogWorld::fail)));
-    until(() -> opened[0] != null);
-    log = opened[0];
+    log = await(loop(), outcome -> registry.open(id, settings, hearing(), outcome));
   }
 
   /// Kills the process and starts it again with the log open.
@@ -151,10 +138,7 @@ public final class LogWorld {
 
   /// Stops cleanly.
   public void stop() {
-    boolean[] stopped = new boolean[1];
-    node.blockingLoop("journal")
-        .post(() -> directory.stop(Outcome.of(_ -> stopped[0] = true, LogWorld::fail)));
-    until(() -> stopped[0]);
+    await(node.blockingLoop("journal"), directory::stop);
   }
 
   /// Stops cleanly and starts again with the log open.
@@ -191,6 +175,17 @@ public final class LogWorld {
               ran[0] = true;
             });
     until(() -> ran[0]);
+  }
+
+  /// Runs a task on the directory's disk, and returns its result.
+  public <T> T onDisk(Disk.Task<T> task) {
+    return await(loop(), outcome -> node.disk("d0").run(loop(), 0, task, outcome));
+  }
+
+  /// Starts an operation on a loop, and waits for its success.
+  private <T> T await(SimLoop loop, Consumer<Outcome<T>> operation) {
+    return world.await(
+        WAIT_MS, done -> loop.post(() -> operation.accept(Outcome.of(done, LogWorld::fail))));
   }
 
   /// Appends one batch of records, whose values are given, and gives its base offset.

@@ -11,11 +11,8 @@ import barnabas.log.file.LogTasks;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.readiness.Need;
 import barnabas.log.recovery.LogInspection;
-import barnabas.world.Disk;
-import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -102,7 +99,7 @@ class SummaryDamageTest extends UnloadFixture {
   @Test
   void anInspectionVerifiesASmallLog() throws IOException {
     stoppedWith("a", "b");
-    List<LogId> logs = inspect(folder -> new LogInspection(folder).logs());
+    List<LogId> logs = w.onDisk(folder -> new LogInspection(folder).logs());
     assertThat(logs).containsExactly(LOG);
     assertThat(faults()).isEmpty();
     assertThat(verify()).isEqualTo(new LogInspection.Check(2, 2, List.of(), 0, 0));
@@ -124,14 +121,14 @@ class SummaryDamageTest extends UnloadFixture {
   @Test
   void anInspectionFindsThatAnUnloadedLogHasLostItsFolder() {
     stoppedWith("a", LARGE);
-    inspect(
+    w.onDisk(
         folder -> {
           LogTasks.deleteFolder(folder, LOG.folderName());
           return true;
         });
 
-    List<LogId> logs = inspect(folder -> new LogInspection(folder).logs());
-    List<Damage> missing = inspect(folder -> new LogInspection(folder).missing(LOG));
+    List<LogId> logs = w.onDisk(folder -> new LogInspection(folder).logs());
+    List<Damage> missing = w.onDisk(folder -> new LogInspection(folder).missing(LOG));
 
     assertThat(logs).containsExactly(LOG);
     assertThat(missing).containsExactly(new Damage(0, 2, "the log's folder is missing"));
@@ -143,31 +140,23 @@ class SummaryDamageTest extends UnloadFixture {
     crowdedWith("a", LARGE);
     unload();
     w.world.runFor(1_000);
-    inspect(folder -> folder.setAside(LOG.folderName()));
+    w.onDisk(folder -> folder.setAside(LOG.folderName()));
     w.node.kill();
 
-    List<LogId> logs = inspect(folder -> new LogInspection(folder).logs());
+    List<LogId> logs = w.onDisk(folder -> new LogInspection(folder).logs());
 
     assertThat(logs).isEmpty();
   }
 
   private List<String> faults() {
-    return inspect(folder -> new LogInspection(folder).faults(LOG));
+    return w.onDisk(folder -> new LogInspection(folder).faults(LOG));
   }
 
   private LogInspection.Check verify() {
-    return inspect(
+    return w.onDisk(
         folder -> {
           var inspection = new LogInspection(folder);
           return inspection.check(LOG, inspection.segments(LOG).getFirst());
         });
-  }
-
-  private <T> T inspect(Disk.Task<T> task) {
-    List<T> results = new ArrayList<>();
-    w.onLoop(
-        () -> w.node.disk("d0").run(w.loop(), 0, task, Outcome.of(results::add, LogWorld::fail)));
-    w.until(() -> !results.isEmpty());
-    return results.getFirst();
   }
 }

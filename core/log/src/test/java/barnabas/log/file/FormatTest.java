@@ -11,13 +11,11 @@ import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchBuilder;
 import barnabas.wire.UnknownTag;
-import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,7 +36,7 @@ class FormatTest {
     append(w, 0);
     w.stopAndStart();
     w.node.kill();
-    task(w, FormatTest::addTags);
+    w.onDisk(FormatTest::addTags);
 
     w.start();
     w.open(LOG);
@@ -47,7 +45,7 @@ class FormatTest {
     w.stopAndStart();
     w.node.kill();
 
-    assertThat(task(w, FormatTest::tags))
+    assertThat(w.onDisk(FormatTest::tags))
         .containsOnlyKeys(
             "checkpoint", "clean-shutdown", "compacted", "epochs", "facts", "journal", "producers")
         .allSatisfy((_, tags) -> assertThat(tags).isEqualTo(TAGS));
@@ -63,15 +61,6 @@ class FormatTest {
                 .append(1_000, null, ByteBuffer.wrap(new byte[500]))
                 .build()));
     w.until(() -> w.log.syncedOffset() == w.log.endOffset());
-  }
-
-  private static <T> T task(LogWorld w, Disk.Task<T> task) {
-    List<T> done = new ArrayList<>();
-    w.loop()
-        .post(
-            () -> w.node.disk("d0").run(w.loop(), 0, task, Outcome.of(done::add, LogWorld::fail)));
-    w.until(() -> !done.isEmpty());
-    return done.getFirst();
   }
 
   /// As a later release would write the files.

@@ -154,11 +154,7 @@ final class JournalTest {
     JournalRig rig = started(fixed, 1);
     rig.node
         .medium("d")
-        .faults(
-            operation ->
-                operation.kind() == DiskFaults.Kind.SYNC
-                    ? new DiskFaults.Slow(5_000_000_000L)
-                    : DiskFaults.Fault.NONE);
+        .faults(DiskFaults.always(new DiskFaults.Slow(5_000_000_000L), DiskFaults.Kind.SYNC));
 
     for (int i = 0; i < 20; i++) {
       rig.append(0, 8000);
@@ -218,11 +214,7 @@ final class JournalTest {
     rig.runFor(10);
     rig.node
         .medium("d")
-        .faults(
-            operation ->
-                operation.kind() == DiskFaults.Kind.DURABLE_WRITE
-                    ? DiskFaults.Fault.broken()
-                    : DiskFaults.Fault.NONE);
+        .faults(DiskFaults.always(DiskFaults.Fault.broken(), DiskFaults.Kind.DURABLE_WRITE));
 
     rig.append(0, 100);
     rig.append(0, 100);
@@ -241,13 +233,7 @@ final class JournalTest {
     JournalRig rig = started(JournalRig.SMALL, 1);
     List<IOException> reported = new ArrayList<>();
     rig.journal.onFailure(rig.loop(0), reported::add);
-    rig.node
-        .medium("d")
-        .faults(
-            operation ->
-                operation.kind() == DiskFaults.Kind.SYNC
-                    ? DiskFaults.Fault.broken()
-                    : DiskFaults.Fault.NONE);
+    rig.node.medium("d").faults(DiskFaults.always(DiskFaults.Fault.broken(), DiskFaults.Kind.SYNC));
 
     for (int i = 0; i < 20; i++) {
       rig.append(0, 4000);

@@ -238,14 +238,7 @@ class DamageTest {
   }
 
   private static void stop(LogWorld w) {
-    boolean[] stopped = new boolean[1];
-    w.node
-        .blockingLoop("journal")
-        .post(
-            () ->
-                w.directory.stop(
-                    barnabas.world.Outcome.of(_ -> stopped[0] = true, LogWorld::fail)));
-    w.until(() -> stopped[0]);
+    w.stop();
     w.node.kill();
   }
 

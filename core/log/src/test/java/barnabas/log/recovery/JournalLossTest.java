@@ -79,18 +79,11 @@ final class JournalLossTest {
   }
 
   private static void deleteRing(LogWorld w) {
-    boolean[] deleted = new boolean[1];
-    w.node
-        .disk("d0")
-        .run(
-            w.loop(),
-            0,
-            folder -> {
-              folder.delete(RING);
-              folder.sync("");
-              return true;
-            },
-            Outcome.of(done -> deleted[0] = done, LogWorld::fail));
-    w.until(() -> deleted[0]);
+    w.onDisk(
+        folder -> {
+          folder.delete(RING);
+          folder.sync("");
+          return true;
+        });
   }
 }

@@ -30,14 +30,7 @@ class MisplacedTest {
     for (int i = 0; i < RECORDS; i++) {
       w.appendSynced(value(letter));
     }
-    boolean[] stopped = new boolean[1];
-    w.node
-        .blockingLoop("journal")
-        .post(
-            () ->
-                w.directory.stop(
-                    barnabas.world.Outcome.of(_ -> stopped[0] = true, LogWorld::fail)));
-    w.until(() -> stopped[0]);
+    w.stop();
     w.node.kill();
     return w;
   }

@@ -3,7 +3,6 @@ package barnabas.log.recovery;
 import static barnabas.log.LogSettingsBuilder.changing;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.log.directory.LogDirectory;
 import barnabas.log.directory.LogWorld;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.Damage;
@@ -13,7 +12,6 @@ import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimTuning;
-import barnabas.world.Disk;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -114,26 +112,11 @@ class StartTest {
     LogWorld w = written();
     stop(w);
     w.node.kill();
-    assertThat(takeCleanMark(w)).isTrue();
+    assertThat(w.onDisk(Checkpoint::takeCleanMark)).isTrue();
 
     w.node.cutPower();
 
-    assertThat(takeCleanMark(w)).isFalse();
-  }
-
-  private static boolean takeCleanMark(LogWorld w) {
-    List<Boolean> taken = new ArrayList<>();
-    Disk disk = w.node.disk("d0");
-    w.loop()
-        .post(
-            () ->
-                disk.run(
-                    w.loop(),
-                    0,
-                    Checkpoint::takeCleanMark,
-                    Outcome.of(taken::add, LogWorld::fail)));
-    w.until(() -> !taken.isEmpty());
-    return taken.getFirst();
+    assertThat(w.onDisk(Checkpoint::takeCleanMark)).isFalse();
   }
 
   /// The segments that are read until the directory is open.
@@ -161,11 +144,7 @@ class StartTest {
   }
 
   private static void stop(LogWorld w) {
-    List<LogDirectory> stopped = new ArrayList<>();
-    w.node
-        .blockingLoop("journal")
-        .post(() -> w.directory.stop(Outcome.of(stopped::add, LogWorld::fail)));
-    w.until(() -> !stopped.isEmpty());
+    w.stop();
     w.node.kill();
   }
 

@@ -104,12 +104,7 @@ class ControllerTest {
 
   @Test
   void answersLeaveNotBeforeTheSync() {
-    node.medium("data")
-        .faults(
-            operation ->
-                operation.kind() == DiskFaults.Kind.SYNC
-                    ? DiskFaults.Fault.broken()
-                    : DiskFaults.Fault.NONE);
+    node.medium("data").faults(DiskFaults.always(DiskFaults.Fault.broken(), DiskFaults.Kind.SYNC));
 
     CreateTopics.Made made = create(MetadataNode.topic("t", 1, 1));
 

@@ -2,6 +2,7 @@ package barnabas.metadata.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.metadata.CommandRunner;
 import barnabas.metadata.MetadataNode;
 import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.AlterQuotas;
@@ -135,13 +136,8 @@ class ReplayTest {
     private static AlterConfigs retention(String topic, int value) {
       AlterConfigs.ChangeKind action =
           value == 0 ? AlterConfigs.ChangeKind.DELETE : AlterConfigs.ChangeKind.SET;
-      return new AlterConfigs(
-          List.of(
-              new AlterConfigs.Change(
-                  ConfigResource.topic(topic),
-                  List.of(new AlterConfigs.Operation("retention.ms", action, "" + value)))),
-          false,
-          false);
+      return CommandRunner.alteration(
+          ConfigResource.topic(topic), "retention.ms", action, "" + value);
     }
 
     private static AlterQuotas quota(String clientId, int value) {

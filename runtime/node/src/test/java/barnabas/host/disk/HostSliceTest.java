@@ -6,9 +6,9 @@ import barnabas.host.node.HostRig;
 import barnabas.security.pki.Authority;
 import barnabas.security.tls.TlsContext;
 import barnabas.security.tls.TlsNetwork;
+import barnabas.sim.ports.StubHandler;
 import barnabas.sockets.HostNetwork;
 import barnabas.world.Connection;
-import barnabas.world.ConnectionHandler;
 import barnabas.world.DiskFile;
 import barnabas.world.FileSlice;
 import barnabas.world.Loop;
@@ -16,7 +16,6 @@ import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,11 +34,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HostSliceTest {
 
   @TempDir Path folder;
-  private HostRig rig;
+  @AutoClose private HostRig rig;
   private Loop loop;
 
   /// Sends slices to whoever connects.
-  private static final class Sender implements ConnectionHandler {
+  private static final class Sender extends StubHandler {
     private final List<FileSlice> slices;
     private String closedFor = "";
 
@@ -53,17 +52,6 @@ class HostSliceTest {
     }
 
     @Override
-    public ByteBuffer readBuffer() {
-      return ByteBuffer.allocate(1);
-    }
-
-    @Override
-    public void received(int count) {}
-
-    @Override
-    public void drained() {}
-
-    @Override
     public void closed(String reason) {
       closedFor = reason;
     }
@@ -73,11 +61,6 @@ class HostSliceTest {
   void open() {
     rig = new HostRig(folder.resolve("data"));
     loop = rig.loop("loop-0");
-  }
-
-  @AfterEach
-  void close() {
-    rig.close();
   }
 
   private DiskFile file(byte[] content) throws IOException {

@@ -14,34 +14,18 @@ import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The contract of Disk, tested against the real and the simulated implementation.
-abstract class DiskContract {
+abstract class DiskContract extends PortContract {
 
-  private Rig rig;
-  private Loop loop;
   private Disk disk;
   private final List<String> happened = new ArrayList<>();
 
-  abstract Rig rig();
-
   @BeforeEach
   void open() {
-    rig = rig();
-    loop = rig.loop("loop-0");
     disk = rig.disk();
-  }
-
-  @AfterEach
-  void close() {
-    rig.close();
-  }
-
-  private static ByteBuffer bytes(String text) {
-    return ByteBuffer.wrap(text.getBytes(UTF_8));
   }
 
   private static String text(ByteBuffer buffer) {
@@ -52,16 +36,6 @@ abstract class DiskContract {
     return Outcome.of(
         value -> happened.add(loop.current() + " " + what + " " + value),
         cause -> happened.add(what + " failed: " + cause.getMessage()));
-  }
-
-  /// Runs a task and gives what it gave.
-  private <T> T done(Disk.Task<T> task) {
-    var values = new ArrayList<T>();
-    var failures = new ArrayList<IOException>();
-    loop.post(() -> disk.run(loop, 1, task, Outcome.of(values::add, failures::add)));
-    rig.until(loop, () -> values.size() + failures.size() == 1);
-    assertThat(failures).isEmpty();
-    return values.getFirst();
   }
 
   @Test

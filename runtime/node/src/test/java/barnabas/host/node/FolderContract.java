@@ -3,49 +3,17 @@ package barnabas.host.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
-import barnabas.world.Loop;
-import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The contract of Folder and its files, including the operations that they reject, tested against
 /// the real and the simulated implementations.
-abstract class FolderContract {
-
-  private Rig rig;
-  private Loop loop;
-
-  abstract Rig rig();
-
-  @BeforeEach
-  void open() {
-    rig = rig();
-    loop = rig.loop("loop-0");
-  }
-
-  @AfterEach
-  void close() {
-    rig.close();
-  }
-
-  /// Runs a task and gives what it gave.
-  private <T> T done(Disk.Task<T> task) {
-    var values = new ArrayList<T>();
-    var failures = new ArrayList<IOException>();
-    loop.post(() -> rig.disk().run(loop, 1, task, Outcome.of(values::add, failures::add)));
-    rig.until(loop, () -> values.size() + failures.size() == 1);
-    assertThat(failures).isEmpty();
-    return values.getFirst();
-  }
+abstract class FolderContract extends PortContract {
 
   /// A step that has to be refused.
   private interface Step {
@@ -64,10 +32,6 @@ abstract class FolderContract {
               }
             });
     assertThat(refused).isTrue();
-  }
-
-  private static ByteBuffer bytes(String text) {
-    return ByteBuffer.wrap(text.getBytes(UTF_8));
   }
 
   private static void make(Folder folder, String path, String content) throws IOException {

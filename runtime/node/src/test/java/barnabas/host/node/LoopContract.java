@@ -6,29 +6,12 @@ import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The contract of Loop, tested against the real and the simulated implementation.
-abstract class LoopContract {
+abstract class LoopContract extends PortContract {
 
-  private Rig rig;
-  private Loop loop;
   private final List<String> ran = new ArrayList<>();
-
-  abstract Rig rig();
-
-  @BeforeEach
-  void open() {
-    rig = rig();
-    loop = rig.loop("loop-0");
-  }
-
-  @AfterEach
-  void close() {
-    rig.close();
-  }
 
   private void note(String what) {
     ran.add(what);

@@ -1,13 +1,9 @@
 package barnabas.host.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.wire.Payload;
-import barnabas.world.Connection;
-import barnabas.world.ConnectionHandler;
 import barnabas.world.DiskFile;
-import barnabas.world.Loop;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.io.ByteArrayOutputStream;
@@ -15,90 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The contract of Network, tested against the real and the simulated implementation.
-abstract class NetworkContract {
-
-  private Rig rig;
-  private Loop loop;
-  private final List<Peer> accepted = new ArrayList<>();
-
-  abstract Rig rig();
-
-  @BeforeEach
-  void open() {
-    rig = rig();
-    loop = rig.loop("loop-0");
-  }
-
-  @AfterEach
-  void close() {
-    rig.close();
-  }
-
-  /// One end of a connection, which keeps what it hears.
-  private static class Peer implements ConnectionHandler {
-    final ByteArrayOutputStream heard = new ByteArrayOutputStream();
-    final List<String> events = new ArrayList<>();
-    final ByteBuffer buffer = ByteBuffer.allocateDirect(16 << 10);
-    Connection connection;
-
-    @Override
-    public void opened(Connection opened) {
-      connection = opened;
-      events.add("opened");
-    }
-
-    @Override
-    public ByteBuffer readBuffer() {
-      return buffer.clear();
-    }
-
-    @Override
-    public void received(int count) {
-      byte[] bytes = new byte[count];
-      buffer.get(0, bytes);
-      heard.writeBytes(bytes);
-    }
-
-    @Override
-    public void drained() {
-      events.add("drained");
-    }
-
-    @Override
-    public void closed(String reason) {
-      events.add("closed: " + reason);
-    }
-
-    String text() {
-      return heard.toString(UTF_8);
-    }
-  }
-
-  private static Payload memory(String text) {
-    return Payload.of(ByteBuffer.wrap(text.getBytes(UTF_8)));
-  }
-
-  private Network.Listener listen() {
-    var listeners = new ArrayList<Network.Listener>();
-    rig.network()
-        .listen(
-            loop,
-            new Network.Address(rig.host(), 0),
-            List.of(loop),
-            _ -> {
-              var peer = new Peer();
-              accepted.add(peer);
-              return peer;
-            },
-            Outcome.of(listeners::add, cause -> {}));
-    rig.until(loop, () -> listeners.size() == 1);
-    return listeners.getFirst();
-  }
+abstract class NetworkContract extends PortContract {
 
   private Peer connect(Network.Address address) {
     var peer = new Peer();

@@ -3,108 +3,30 @@ package barnabas.host.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.wire.Payload;
-import barnabas.world.Connection;
-import barnabas.world.ConnectionHandler;
 import barnabas.world.DiskFile;
-import barnabas.world.Loop;
 import barnabas.world.Network;
-import barnabas.world.Outcome;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The contract of a connection whose peer does not read, closes, or reads in small pieces, tested
 /// against the real and the simulated Network.
-abstract class StreamContract {
+abstract class StreamContract extends PortContract {
 
   /// More than what any kernel keeps of a stream that nobody reads.
   private static final int MUCH = 64 << 20;
 
-  private Rig rig;
-  private Loop loop;
   private Network.Listener listener;
-  private final List<End> accepted = new ArrayList<>();
-
-  abstract Rig rig();
 
   @BeforeEach
   void open() {
-    rig = rig();
-    loop = rig.loop("loop-0");
-    var listeners = new ArrayList<Network.Listener>();
-    rig.network()
-        .listen(
-            loop,
-            new Network.Address(rig.host(), 0),
-            List.of(loop),
-            _ -> {
-              var end = new End();
-              accepted.add(end);
-              return end;
-            },
-            Outcome.of(listeners::add, cause -> {}));
-    rig.until(loop, () -> listeners.size() == 1);
-    listener = listeners.getFirst();
+    listener = listen();
   }
 
-  @AfterEach
-  void close() {
-    rig.close();
-  }
-
-  /// One end of a connection, which keeps what it hears.
-  private static final class End implements ConnectionHandler {
-    private final ByteArrayOutputStream heard = new ByteArrayOutputStream();
-    private final List<String> events = new ArrayList<>();
-    private int pieceBytes = 16 << 10;
-    private Consumer<End> onReceived = _ -> {};
-    private ByteBuffer buffer;
-    private Connection connection;
-
-    @Override
-    public void opened(Connection opened) {
-      connection = opened;
-      events.add("opened");
-    }
-
-    @Override
-    public ByteBuffer readBuffer() {
-      buffer = ByteBuffer.allocateDirect(pieceBytes);
-      return buffer;
-    }
-
-    @Override
-    public void received(int count) {
-      byte[] bytes = new byte[count];
-      buffer.get(buffer.position() - count, bytes);
-      heard.writeBytes(bytes);
-      onReceived.accept(this);
-    }
-
-    @Override
-    public void drained() {
-      events.add("drained");
-    }
-
-    @Override
-    public void closed(String reason) {
-      events.add("closed: " + reason);
-    }
-
-    private boolean isClosed() {
-      return events.getLast().startsWith("closed: ");
-    }
-  }
-
-  private End connect() {
+  private Peer connect() {
     int before = accepted.size();
-    var client = new End();
+    var client = new Peer();
     rig.network().connect(loop, listener.address(), client);
     rig.until(
         loop,
@@ -115,30 +37,19 @@ abstract class StreamContract {
     return client;
   }
 
-  private static Payload memory(String text) {
-    return Payload.of(ByteBuffer.wrap(text.getBytes(UTF_8)));
-  }
-
   private DiskFile file(int bytes) {
-    var files = new ArrayList<DiskFile>();
-    rig.disk()
-        .run(
-            loop,
-            1,
-            folder -> {
-              DiskFile file = folder.open("sent");
-              file.resize(bytes);
-              return file;
-            },
-            Outcome.of(files::add, _ -> {}));
-    rig.until(loop, () -> !files.isEmpty());
-    return files.getFirst();
+    return done(
+        folder -> {
+          DiskFile file = folder.open("sent");
+          file.resize(bytes);
+          return file;
+        });
   }
 
   @Test
   void smallBuffersGetTheBytesInPieces() {
-    End client = connect();
-    End server = accepted.getFirst();
+    Peer client = connect();
+    Peer server = accepted.getFirst();
     rig.on(loop, () -> server.pieceBytes = 3);
 
     rig.on(loop, () -> client.connection.send(List.of(memory("one two three four"))));
@@ -149,8 +60,8 @@ abstract class StreamContract {
 
   @Test
   void whatComesInMayBeAnsweredAtOnce() {
-    End client = connect();
-    End server = accepted.getFirst();
+    Peer client = connect();
+    Peer server = accepted.getFirst();
     rig.on(
         loop,
         () ->
@@ -169,8 +80,8 @@ abstract class StreamContract {
 
   @Test
   void whoPausesInTheMidstOfItHearsNothingUntilItResumes() {
-    End client = connect();
-    End server = accepted.getFirst();
+    Peer client = connect();
+    Peer server = accepted.getFirst();
     rig.on(
         loop,
         () -> {
@@ -198,8 +109,8 @@ abstract class StreamContract {
   @Test
   void slicesThatNobodyReadsWaitAndAreGivenBackWhenTheOtherEndCloses() {
     DiskFile file = file(MUCH);
-    End client = connect();
-    End server = accepted.getFirst();
+    Peer client = connect();
+    Peer server = accepted.getFirst();
     rig.on(loop, () -> server.connection.pauseReading());
     rig.on(loop, () -> client.connection.send(List.of(file.slice(0, MUCH), file.slice(0, 100))));
     rig.until(loop, () -> client.connection.queuedBytes() > 0);
@@ -218,8 +129,8 @@ abstract class StreamContract {
   @Test
   void closingInTheMidstOfSendingDropsTheRestAndGivesItBack() {
     DiskFile file = file(MUCH);
-    End client = connect();
-    End server = accepted.getFirst();
+    Peer client = connect();
+    Peer server = accepted.getFirst();
     rig.on(loop, () -> server.connection.pauseReading());
 
     rig.on(
@@ -254,8 +165,8 @@ abstract class StreamContract {
 
   @Test
   void bothEndsMayCloseAtOnce() {
-    End client = connect();
-    End server = accepted.getFirst();
+    Peer client = connect();
+    Peer server = accepted.getFirst();
 
     rig.on(
         loop,
@@ -271,8 +182,8 @@ abstract class StreamContract {
 
   @Test
   void whoIsClosedFromInsideOfReceivingHearsNothingMore() {
-    End client = connect();
-    End server = accepted.getFirst();
+    Peer client = connect();
+    Peer server = accepted.getFirst();
     rig.on(
         loop,
         () -> {
@@ -289,7 +200,7 @@ abstract class StreamContract {
 
   @Test
   void manyConnectionsKeepTheirBytesApart() {
-    var clients = new ArrayList<End>();
+    var clients = new ArrayList<Peer>();
     for (int i = 0; i < 20; i++) {
       clients.add(connect());
     }
@@ -311,8 +222,8 @@ abstract class StreamContract {
 
   @Test
   void connectionsOutliveTheirListener() {
-    End client = connect();
-    End server = accepted.getFirst();
+    Peer client = connect();
+    Peer server = accepted.getFirst();
 
     rig.on(loop, listener::close);
     rig.on(loop, () -> client.connection.send(List.of(memory("still here"))));

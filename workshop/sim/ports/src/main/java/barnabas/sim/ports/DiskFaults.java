@@ -1,10 +1,18 @@
 package barnabas.sim.ports;
 
+import java.util.Set;
+
 /// The fault injection hook that every operation on a simulated disk passes through.
 public interface DiskFaults {
 
   /// No faults at all.
   DiskFaults NONE = operation -> Fault.NONE;
+
+  /// The same fault at every operation of these kinds.
+  static DiskFaults always(Fault fault, Kind... kinds) {
+    Set<Kind> affected = Set.of(kinds);
+    return operation -> affected.contains(operation.kind()) ? fault : Fault.NONE;
+  }
 
   /// Decides the fault for an operation, before it runs.
   Fault at(Operation operation);

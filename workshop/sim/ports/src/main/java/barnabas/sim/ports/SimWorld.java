@@ -1,12 +1,15 @@
 package barnabas.sim.ports;
 
 import barnabas.sim.ports.SimEvents.Event;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated world: nodes that share one event queue ordered by (time, sequence). Owned by the
@@ -156,6 +159,24 @@ public final class SimWorld {
       }
     }
     return true;
+  }
+
+  /// Starts an operation, and runs until it calls back.
+  ///
+  /// @return the callback's first argument
+  /// @throws SimFailure if that takes more than `ms` milliseconds
+  public <T> T await(long ms, Consumer<Consumer<T>> operation) {
+    List<T> results = new ArrayList<>();
+    operation.accept(results::add);
+    if (!runUntil(() -> !results.isEmpty(), ms)) {
+      throw new SimFailure("seed " + seed + " has no result after " + ms + " ms", this, null);
+    }
+    return results.getFirst();
+  }
+
+  /// As [#await], for an operation without a result.
+  public void awaitDone(long ms, Consumer<Runnable> operation) {
+    await(ms, done -> operation.accept(() -> done.accept(true)));
   }
 
   SimTuning tuning() {

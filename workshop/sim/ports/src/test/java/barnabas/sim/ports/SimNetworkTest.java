@@ -3,7 +3,6 @@ package barnabas.sim.ports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.wire.Payload;
-import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
@@ -163,12 +162,10 @@ final class SimNetworkTest {
     client.loop("l").post(() -> from.connection.send(List.of(Payload.of(ByteBuffer.wrap(bytes)))));
   }
 
-  private static final class Ear implements ConnectionHandler {
-    private final ByteBuffer buffer = ByteBuffer.allocate(1000);
+  private static final class Ear extends StubHandler {
+
     final List<Byte> received = new ArrayList<>();
     int pieces;
-    Connection connection;
-    String closed;
 
     byte[] bytes() {
       byte[] bytes = new byte[received.size()];
@@ -179,29 +176,11 @@ final class SimNetworkTest {
     }
 
     @Override
-    public void opened(Connection opened) {
-      connection = opened;
-    }
-
-    @Override
-    public ByteBuffer readBuffer() {
-      return buffer.clear();
-    }
-
-    @Override
     public void received(int count) {
       pieces++;
       for (int i = 0; i < count; i++) {
         received.add(buffer.get(i));
       }
-    }
-
-    @Override
-    public void drained() {}
-
-    @Override
-    public void closed(String reason) {
-      closed = reason;
     }
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.wire.Payload;
 import barnabas.world.Connection;
-import barnabas.world.ConnectionHandler;
 import barnabas.world.DiskFile;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
@@ -168,19 +167,7 @@ final class SimWorldTest {
     }
   }
 
-  private static class EchoHandler implements ConnectionHandler {
-    private final ByteBuffer buffer = ByteBuffer.allocate(512);
-    Connection connection;
-
-    @Override
-    public void opened(Connection opened) {
-      connection = opened;
-    }
-
-    @Override
-    public ByteBuffer readBuffer() {
-      return buffer.clear();
-    }
+  private static class EchoHandler extends StubHandler {
 
     @Override
     public void received(int count) {
@@ -188,12 +175,6 @@ final class SimWorldTest {
       buffer.flip().get(echo);
       connection.send(List.of(Payload.of(ByteBuffer.wrap(echo))));
     }
-
-    @Override
-    public void drained() {}
-
-    @Override
-    public void closed(String reason) {}
   }
 
   private static final class AskingHandler extends EchoHandler {
