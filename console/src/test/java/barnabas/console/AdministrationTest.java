@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,18 +29,13 @@ class AdministrationTest {
   private static final Path DESCRIPTION = Path.of("../docs/reference/console-api.json");
 
   @TempDir static Path folder;
-  private static SingleNode node;
+  @AutoClose private static SingleNode node;
   private static ApiClient api;
 
   @BeforeAll
   static void start() throws StartRefused {
     node = SingleNode.start(folder, Map.of());
     api = node.api();
-  }
-
-  @AfterAll
-  static void stop() {
-    node.close();
   }
 
   /// `-Dconsole.write=true` writes the file, with a line for each path and each schema.

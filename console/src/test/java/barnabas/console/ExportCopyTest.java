@@ -11,7 +11,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,7 @@ class ExportCopyTest {
       """;
 
   @TempDir static Path folder;
-  private static SingleNode node;
+  @AutoClose private static SingleNode node;
 
   @BeforeAll
   static void start() throws Exception {
@@ -40,11 +40,6 @@ class ExportCopyTest {
             folder.resolve("m.proto"), "syntax = \"proto3\"; message M { int32 n = 1; }");
     run(0, "{\"n\":1}\n{\"n\":2}", "produce typed --value-schema " + schema);
     run(0, RECORDS, "produce original --json");
-  }
-
-  @AfterAll
-  static void stop() {
-    node.close();
   }
 
   @ParameterizedTest

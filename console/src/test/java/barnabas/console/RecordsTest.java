@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,18 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// Browsing, searching, sending and exporting records.
 class RecordsTest {
   @TempDir static Path folder;
-  private static SingleNode node;
+  @AutoClose private static SingleNode node;
   private static ApiClient api;
 
   @BeforeAll
   static void start() throws StartRefused {
     node = SingleNode.start(folder, Map.of());
     api = node.api();
-  }
-
-  @AfterAll
-  static void stop() {
-    node.close();
   }
 
   @Test

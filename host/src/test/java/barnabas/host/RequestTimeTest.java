@@ -13,7 +13,7 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,16 +27,13 @@ class RequestTimeTest {
   private static final double PERCENT = 0.001;
 
   @TempDir Path folder;
+
+  @AutoClose("stop")
   private Server server;
 
   @BeforeEach
   void start() throws StartRefused {
     server = SocketCaller.server(folder);
-  }
-
-  @AfterEach
-  void stop() {
-    server.stop();
   }
 
   @Test

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CompletionCommandTest {
 
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @BeforeAll
   static void start() throws Exception {
@@ -25,11 +25,6 @@ class CompletionCommandTest {
     broker.input("a\nb\n", "produce", "named-1").done();
     broker.input("a\n", "produce", "named-2").done();
     broker.run("consume", "named-1", "-g", "named-group", "--from", "earliest").done();
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,17 +25,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests commands and typos that users carry over from Kafka's tools and rpk.
 class HabitsTest {
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @BeforeAll
   static void start() throws Exception {
     broker = new Broker(folder);
     broker.run("topics", "create", "flights").done();
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @ParameterizedTest

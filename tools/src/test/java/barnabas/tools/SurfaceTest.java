@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +50,10 @@ class SurfaceTest {
       Pattern.compile("(?m)^\\| `(barnabas_\\w+)` \\((\\w+)\\) \\| ([^|]*) \\|");
 
   @TempDir static Path folder;
+
+  @AutoClose("stop")
   private static Server server;
+
   private static String address;
 
   @BeforeAll
@@ -77,11 +80,6 @@ class SurfaceTest {
     run("consume t --group behind --count 1");
     run("quotas set --client loader producer_byte_rate=1000000");
     run("configs set --topic flights retention.ms=86400000");
-  }
-
-  @AfterAll
-  static void stop() {
-    server.stop();
   }
 
   @Test

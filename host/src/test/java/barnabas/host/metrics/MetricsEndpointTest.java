@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +34,7 @@ class MetricsEndpointTest {
   private final AtomicInteger asked = new AtomicInteger();
   private final List<MetricsQuery> queries = new CopyOnWriteArrayList<>();
   private final List<ShardMetrics> shards = new CopyOnWriteArrayList<>();
-  private MetricsEndpoint endpoint;
+  @AutoClose private MetricsEndpoint endpoint;
 
   @BeforeEach
   void start() throws IOException {
@@ -64,11 +64,6 @@ class MetricsEndpointTest {
                 Set.of("kafka-1")),
             new HostMeter(),
             3_600_000_000_000L);
-  }
-
-  @AfterEach
-  void stop() {
-    endpoint.close();
   }
 
   @Test

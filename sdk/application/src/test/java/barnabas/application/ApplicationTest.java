@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class ApplicationTest {
   @TempDir static Path folder;
   private static Barnabas server;
   private static String address;
-  private Cluster cluster;
+  @AutoClose private Cluster cluster;
 
   @BeforeAll
   static void start() throws Exception {
@@ -60,11 +60,6 @@ class ApplicationTest {
   @BeforeEach
   void connect() {
     cluster = Cluster.at(address);
-  }
-
-  @AfterEach
-  void disconnect() {
-    cluster.close();
   }
 
   @Test

@@ -13,18 +13,13 @@ import java.util.List;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ProducerFencedException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Tests injected faults in the commits of Kafka's Java client.
 class CommitFaultsTest {
 
-  private final Barnabas broker = Barnabas.builder().topic("orders").start();
-
-  @AfterEach
-  void stop() {
-    broker.close();
-  }
+  @AutoClose private final Barnabas broker = Barnabas.builder().topic("orders").start();
 
   @Test
   void aRefusedCommitCanBeAborted() throws Exception {

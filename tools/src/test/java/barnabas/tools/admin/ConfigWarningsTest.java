@@ -6,7 +6,7 @@ import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// `configs set` warns of the keys that a broker stores and does not apply.
 class ConfigWarningsTest {
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @BeforeAll
   static void start() throws Exception {
@@ -32,11 +32,6 @@ class ConfigWarningsTest {
                 "listener.name.mixed.sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256",
                 "listener.name.mixed.plain.sasl.jaas.config", users("anna"),
                 "listener.name.secure.plain.sasl.jaas.config", users("anna")));
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @ParameterizedTest

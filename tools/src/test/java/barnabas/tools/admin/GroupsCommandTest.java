@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 public class GroupsCommandTest {
 
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @BeforeAll
   static void start() throws Exception {
@@ -48,11 +48,6 @@ public class GroupsCommandTest {
             "--separator",
             ":")
         .done();
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

@@ -10,7 +10,7 @@ import barnabas.tools.Broker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +21,7 @@ class HotPartitionsTest {
   private static final String OVERRIDE = Character.toString(0x202e);
 
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @BeforeAll
   static void start() throws Exception {
@@ -32,11 +32,6 @@ class HotPartitionsTest {
     broker.input("b\nc\n", "produce", "calm", "-p", "0").done();
     String lines = ("v".repeat(1_000) + "\n").repeat(4_000);
     broker.input(lines, "produce", "views", "-k", "bot" + OVERRIDE, "-X", "client.id=site").done();
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

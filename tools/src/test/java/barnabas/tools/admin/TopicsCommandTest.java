@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.tools.Broker;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,16 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 class TopicsCommandTest {
 
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @BeforeAll
   static void start() throws Exception {
     broker = new Broker(folder);
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

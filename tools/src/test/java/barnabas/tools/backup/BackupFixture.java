@@ -3,27 +3,21 @@ package barnabas.tools.backup;
 import barnabas.tools.CommandResult;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A source and a target of one node each, and a place for backups.
 abstract class BackupFixture {
   @TempDir Path folder;
-  TestCluster source;
-  TestCluster target;
+  @AutoClose TestCluster source;
+  @AutoClose TestCluster target;
 
   @BeforeEach
   void start() throws Exception {
     Map<String, String> settings = settings();
     source = new TestCluster(folder.resolve("source"), 1, settings);
     target = new TestCluster(folder.resolve("target"), 1, settings);
-  }
-
-  @AfterEach
-  void stop() {
-    source.close();
-    target.close();
   }
 
   Map<String, String> settings() {

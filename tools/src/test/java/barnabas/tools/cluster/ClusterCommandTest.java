@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,17 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterCommandTest {
 
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @BeforeAll
   static void start() throws Exception {
     broker = new Broker(folder);
     broker.input("a\nb\n", "produce", "seen", "-p", "1").done();
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

@@ -8,7 +8,7 @@ import barnabas.tools.Main;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +19,7 @@ class ControlCharactersTest {
   private static final String ESCAPED = "a\\u001b[2J\\nforged\\u009b\\u202e";
 
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @BeforeAll
   static void start() throws Exception {
@@ -27,11 +27,6 @@ class ControlCharactersTest {
     String record = "{\"value\":\"\\u001b]0;title\\u0007\\n\\tend\"}\n";
     broker.input(record, "produce", "t", "--json", "-k", NAME, "-H", NAME + "=" + NAME).done();
     broker.run("consume", "t", "-g", NAME).done();
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

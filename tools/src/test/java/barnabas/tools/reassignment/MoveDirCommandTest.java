@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +21,7 @@ final class MoveDirCommandTest {
   @TempDir Path folder;
   private String first;
   private String second;
-  private Broker broker;
+  @AutoClose private Broker broker;
 
   @BeforeEach
   void start() throws StartRefused {
@@ -31,11 +31,6 @@ final class MoveDirCommandTest {
     broker.run("topics", "create", "t", "--partitions", "1").done();
     broker.input("one\ntwo\n", "produce", "t").done();
     move("--to", second, "--execute").done();
-  }
-
-  @AfterEach
-  void stop() {
-    broker.close();
   }
 
   @Test

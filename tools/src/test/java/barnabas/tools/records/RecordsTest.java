@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,16 +36,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordsTest {
 
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @BeforeAll
   static void start() throws Exception {
     broker = new Broker(folder);
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

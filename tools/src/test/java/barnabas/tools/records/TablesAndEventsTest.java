@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +44,7 @@ class TablesAndEventsTest {
   private static final AtomicInteger TOPICS = new AtomicInteger();
 
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   private final String topic = "t" + TOPICS.incrementAndGet();
 
@@ -52,11 +52,6 @@ class TablesAndEventsTest {
   static void start() throws Exception {
     broker =
         new Broker(folder.resolve("data"), Map.of("num.partitions", "1", "log.retention.ms", "-1"));
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   static List<String> savedTables() {

@@ -24,7 +24,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +34,7 @@ class EncodedRecordsTest {
   private static final String ORDER = json("{'id':1,'note':'a'}");
 
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
   private static String avro;
 
   @BeforeAll
@@ -42,11 +42,6 @@ class EncodedRecordsTest {
     broker = Fixtures.broker(folder.resolve("data"));
     avro = file(folder, "order.avsc", record("Order", ID, NOTE));
     broker.input(ORDER, "produce", "orders", "--value-schema", avro).done();
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

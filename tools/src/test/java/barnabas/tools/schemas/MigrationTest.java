@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class MigrationTest {
   private static Broker source;
 
   @TempDir Path folder;
-  private Broker target;
+  @AutoClose private Broker target;
 
   @BeforeAll
   static void fillSource() throws Exception {
@@ -66,11 +66,6 @@ class MigrationTest {
   @BeforeEach
   void start() throws Exception {
     target = Fixtures.broker(folder.resolve("data"));
-  }
-
-  @AfterEach
-  void stop() {
-    target.close();
   }
 
   @Test

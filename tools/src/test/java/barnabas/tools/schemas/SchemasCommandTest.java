@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,18 +27,13 @@ class SchemasCommandTest {
   private static final String PROTO = "syntax = 'proto3';\n";
 
   @TempDir static Path data;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @TempDir Path folder;
 
   @BeforeAll
   static void start() throws Exception {
     broker = Fixtures.broker(data);
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +20,7 @@ class TypedCellsTest {
   private static final String DATE = "avsc {'type':'int','logicalType':'date'}";
 
   @TempDir static Path folder;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
   private static int topicCount;
 
   private final String topic = "cells" + topicCount++;
@@ -28,11 +28,6 @@ class TypedCellsTest {
   @BeforeAll
   static void start() throws Exception {
     broker = Fixtures.broker(folder.resolve("data"));
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @ParameterizedTest

@@ -21,7 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +32,7 @@ class SecuredBrokerTest {
   @TempDir static Path temporary;
   private static Path folder;
   private static Path admin;
-  private static Broker broker;
+  @AutoClose private static Broker broker;
   private static String printed;
 
   @BeforeAll
@@ -45,11 +45,6 @@ class SecuredBrokerTest {
     settings.put("listeners", "SASL_SSL://127.0.0.1:0");
     settings.put("offsets.topic.num.partitions", "1");
     broker = new Broker(folder, settings);
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Commands that read batches, with a network that changes a record.
 class DamagedFetchTest {
   @TempDir static Path folder;
-  private static LimitedSource source;
+  @AutoClose private static LimitedSource source;
 
   @BeforeAll
   static void start() throws Exception {
@@ -44,11 +44,6 @@ class DamagedFetchTest {
       source.broker.input(letter.replace('\'', '"'), "produce", "dlq.workers", "--json").done();
     }
     source.damagedText = "payment";
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    source.close();
   }
 
   @Test

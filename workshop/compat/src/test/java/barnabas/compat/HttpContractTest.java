@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +35,7 @@ class HttpContractTest {
       Stream.of("METRICS", "CONNECT", "SQL", "REGISTRY")
           .collect(Collectors.toMap(name -> name, _ -> Ports.free()));
 
-  private static Node broker;
+  @AutoClose private static Node broker;
   private static SSLSocketFactory sockets;
   private static String admin;
 
@@ -96,11 +96,6 @@ class HttpContractTest {
               Ports.listens(PORTS.get(api.listener))
                   && send(api, get(api, admin, CLOSE)).startsWith("HTTP/1.1 200"));
     }
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @ParameterizedTest

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,18 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 class HostDiskTest {
 
   @TempDir Path folder;
-  private HostRig rig;
+  @AutoClose private HostRig rig;
   private Loop loop;
 
   @BeforeEach
   void open() {
     rig = new HostRig(folder.resolve("data"));
     loop = rig.loop("loop-0");
-  }
-
-  @AfterEach
-  void close() {
-    rig.close();
   }
 
   @Test

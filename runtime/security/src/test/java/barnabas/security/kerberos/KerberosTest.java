@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kerby.kerberos.kerb.KrbException;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +34,8 @@ class KerberosTest {
   private static final String GONE = "gone@EXAMPLE.COM";
 
   @TempDir static Path folder;
+
+  @AutoClose("stop")
   private static SimpleKdcServer kdc;
 
   private final Conversation loop = new Conversation();
@@ -58,11 +60,6 @@ class KerberosTest {
         ALICE,
         GONE);
     kdc.deletePrincipal(GONE);
-  }
-
-  @AfterAll
-  static void stopKdc() throws KrbException {
-    kdc.stop();
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,14 +23,9 @@ class OAuthClientTest {
   private static final Map<String, String> JAAS =
       Map.of("clientId", "app", "clientSecret", "hunter2+", "scope", "a b", "extension_pool", "7");
 
-  private final Issuer issuer = new Issuer();
+  @AutoClose private final Issuer issuer = new Issuer();
   private final Conversation loop = new Conversation();
   private final ServerMechanism server = OAuth.server(issuer.settings(), Map.of());
-
-  @AfterEach
-  void close() {
-    issuer.close();
-  }
 
   @Test
   void oneTokenServesSeveralLogins() {

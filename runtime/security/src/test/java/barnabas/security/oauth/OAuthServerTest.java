@@ -39,21 +39,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OAuthServerTest {
-  private final Issuer issuer = new Issuer();
+  @AutoClose private final Issuer issuer = new Issuer();
   private final Conversation loop = new Conversation();
   private ServerMechanism server = server();
-
-  @AfterEach
-  void close() {
-    issuer.close();
-  }
 
   @Test
   void aTokenGivesItsPrincipalUntilItExpires() {

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,7 +77,7 @@ final class IcebergSinkTest {
 
   private final List<String> sent = new ArrayList<>();
   @TempDir private Path folder;
-  private Broker broker;
+  @AutoClose private Broker broker;
   private Cli cli;
   private ClusterView cluster;
   private String topic;
@@ -88,11 +88,6 @@ final class IcebergSinkTest {
     cli = Cli.of(broker);
     cluster = new ClusterView(broker.address(), "connect");
     topic = cluster.topics().topic("orders", 3);
-  }
-
-  @AfterEach
-  void stopBroker() {
-    broker.close();
   }
 
   @Test

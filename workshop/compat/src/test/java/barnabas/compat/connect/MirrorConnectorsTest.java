@@ -22,7 +22,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +57,7 @@ final class MirrorConnectorsTest {
   private static Broker kafka;
 
   @TempDir private Path folder;
-  private Broker broker;
+  @AutoClose private Broker broker;
   private Cli cli;
   private ClusterView source;
   private ClusterView target;
@@ -79,11 +79,6 @@ final class MirrorConnectorsTest {
     cli = Cli.of(broker);
     source = new ClusterView(kafka.address(), "shop");
     target = new ClusterView(broker.address(), "shop");
-  }
-
-  @AfterEach
-  void stopBroker() {
-    broker.close();
   }
 
   @Test

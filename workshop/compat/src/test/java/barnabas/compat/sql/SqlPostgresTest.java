@@ -26,7 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +46,7 @@ final class SqlPostgresTest {
 
   private static final int REST_PORT = Ports.free();
   private static final int PORT = Ports.free();
-  private static Broker broker;
+  @AutoClose private static Broker broker;
 
   @BeforeAll
   static void openTheShop() throws Exception {
@@ -57,11 +57,6 @@ final class SqlPostgresTest {
             "sql.postgres.listener=127.0.0.1:" + PORT);
     await("SQL to listen", () -> Ports.listens(REST_PORT) && Ports.listens(PORT));
     change(SHOP);
-  }
-
-  @AfterAll
-  static void closeTheShop() {
-    broker.close();
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +32,7 @@ class SqlRestTest {
   private static final Map<String, String> EARLIEST =
       Map.of("ksql.streams.auto.offset.reset", "earliest");
 
-  private static Broker broker;
+  @AutoClose private static Broker broker;
   private static Cli cli;
   private static String url;
   private static String firstWords;
@@ -50,11 +50,6 @@ class SqlRestTest {
               WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON', PARTITIONS=1);
             INSERT INTO orders VALUES (1, 9.50, ARRAY['a;b']);
             INSERT INTO orders (id, price) VALUES (2, 100)""");
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @Test

@@ -30,13 +30,15 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.storage.Converter;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class RegistryConverterTest {
+  @AutoClose
   private static final Barnabas BROKER =
       Barnabas.builder().tls().acls().user("worker", "a-secret").user("guest", "b-secret").start();
+
   private static final Schema ORDER =
       SchemaBuilder.struct().name("shop.Order").field("id", Schema.INT32_SCHEMA).build();
   private static final Struct ONE = new Struct(ORDER).put("id", 1);
@@ -66,11 +68,6 @@ class RegistryConverterTest {
     own.forEach((key, value) -> worker.put(BrokerRegistry.PREFIX + key, value));
 
     assertThat(BrokerRegistry.takeFrom(worker)).containsOnlyKeys("group.id");
-  }
-
-  @AfterAll
-  static void stop() {
-    BROKER.close();
   }
 
   @Test
