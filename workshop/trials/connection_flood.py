@@ -14,7 +14,6 @@ s, without a restart; after SIGKILL and a restart, all acknowledged records are 
 """
 
 import multiprocessing
-import os
 import resource
 import socket
 import sys
@@ -23,7 +22,7 @@ import time
 
 from beside import Beside
 from kafka import batch, produce
-from rig import COUNTED, Broker, Sampler, folder, gone, say
+from rig import COUNTED, Broker, Sampler, folder, say
 
 BUDGET_MIB = 450
 LATENCY_MS = 300
@@ -87,16 +86,6 @@ class Flood:
         self.process.join()
 
 
-def established(port):
-    """Connections of a port that the kernel holds and the broker has accepted or may accept."""
-    count = 0
-    with open("/proc/net/tcp") as lines:
-        for line in lines:
-            fields = line.split()
-            count += len(fields) > 3 and fields[1].endswith(f":{port:04X}") and fields[3] == "01"
-    return count
-
-
 def flooded(broker, beside, sockets, per_address, seconds, what):
     began = Flood(broker.port, sockets, per_address)
     arriving = beside.lap(f"{what}, while they came")
@@ -146,7 +135,7 @@ def many(sockets, seconds):
             f"{LATENCY_MS} ms, most RSS {most:.0f} of {BUDGET_MIB} MiB, a newcomer served after {came:.2f} s")
         return holds and broker.is_alive()
     finally:
-        ended(broker, data)
+        broker.discard()
 
 
 def idle(sockets):
@@ -165,7 +154,7 @@ def idle(sockets):
             "connections.max.idle.ms of 5 s and the 5 s between two looks")
         return holds
     finally:
-        ended(broker, data)
+        broker.discard()
 
 
 class Rolling(threading.Thread):
@@ -224,14 +213,7 @@ def files(sockets, seconds):
             f"{[line[:160] for line in errors[:2]]}, lost {lost}, newcomer after {came:.2f} s")
         return holds
     finally:
-        ended(broker, data)
-
-
-def ended(broker, data):
-    broker.end()
-    gone(data)
-    if "KEEP" not in os.environ:
-        broker.output.unlink(missing_ok=True)
+        broker.discard()
 
 
 def main():

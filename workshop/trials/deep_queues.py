@@ -14,7 +14,6 @@ order.
 """
 
 import multiprocessing
-import os
 import resource
 import socket
 import struct
@@ -23,7 +22,7 @@ import time
 
 from beside import Beside
 from kafka import METADATA, VERSIONS, batch, fetch, produce, request, string
-from rig import COUNTED, Broker, Sampler, folder, gone, say
+from rig import COUNTED, Broker, Sampler, folder, say
 
 BUDGET_MIB = 450
 LATENCY_MS = 100
@@ -184,10 +183,7 @@ def main():
             f"of {FLOOD_LATENCY_MS} and {standing:.1f} of {LATENCY_MS} ms, answers in order: {answered}")
         return 0 if holds else 1
     finally:
-        broker.end()
-        gone(data)
-        if "KEEP" not in os.environ:
-            broker.output.unlink(missing_ok=True)
+        broker.discard()
 
 
 if __name__ == "__main__":

@@ -27,7 +27,7 @@ import sys
 import time
 
 from kafka import FETCH, METADATA, VERSIONS, batch, crc32c, produce, request, string
-from rig import COUNTED, Broker, Sampler, folder, gone, say
+from rig import COUNTED, Broker, Sampler, folder, say
 
 BUDGET_MIB = 450
 LARGE_BUDGET_MIB = 700
@@ -317,10 +317,7 @@ def trial(name):
             say("\n".join(line for line in broker.log().split("\n")[-12:]))
         return holds
     finally:
-        broker.end()
-        gone(data)
-        if "KEEP" not in os.environ:
-            broker.output.unlink(missing_ok=True)
+        broker.discard()
 
 
 def main():

@@ -21,7 +21,7 @@ import threading
 import time
 
 from kafka import VERSIONS, Connection, batch, fetch, produce, request, string
-from rig import COUNTED, Broker, Sampler, folder, gone, percentile, say
+from rig import COUNTED, Broker, Sampler, folder, percentile, say
 
 try:
     from confluent_kafka import Consumer, KafkaException, TopicPartition
@@ -229,10 +229,7 @@ def main():
             f"{p99:.1f} of {LATENCY_MS} ms")
         return 0 if holds else 1
     finally:
-        broker.end()
-        gone(data)
-        if "KEEP" not in os.environ:
-            broker.output.unlink(missing_ok=True)
+        broker.discard()
 
 
 if __name__ == "__main__":

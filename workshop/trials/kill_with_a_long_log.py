@@ -18,7 +18,7 @@ import threading
 import time
 
 from kafka import batch, produce
-from rig import Broker, folder, gone, say
+from rig import Broker, folder, say
 
 MIB = 1 << 20
 
@@ -110,10 +110,7 @@ def main():
         say("HOLDS" if good else "DOES NOT HOLD")
         return 0 if good else 1
     finally:
-        broker.end()
-        gone(data)
-        if "KEEP" not in os.environ:
-            broker.output.unlink(missing_ok=True)
+        broker.discard()
 
 
 if __name__ == "__main__":

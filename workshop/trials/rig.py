@@ -149,6 +149,13 @@ class Broker:
         if self.process is not None and self.process.poll() is None:
             self.kill()
 
+    def discard(self):
+        """Kills the broker, and deletes its data and, unless KEEP is set, its output."""
+        self.end()
+        gone(self.data)
+        if "KEEP" not in os.environ:
+            self.output.unlink(missing_ok=True)
+
     def is_alive(self):
         return self.process.poll() is None
 

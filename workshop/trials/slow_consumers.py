@@ -13,7 +13,6 @@ of the consumer's deliveries stays below LATENCY_MS.
 """
 
 import multiprocessing
-import os
 import random
 import resource
 import socket
@@ -22,7 +21,7 @@ import time
 
 from beside import Beside
 from kafka import batch, fetch, produce
-from rig import COUNTED, Broker, Sampler, folder, gone, say
+from rig import COUNTED, Broker, Sampler, folder, say
 
 BUDGET_MIB = 450
 LATENCY_MS = 100
@@ -138,10 +137,7 @@ def main():
             f"{LATENCY_MS} ms, {closed} closed")
         return 0 if holds else 1
     finally:
-        broker.end()
-        gone(data)
-        if "KEEP" not in os.environ:
-            broker.output.unlink(missing_ok=True)
+        broker.discard()
 
 
 if __name__ == "__main__":

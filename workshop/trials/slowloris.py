@@ -15,7 +15,6 @@ the first ones within CLOSED_S).
 """
 
 import multiprocessing
-import os
 import resource
 import socket
 import struct
@@ -25,7 +24,7 @@ import time
 
 from beside import Beside
 from kafka import API_VERSIONS, batch, produce, request
-from rig import COUNTED, Broker, Sampler, folder, gone, say
+from rig import COUNTED, Broker, Sampler, folder, say
 
 BUDGET_MIB = 600
 LATENCY_MS = 100
@@ -168,10 +167,7 @@ def main():
             f"{LATENCY_MS} ms, slowest large record {slowest:.1f} of {LARGE_S} s, all who stalled closed: {all_closed}")
         return 0 if holds else 1
     finally:
-        broker.end()
-        gone(data)
-        if "KEEP" not in os.environ:
-            broker.output.unlink(missing_ok=True)
+        broker.discard()
 
 
 if __name__ == "__main__":
