@@ -2,6 +2,8 @@ package barnabas.sim.loss;
 
 import barnabas.client.TopicPartition;
 import barnabas.log.PartitionLog;
+import barnabas.log.file.EpochHistory;
+import barnabas.log.readiness.Need;
 import barnabas.sim.check.Exchange;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,9 +77,10 @@ public final class Losses {
       TopicPartition name, String broker, int leaderEpoch, PartitionLog log, long end, long nanos) {
     led(name, leaderEpoch, log, nanos);
     int lastEpoch = log.epochs().epochAt(Math.max(end - 1, log.startOffset()));
+    var epochs = new EpochHistory(log.isReady(Need.READ) ? log.epochs().entries() : List.of());
     commits
         .computeIfAbsent(name, _ -> new ArrayList<>())
-        .add(new Commit(broker, leaderEpoch, lastEpoch, end, nanos));
+        .add(new Commit(broker, leaderEpoch, lastEpoch, end, nanos, epochs));
   }
 
   /// A leader commits or is replaced. After an election, that shows the elected log.
@@ -170,14 +173,15 @@ public final class Losses {
     return ofKey(TRANSACTIONS, id);
   }
 
-  /// The leader epoch in which a broker has acknowledged an offset.
+  /// The leader epoch of an acknowledged record. For a retry, that may be an earlier leader's.
   int epochOfAppend(TopicPartition name, long offset, Exchange produce) {
     int epoch = Integer.MAX_VALUE;
     for (Commit commit : commits.getOrDefault(name, List.of())) {
       if (commit.broker.equals(produce.broker())
           && commit.end > offset
           && commit.nanos <= produce.nowNanos()) {
-        epoch = commit.leaderEpoch;
+        int written = commit.epochs.epochAt(offset);
+        epoch = written == EpochHistory.NONE ? commit.leaderEpoch : written;
         if (commit.nanos >= produce.sentNanos()) {
           break;
         }
@@ -203,5 +207,6 @@ public final class Losses {
   }
 
   /// @param lastEpoch the leader epoch of the record before `end`
-  private record Commit(String broker, int leaderEpoch, int lastEpoch, long end, long nanos) {}
+  private record Commit(
+      String broker, int leaderEpoch, int lastEpoch, long end, long nanos, EpochHistory epochs) {}
 }
