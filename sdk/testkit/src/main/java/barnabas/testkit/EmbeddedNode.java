@@ -250,19 +250,34 @@ final class EmbeddedNode {
 
   /// Stops: with a folder cleanly, so that another broker can take it over.
   void stop() {
-    if (disk != null && !over.isDone()) {
-      CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-      node.stopWithCluster(() -> stopped.complete(true));
-      await(stopped);
+    try {
+      if (disk != null && !over.isDone()) {
+        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+        node.stopWithCluster(() -> stopped.complete(true));
+        despiteInterrupt(() -> await(stopped));
+      }
+    } finally {
+      over.complete("it was closed");
+      despiteInterrupt(this::end);
     }
-    over.complete("it was closed");
-    end();
   }
 
   /// Ends at once: its sockets close, and nothing is handed over or marked as complete.
   void kill() {
     over.complete("it was killed");
-    end();
+    despiteInterrupt(this::end);
+  }
+
+  /// A test that has timed out cleans up with its thread's interrupt status set.
+  private static void despiteInterrupt(Runnable cleanup) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      cleanup.run();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   private void end() {

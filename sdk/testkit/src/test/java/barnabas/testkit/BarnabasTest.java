@@ -204,6 +204,31 @@ class BarnabasTest {
   }
 
   @Test
+  void anInterruptedThreadReleasesTheFolder() {
+    var builder = Barnabas.builder().inFolder(folder.resolve("interrupted"));
+    Barnabas broker = builder.start();
+    broker.createTopic("kept");
+    int node = broker.nodes().getFirst();
+
+    whileInterrupted(() -> broker.kill(node));
+    broker.revive(node);
+    whileInterrupted(broker::close);
+
+    try (var next = builder.start()) {
+      assertThat(next.leader("kept", 0)).isEqualTo(node);
+    }
+  }
+
+  private static void whileInterrupted(Runnable action) {
+    Thread.currentThread().interrupt();
+    try {
+      action.run();
+    } finally {
+      assertThat(Thread.interrupted()).isTrue();
+    }
+  }
+
+  @Test
   void aGivenFolderIsTakenOverByTheNextBroker() throws Exception {
     Path data = folder.resolve("data");
     try (var broker = Barnabas.builder().inFolder(data).start();
