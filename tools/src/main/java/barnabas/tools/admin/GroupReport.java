@@ -29,6 +29,7 @@ final class GroupReport {
   private final SortedMap<TopicPartition, String> owners = new TreeMap<>();
   private final SortedSet<TopicPartition> rows = new TreeSet<>();
   private SortedMap<TopicPartition, Long> committed = new TreeMap<>();
+  private final SortedMap<TopicPartition, Long> starts = new TreeMap<>();
   private final SortedMap<TopicPartition, Long> ends = new TreeMap<>();
 
   GroupReport(BlockingAdmin admin, GroupDescription facts) {
@@ -41,16 +42,12 @@ final class GroupReport {
     refresh();
   }
 
-  /// Fetches the committed offsets and the end offsets.
+  /// Fetches the committed offsets, and the start and end offsets.
   void refresh() {
     committed = Lookups.committedOffsets(admin, group);
     rows.addAll(committed.keySet());
     rows.addAll(owners.keySet());
-    rows.stream()
-        .map(TopicPartition::topic)
-        .distinct()
-        .toList()
-        .forEach(topic -> ends.putAll(endsOf(topic)));
+    rows.stream().map(TopicPartition::topic).distinct().toList().forEach(this::fetchOffsets);
     rows.addAll(ends.keySet());
   }
 
@@ -77,6 +74,13 @@ final class GroupReport {
       beyond += Math.min(0, poll.lag());
     }
     return behind > 0 ? behind : beyond;
+  }
+
+  /// The part of the lag that was deleted before the group read it.
+  private long lostRecords() {
+    return committed.entrySet().stream()
+        .mapToLong(one -> Math.max(0, starts.getOrDefault(one.getKey(), 0L) - one.getValue()))
+        .sum();
   }
 
   /// Partitions whose committed offset is beyond the end offset.
@@ -108,6 +112,9 @@ final class GroupReport {
     var words = new ArrayList<String>();
     if (lag > 0 || beyond == 0) {
       words.add(lag == 0 ? "no lag" : Counts.of(lag, "record") + " behind");
+    }
+    if (lostRecords() > 0) {
+      words.add(Counts.of(lostRecords(), "record") + " of the lag already deleted");
     }
     if (beyond > 0) {
       words.add("beyond the end of " + Counts.partitions(beyond));
@@ -210,6 +217,7 @@ final class GroupReport {
     object.put("assignor", facts.assignor());
     object.put("lag", lag());
     object.put("beyondEnd", beyondEnd().size());
+    object.put("lostRecords", lostRecords());
     object.put("members", members().objects());
     object.put("partitions", progress().objects());
     object.put("rebalances", rebalances(true).objects());
@@ -222,11 +230,12 @@ final class GroupReport {
     return seconds == null || trend.lag() == 0 ? null : Durations.format(seconds);
   }
 
-  /// Empty for a deleted topic, whose committed offsets remain for a while.
-  private SortedMap<TopicPartition, Long> endsOf(String name) {
+  /// Skips a deleted topic, whose committed offsets remain for a while.
+  private void fetchOffsets(String name) {
     Topology.Topic topic = Lookups.topic(admin, name);
-    return topic == null || topic.partitions().isEmpty()
-        ? new TreeMap<>()
-        : Lookups.offsets(admin, Lookups.online(topic), Admin.LATEST);
+    if (topic != null && !topic.partitions().isEmpty()) {
+      starts.putAll(Lookups.offsets(admin, Lookups.online(topic), Admin.EARLIEST));
+      ends.putAll(Lookups.offsets(admin, Lookups.online(topic), Admin.LATEST));
+    }
   }
 }

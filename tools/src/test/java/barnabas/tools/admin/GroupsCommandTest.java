@@ -69,6 +69,21 @@ public class GroupsCommandTest {
   }
 
   @Test
+  void theDeletedPartOfALagIsReported() {
+    broker.run("topics", "create", "trimmed").done();
+    broker.input("a\nb\nc\nd\n", "produce", "trimmed", "-p", "0").done();
+    broker
+        .run("groups", "reset", "overtaken", "--topic", "trimmed", "--to-offset", "1", "--execute")
+        .done();
+    broker.run("topics", "trim", "trimmed", "--to-offset", "3", "--execute").done();
+
+    assertThat(broker.run("groups", "describe", "overtaken").out())
+        .contains("3 records behind, 2 records of the lag already deleted");
+    assertThat(broker.run("groups", "describe", "overtaken", "--json").out())
+        .contains("\"lostRecords\":2,");
+  }
+
+  @Test
   void anOffsetBeyondTheEndIsNoLagThatIsGone() {
     commit("beyond", 0, 9);
 
