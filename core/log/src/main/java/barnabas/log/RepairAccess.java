@@ -1,12 +1,14 @@
 package barnabas.log;
 
 import barnabas.log.file.Damage;
+import barnabas.log.file.EpochHistory;
 import barnabas.log.file.RepairSwap;
 import barnabas.log.recovery.RepairInstall;
 import barnabas.world.Disk;
 import barnabas.world.Outcome;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /// The operations that one repair attempt performs on a log: select segments, and replace them with
 /// repaired ones. Owned by the log's loop.
@@ -93,8 +95,8 @@ public final class RepairAccess {
   /// Replaces the selected segments with the repaired ones. Appends are rejected meanwhile.
   ///
   /// @param swapped receives false if the log has changed or the disk is full
-  public void swap(RepairSwap swap, Outcome<Boolean> swapped) {
-    RepairInstall mending = new RepairInstall(swap);
+  public void swap(RepairSwap swap, UnaryOperator<EpochHistory> epochs, Outcome<Boolean> swapped) {
+    RepairInstall mending = new RepairInstall(swap, epochs);
     changes.rebuildAtEnd(
         cut -> {
           segments.rewritten(chosen);

@@ -210,6 +210,31 @@ final class ReplicatedLogTest {
     assertThat(w.log.producers().open()).isEmpty();
   }
 
+  @Test
+  void aRepairTakesNoEpochFromAnotherSegmentsCorruptHeader() throws IOException {
+    w.onLoop(() -> w.log.settings(changing(LogSettings.DEFAULT).segmentBytes(100).build()));
+    copy(batch(0, "a"));
+    copy(batch(1, "b"));
+    copy(LogWorld.batch(2, 5, 1_000, "c"));
+    w.checkpoint();
+    w.medium().flipBit(firstSegment, 65, 1);
+    w.medium().flipBit(LogFiles.segment(LogWorld.LOG, 1), 15, 1);
+    w.onLoop(() -> w.log.suspect(0));
+    w.read(0, 1, 3, true);
+
+    w.onLoop(
+        () -> {
+          w.log.noteCommitted(3);
+          w.log.producers().missed(0, 1);
+          new LogRepair(w.log, List.of(new Giving(w.loop(), batch(0, "a"))), w.heard::add).start();
+        });
+    w.world.runFor(1_000);
+
+    assertThat(w.read(0, 1, 1, true)).isInstanceOf(ReadResult.Batches.class);
+    assertThat(w.log.epochs().epochAt(1)).isZero();
+    assertThat(w.log.damages()).extracting(Damage::fromOffset).containsExactly(1L);
+  }
+
   private List<Long> truncate(long... offsets) {
     List<Long> ends = new ArrayList<>();
     w.onLoop(

@@ -3,6 +3,7 @@ package barnabas.log.file;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A log's leader epochs, each with its start offset (KIP-101, KIP-279). Owned by the log's loop.
@@ -61,6 +62,17 @@ public final class EpochHistory {
       entries.add(new Entry(epoch, offset));
     }
     return true;
+  }
+
+  /// A copy that has the epochs of `range` from that history's first offset up to `endOffset`.
+  public EpochHistory replacing(EpochHistory range, long endOffset) {
+    var merged = new EpochHistory(entries);
+    merged.cutFrom(range.entries.getFirst().startOffset());
+    Stream.concat(
+            range.entries.stream(),
+            entries.stream().filter(each -> each.startOffset() >= endOffset))
+        .forEach(each -> merged.wrote(each.epoch(), each.startOffset()));
+    return merged;
   }
 
   /// Removes the epochs from `offset` on.

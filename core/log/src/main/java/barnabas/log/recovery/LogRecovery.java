@@ -82,10 +82,9 @@ public final class LogRecovery {
 
   /// Recovers a log whose metadata was just written and whose files are all synced.
   ///
-  /// @param epochs the log's epochs, possibly including truncated ones; null to rebuild them from
-  ///   the batches
+  /// @param epochs the log's epochs, possibly including truncated ones
   public static RecoveredLog of(
-      Folder folder, LogId log, LogMetadata facts, @Nullable List<EpochHistory.Entry> epochs)
+      Folder folder, LogId log, LogMetadata facts, List<EpochHistory.Entry> epochs)
       throws IOException {
     try (SyncBatch syncs = new SyncBatch(folder)) {
       LogRecovery recovery = new LogRecovery(folder, log, syncs);

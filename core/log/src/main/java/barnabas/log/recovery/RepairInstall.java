@@ -1,22 +1,28 @@
 package barnabas.log.recovery;
 
 import barnabas.log.file.CompactedFile;
+import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.RepairSwap;
 import barnabas.world.Folder;
 import java.io.IOException;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Installs repaired segments in a log. It first truncates the log at its end offset. That removes
 /// no record, but invalidates the journal and checkpoint entries that refer to positions in the old
 /// files. Runs in a disk task; if the disk is full, the same instance is run again.
 public final class RepairInstall {
+  private final UnaryOperator<EpochHistory> repairedEpochs;
   private RepairSwap swap;
   private @Nullable LogMetadata metadata;
   private boolean decided;
 
-  public RepairInstall(RepairSwap swap) {
+  /// @param repairedEpochs corrects the log's epochs. A scan of all batches would trust a corrupt
+  ///   epoch elsewhere, which no CRC covers
+  public RepairInstall(RepairSwap swap, UnaryOperator<EpochHistory> repairedEpochs) {
+    this.repairedEpochs = repairedEpochs;
     this.swap = swap;
   }
 
@@ -32,7 +38,12 @@ public final class RepairInstall {
       swap.finish(folder);
     }
     return LogRecovery.of(
-        folder, swap.log(), metadata, decided && swap.rebuilds() ? null : cut.epochs());
+        folder,
+        swap.log(),
+        metadata,
+        decided && swap.rebuilds()
+            ? repairedEpochs.apply(new EpochHistory(cut.epochs())).entries()
+            : cut.epochs());
   }
 
   /// Batches before the log's start become a placeholder, so a transaction that is open in such a

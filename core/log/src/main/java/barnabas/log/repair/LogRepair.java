@@ -117,7 +117,7 @@ public final class LogRepair {
     if (site.isStale() || offset < log.localStartOffset()) {
       end(CHANGED);
     } else if (output.isComplete()) {
-      swap();
+      swap(output);
     } else if (beginning != null && offset < beginning.endOffset) {
       fetch(List.of(beginning.donor), output);
     } else if (offset >= log.writtenOffset()) {
@@ -244,7 +244,7 @@ public final class LogRepair {
     return wasMissed() || log.settings().compaction().enabled();
   }
 
-  private void swap() {
+  private void swap(RepairedSegments output) {
     if (helpers.isEmpty() && !wasMissed()) {
       repaired("can be read again");
       return;
@@ -255,6 +255,7 @@ public final class LogRepair {
     notePrefixChange();
     site.swap(
         new RepairSwap(log.id(), needsRebuild()),
+        output::epochsAfterSwap,
         Outcome.of(
             swapped -> {
               notePrefixChange();

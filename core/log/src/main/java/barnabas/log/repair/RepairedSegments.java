@@ -30,11 +30,12 @@ final class RepairedSegments {
 
   private final List<ByteBuffer> unwritten = new ArrayList<>();
   private final long baseMin;
+  private final EpochHistory addedEpochs = new EpochHistory(List.of());
   private long base;
   private BlockBuilder blocks;
   private int written;
   private long offset;
-  private int epoch = EpochHistory.NONE;
+
   private boolean begun;
 
   /// @param bounds where each segment begins, then where the last one ends
@@ -58,6 +59,11 @@ final class RepairedSegments {
   /// Whether all segments are whole and synced.
   boolean isComplete() {
     return bounds.isEmpty();
+  }
+
+  /// A log's leader epochs once it has these segments.
+  EpochHistory epochsAfterSwap(EpochHistory before) {
+    return before.replacing(addedEpochs, offset);
   }
 
   /// Adds batches for as long as they are valid and continue the existing ones.
@@ -91,7 +97,7 @@ final class RepairedSegments {
   /// The log's start may be inside the first batch.
   private boolean fits(RecordBatch batch, long limitOffset) {
     long from = begun ? offset : Math.clamp(batch.baseOffset(), baseMin, offset);
-    return CopiedBatches.fault(batch.bytes(), from, epoch) == null
+    return CopiedBatches.fault(batch.bytes(), from, addedEpochs.latest()) == null
         && batch.nextOffset() > offset
         && (BatchFilter.isPlaceholder(batch)
             || batch.nextOffset() <= Math.min(limitOffset, bounds.getFirst()));
@@ -130,7 +136,7 @@ final class RepairedSegments {
     unwritten.add(batch.bytes());
     blocks.add(batch);
     offset = batch.nextOffset();
-    epoch = batch.partitionLeaderEpoch();
+    addedEpochs.wrote(batch.partitionLeaderEpoch(), batch.baseOffset());
     if (offset == bounds.getFirst()) {
       bounds.removeFirst();
       closeSegment(folder);
