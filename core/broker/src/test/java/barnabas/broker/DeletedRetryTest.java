@@ -3,21 +3,27 @@ package barnabas.broker;
 import static barnabas.broker.LostQuorum.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.metadata.command.ElectLeaders;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.Mutant;
+import barnabas.sim.ports.SimMedium;
 import barnabas.wire.DeleteRecordsRequest;
 import barnabas.wire.DeleteRecordsRequest.DeleteRecordsPartition;
 import barnabas.wire.DeleteRecordsRequest.DeleteRecordsTopic;
 import barnabas.wire.DeleteRecordsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// A producer retries a deleted batch at a leader that never had it.
+/// A producer retries a batch that the leader can't read, because it is deleted or damaged.
 final class DeletedRetryTest {
-  private final LostQuorum cluster = new LostQuorum(1, 3);
+  private final LostQuorum cluster = new LostQuorum(1, 5, Map.of("min.insync.replicas", "1"));
   private final Nodes nodes = cluster.nodes;
 
   @Test
@@ -47,26 +53,54 @@ final class DeletedRetryTest {
   }
 
   @Test
-  void theTestRevealsALeaderThatSendsNoProducers() throws Exception {
+  void aRetryWaitsForTheRepairOfItsFirstCopy() throws IOException {
+    cluster.create(TOPIC, 4, 5);
+    assertThat(send(4)).isZero();
+    cluster.commit(TOPIC, "x".repeat(20_000));
+    nodes.stop(5);
+    nodes.stop(4);
+    String folder = nodes.image().topic(TOPIC).id() + ".0/";
+    cluster.disk(4).revert(folder + "00000000000000000002.producers", SimMedium.Image.EMPTY);
+    cluster.disk(4).flipBit(folder + "00000000000000000000.log", 65, 0);
+    nodes.start(4);
+    nodes.submit(new ElectLeaders(true, null));
+    cluster.world.runFor(500);
+
+    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+
+    nodes.start(5);
+    cluster.world.runFor(20_000);
+    assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Followers, needsProducers, aFollowerLearnsTheProducersOfDeletedBatches",
+    "Appender, awaitsProducerState, aRetryWaitsForTheRepairOfItsFirstCopy"
+  })
+  void aTestRevealsAMissingSafeguard(String type, String method, String test) throws Exception {
     Object mutant =
-        new Mutant("replica.leader.Followers", "needsProducers", "replica", "coordinator", "broker")
+        new Mutant("replica.leader." + type, method, "replica", "coordinator", "broker")
             .create(getClass());
 
-    assertThat(Mutant.fails(mutant, "aFollowerLearnsTheProducersOfDeletedBatches")).isTrue();
+    assertThat(Mutant.fails(mutant, test)).isTrue();
   }
 
   /// Returns the batch's offset.
   private long send(int leader) {
+    var response = produce(leader);
+    assertThat(ErrorCode.firstIn(response)).isEqualTo(ErrorCode.NONE);
+    return response.responses().getFirst().partitionResponses().getFirst().baseOffset();
+  }
+
+  private ProduceResponse produce(int leader) {
     var batch =
         new BatchBuilder()
             .producer(7, (short) 0, 0)
             .append(nodes.machine(leader).wallMs(), null, ByteBuffer.allocate(1))
             .build();
-    var response =
-        nodes
-            .caller(leader)
-            .call(OneNode.produce(TOPIC, 0, batch.bytes()), 9, ProduceResponse.class);
-    assertThat(ErrorCode.firstIn(response)).isEqualTo(ErrorCode.NONE);
-    return response.responses().getFirst().partitionResponses().getFirst().baseOffset();
+    return nodes
+        .caller(leader)
+        .call(OneNode.produce(TOPIC, 0, batch.bytes()), 9, ProduceResponse.class);
   }
 }

@@ -234,6 +234,11 @@ final class Appender {
       refuse(request, closed);
       return;
     }
+    if (awaitsProducerState(batch)) {
+      refused.addRetried(request.records());
+      refuse(request, SEND_AGAIN);
+      return;
+    }
     switch (log.producers()
         .decide(batch, refused.followsRefused(batch) || hasOwnEpoch(request, batch))) {
       case ProducerDecision.Accept _ when mayHaveOvertaken(batch) -> {
@@ -276,6 +281,15 @@ final class Appender {
         commits.await(request, dependsOn, refused(refusal));
       }
     }
+  }
+
+  /// The batch may repeat or follow one that recovery could not read, and that a repair will
+  /// restore.
+  private boolean awaitsProducerState(RecordBatch batch) {
+    return batch.hasProducerId()
+        && log.producers().missed() != null
+        && commits.leadership().isReplicated()
+        && replica.expectsRepair();
   }
 
   /// A drain lets transactions pass. A leader change can't lose or double their batches, and a held
