@@ -127,10 +127,6 @@ final class NodeListeners {
     listeners.values().forEach(Network.Listener::close);
   }
 
-  boolean isClosed() {
-    return closed;
-  }
-
   void closeController() {
     controllers.forEach(Network.Listener::close);
     if (tools != null) {

@@ -160,10 +160,7 @@ final class NodeStart {
   }
 
   private void registered(long brokerEpoch) {
-    var health =
-        new LoopHealth(
-            node.ports(), () -> listeners.isClosed() && node.image().hasBrokerBesides(node.id()));
-    node.metadata().beginHeartbeats(brokerEpoch, health::isHealthy);
+    node.metadata().beginHeartbeats(brokerEpoch, new LoopHealth(node.ports())::isHealthy);
     nodeLogs.resumeMoves();
     nodeLogs.deleteStrays(node.image());
     serve();

@@ -52,6 +52,10 @@ record NodeStop(
 
   private void drain() {
     listeners.close();
+    if (node.image().hasBrokerBesides(node.id())) {
+      // A slow or hung disk must not keep the leaderships of a broker that serves no more.
+      node.metadata().endHeartbeats();
+    }
     node.shards().getFirst().loop().post(services.watches()::stop);
     Countdown all = new Countdown(node.shards().size(), () -> nodeLogs.stop(this::leave));
     for (Shard shard : node.shards()) {

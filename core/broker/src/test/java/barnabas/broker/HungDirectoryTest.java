@@ -48,7 +48,7 @@ class HungDirectoryTest {
 
     cluster.disk(4).freezeUntil(cluster.world.nanos() + 30_000_000_000L);
     cluster.nodes.node(4).stop(() -> {});
-    cluster.world.runFor(10_000);
+    cluster.world.runFor(500);
 
     assertThat(cluster.nodes.state("t", 0).leader()).isIn(1, 2);
   }

@@ -163,6 +163,12 @@ public final class Metadata {
     keepRegistered();
   }
 
+  /// Lets the controller fence this node's broker, as if its process had ended.
+  public void endHeartbeats() {
+    registration = null;
+    stopHeartbeats();
+  }
+
   /// Makes this node's broker drain its leaders, give up leadership and leave its ISRs.
   ///
   /// @param done runs once this node's image shows that, or it can't be done in time; at once if
