@@ -95,10 +95,7 @@ public final class Topics {
   /// Whether a partition may not know batches that it has acknowledged.
   public boolean mayForgetProducers(TopicPartition name) {
     TopicModel topic = of(name.topic());
-    return expiry != null
-        || topic.hasCorruption()
-        || topic.losesFromStart()
-        || topic.wasElectedUncleanly(name.partition());
+    return expiry != null || topic.hasCorruption() || topic.wasElectedUncleanly(name.partition());
   }
 
   /// The model of `producer.id.expiration.ms`.

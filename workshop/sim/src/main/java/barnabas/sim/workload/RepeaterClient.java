@@ -200,7 +200,7 @@ final class RepeaterClient extends Client {
 
   private void repeat(Batch batch) {
     TopicModel topic = stage.history().topics().of(partition.topic());
-    if (topic.losesFromStart() || topic.wasElectedUncleanly(partition.partition())) {
+    if (topic.wasElectedUncleanly(partition.partition())) {
       stage.history().topics().mayRepeat(session());
     }
     raw.call(
