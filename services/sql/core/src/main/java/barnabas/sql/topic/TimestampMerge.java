@@ -146,7 +146,8 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     ahead = budget.equals(ReaderMemory.INTERNAL) ? decoder : null;
   }
 
-  /// From now on, a lack of memory evicts buffered records, which are fetched again later.
+  /// From now on, a lack of memory evicts buffered records, which are fetched again later. Records
+  /// beyond the known ends wait for [#expect], since other partitions may have grown too.
   public void requireOrder() {
     requiresOrder = true;
   }
@@ -362,11 +363,14 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   private Poll pollAgain() {
     long lagMax =
         lanes.values().stream().mapToLong(lane -> lane.end - lane.fetched).max().orElse(0);
+    // Records beyond the ends must not take the memory that an eviction has freed.
+    boolean savesMemory = requiresOrder && starving > 0 && budget.isHalfUsed();
+    boolean tails = ending == Ending.GOES_ON && lagMax <= LAG_MAX && !savesMemory;
     List<TopicPartition> wanted = new ArrayList<>();
     List<TopicPartition> resting = new ArrayList<>();
     List<TopicPartition> behind = new ArrayList<>();
     for (Lane lane : lanes.values()) {
-      boolean done = lane.fetched >= lane.end && (ending != Ending.GOES_ON || lagMax > LAG_MAX);
+      boolean done = lane.fetched >= lane.end && !tails;
       (done || !lane.wantsRecords() ? resting : wanted).add(lane.partition);
       if (lane.fetched < lane.end) {
         behind.add(lane.partition);
@@ -390,7 +394,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     } else if (first == null) {
       lane.evicted = false;
       starving += lane.fetched < lane.end ? 1 : 0;
-    } else if (ending != Ending.WAITS || lane.isBeforeEnd(first)) {
+    } else if ((ending != Ending.WAITS && !requiresOrder) || lane.isBeforeEnd(first)) {
       lane.offered = true;
       heads.add(ahead == null ? lane.decode(first) : lane.decoder.first(lane.records));
     }

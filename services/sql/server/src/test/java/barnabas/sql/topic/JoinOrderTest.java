@@ -16,6 +16,8 @@ import barnabas.sql.plan.Position;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.Packed;
 import barnabas.testkit.Barnabas;
+import barnabas.wire.ApiKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -150,6 +152,27 @@ class JoinOrderTest {
     assertThat(reads.stream().mapToLong(Read::timeMs).toArray()).isSorted();
     assertThat(reads).hasSize(2 * rows).doesNotHaveDuplicates();
     assertThat(usedBytes).hasValue(othersBytes);
+  }
+
+  /// As when another query commits the results of its backlog. One partition needs more fetches.
+  @ParameterizedTest
+  @CsvSource({"0", "40"})
+  void aBacklogThatArrivesAfterTheStartIsGroupedInTimestampOrder(long othersMebibytes) {
+    var usedBytes = new AtomicLong(othersMebibytes << 20);
+    topics = topics.with(new ReaderMemory.Budget(64 << 20, 4 << 20, null, usedBytes));
+    String query = "SELECT LEN(k), COUNT(*) FROM s GROUP BY LEN(k) EMIT CHANGES";
+
+    try (Dataflow flow = plan(List.of(), S, query);
+        QueryReader reader = flow.intake(0, 1, List.of())) {
+      write("s", ids(1).filter(id -> id % 2 == 0), 0);
+      write("s", ids(1).filter(id -> id % 2 == 1), 3_000);
+      broker.on(ApiKey.LIST_OFFSETS).delay(Duration.ofSeconds(1));
+      while (reads.size() < ROWS) {
+        advance(reader);
+      }
+    }
+
+    assertThat(reads.stream().mapToLong(Read::timeMs).toArray()).isSorted().doesNotHaveDuplicates();
   }
 
   @ParameterizedTest
