@@ -27,6 +27,11 @@ public interface Engine extends AutoCloseable {
   /// @param ids selects the jobs
   default void discardCopies(Predicate<String> ids) {}
 
+  /// Whether a job has several subtasks, unless it needs one reader.
+  default boolean isParallel() {
+    return false;
+  }
+
   @Override
   void close();
 

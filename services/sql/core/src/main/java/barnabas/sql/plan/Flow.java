@@ -171,6 +171,14 @@ final class Flow {
     mergesPartitions = true;
   }
 
+  boolean mergesPartitions() {
+    return mergesPartitions;
+  }
+
+  boolean needsOneReader() {
+    return mergesPartitions || inputs.stream().anyMatch(Input::lookedUp);
+  }
+
   void warn(String warning) {
     warnings.add(warning);
   }
@@ -234,7 +242,7 @@ final class Flow {
 
       @Override
       public boolean needsOneReader() {
-        return mergesPartitions || !tables.isEmpty();
+        return Flow.this.needsOneReader();
       }
 
       @Override

@@ -111,6 +111,11 @@ public final class FlinkProcess implements Engine {
     post(() -> CheckpointCopies.discard(settings.directory().resolve(Job.CHECKPOINT_FOLDER), ids));
   }
 
+  @Override
+  public boolean isParallel() {
+    return !settings.flink().getOrDefault("parallelism.default", "1").strip().matches("0*1");
+  }
+
   /// Ends the process. Persistent jobs on a Flink cluster elsewhere keep running.
   @Override
   public void close() {

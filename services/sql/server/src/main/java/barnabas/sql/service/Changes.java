@@ -36,7 +36,13 @@ import org.jspecify.annotations.Nullable;
 /// anything is stored. The caller runs one at a time.
 ///
 /// @param text the statement, with its variables substituted
-record Changes(Catalog catalog, Access access, Topics topics, Session session, String text) {
+record Changes(
+    Catalog catalog,
+    Access access,
+    Topics topics,
+    VersionOrder versionOrder,
+    Session session,
+    String text) {
 
   private static final String HIDDEN = "one that you may not describe";
 
@@ -378,11 +384,15 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
                 true,
                 Settings.starts(topics, sources, session, true),
                 catalog.upstream(sources));
+    Jobs.Parsed parsed = Jobs.parse(job);
+    if (replaced == null) {
+      versionOrder.require(parsed.planner());
+    }
     Caller caller = session.caller();
     String owner = replaced != null ? replaced.owner() : caller.principal();
     return new QueryEntry(
         job,
-        Jobs.parse(job),
+        parsed,
         replaced != null && replaced.paused(),
         owner,
         replaced == null || owner.equals(caller.principal()) ? caller.host() : replaced.host());

@@ -45,6 +45,10 @@ final class SqlFixture implements AutoCloseable, Caller {
     return cluster;
   }
 
+  void runInParallel() {
+    engine.parallel = true;
+  }
+
   /// The one query that the engine runs.
   Job job() {
     assertThat(engine.jobs).hasSize(1);

@@ -467,6 +467,7 @@ class SqlServiceTest {
 
   static final class NotingEngine implements Engine {
     final Map<String, Job> jobs = new TreeMap<>();
+    boolean parallel;
     private final CompletableFuture<String> asked = new CompletableFuture<>();
     private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
@@ -485,6 +486,11 @@ class SqlServiceTest {
       jobs.remove(id);
       asked.complete(id);
       return ended;
+    }
+
+    @Override
+    public boolean isParallel() {
+      return parallel;
     }
 
     @Override
