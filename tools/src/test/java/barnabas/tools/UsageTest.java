@@ -256,7 +256,7 @@ class UsageTest {
 
       CommandResult ran = CommandResult.of("", "topics", "list", "-b", address);
 
-      assertThat(ran.refused()).contains("no broker answers at " + address);
+      assertThat(ran.refused()).contains("no broker answers at " + address, "check the port");
       assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(12));
     }
   }

@@ -347,7 +347,7 @@ public final class ConnectionOptions {
     }
     return fact
         + (kind == Disconnect.Kind.NO_ANSWER
-            ? "; if it runs, see its log: a node serves no clients until it has found its quorum"
+            ? "; check the port, and the broker's log: a node serves no clients until it has found its quorum"
             : "; start one with './barnabas start', or name another with -b HOST:PORT; a node of a cluster keeps its port closed until it has its quorum");
   }
 }
