@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Proves that a log keeps its open transactions and finds its aborted ones, however many there are
 /// and whatever is damaged.
@@ -58,6 +60,23 @@ class TransactionLogTest {
     assertThat(w.log.producers().summaries())
         .containsExactly(new ProducerSummary(1, (short) 0, -1, 1_000, -1, 0));
     assertThat(w.log.lastStableOffset(w.log.endOffset())).isEqualTo(1_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 7})
+  void anOpenTransactionOutlivesItsRecordsAndACrash(int start) {
+    w.onLoop(() -> w.log.settings(changing(LogSettings.DEFAULT).segmentBytes(20_000).build()));
+    append(data(1), marker(1, false), data(1));
+    IntStream.range(0, 5).forEach(_ -> w.append("x".repeat(15_000)));
+    w.until(() -> w.log.safeOffset() == 8);
+    w.onLoop(() -> w.log.deleteRecordsBefore(start, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.until(() -> w.log.startOffset() == start);
+
+    w.restart();
+
+    assertThat(w.log.producers().summaries())
+        .extracting(ProducerSummary::transactionOffset)
+        .containsExactly(2L);
   }
 
   @Test

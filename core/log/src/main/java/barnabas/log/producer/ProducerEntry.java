@@ -152,6 +152,7 @@ public final class ProducerEntry {
     copy.storedSequences =
         Math.max(copy.storedSequences, storedSequences - age(copy.nextSequence()));
     copy.epochRaised = epochRaised;
+    copy.transactionOffset = transactionOffset < offset ? transactionOffset : -1;
     if (markerOffset < offset) {
       copy.markerOffset = markerOffset;
       copy.coordinatorEpoch = coordinatorEpoch;

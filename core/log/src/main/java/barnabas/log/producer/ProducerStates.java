@@ -62,7 +62,8 @@ public final class ProducerStates {
     return states;
   }
 
-  /// A copy with the remembered batches and markers before an offset, and without transactions.
+  /// A copy with the remembered batches and markers before an offset, and the transactions that are
+  /// still open from before it.
   public ProducerStates before(long offset) {
     List<ProducerEntry> earlier = new ArrayList<>();
     for (ProducerEntry entry : entries()) {
@@ -193,6 +194,10 @@ public final class ProducerStates {
       return;
     }
     ProducerEntry entry = take(batch, nowNanos);
+    // The state of deleted producers may have a later transaction than the first segment's marker.
+    if (batch.baseOffset() < entry.transactionOffset) {
+      return;
+    }
     entry.markerOffset = batch.baseOffset();
     entry.coordinatorEpoch = marker.coordinatorEpoch();
     if (entry.hasOpenTransaction()) {
@@ -209,10 +214,10 @@ public final class ProducerStates {
   /// transaction, which would otherwise stay open forever or be completed by another transaction's
   /// marker.
   public void lostFrom(long offset) {
-    if (!open.isEmpty()) {
+    if (firstOpenOffset() < offset) {
       ended.abort(AbortedTransaction.inDoubt(firstOpenOffset(), offset - 1));
-      List.copyOf(open.values()).forEach(this::close);
     }
+    List.copyOf(open.values()).forEach(this::close);
   }
 
   /// Notes that these states lack the batches from `from` to before `to`.

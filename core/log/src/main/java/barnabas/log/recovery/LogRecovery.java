@@ -155,7 +155,8 @@ public final class LogRecovery {
     epochFile.noteMissedIn(producers);
     committed = committed(point, current, facts, evidence);
     sought = evidence.pointsLost() ? Long.MAX_VALUE : committed;
-    ProducerReplay replay = new ProducerReplay(folder, log, producers, point.offset());
+    long deletedEnd = bases.isEmpty() ? 0 : Math.min(bases.first(), facts.startOffset());
+    var replay = new ProducerReplay(folder, log, producers, Math.max(point.offset(), deletedEnd));
     RecoveryPoint end = scan(point, epochs, replay);
     Invariant.ordered(committed, end.offset(), "acknowledged offsets must not be reused", log);
     replay.reach(end.offset());

@@ -62,6 +62,9 @@ final class ProducerRecovery {
             : DeletedProducers.read(folder, log, Math.min(firstOffset, startOffset));
     // The file is written before the start offset, so after a crash the file may be ahead.
     ProducerStates states = deleted == null ? new ProducerStates() : deleted.before(startOffset);
+    if (firstOffset > startOffset && offset > startOffset) {
+      states.lostFrom(startOffset);
+    }
     replay(
         states, segments.isEmpty() ? offset : segments.getFirst().baseOffset(), offset, segments);
     return states;
