@@ -158,7 +158,7 @@ final class LogMaintenance {
       learnTimes(unknown, this::retain);
       return;
     }
-    if (canRoll() && retention.activeExpired(segments.active())) {
+    if (canRoll() && (retention.activeExpired(segments.active()) || isTrimmed(segments.active()))) {
       roller.roll();
     }
     nextCheckNanos = environment.nextCheckNanos();
@@ -167,7 +167,14 @@ final class LogMaintenance {
     if (removal != null) {
       changes.moveStart(
           removal.toOffset(), Outcome.of(_ -> state.listener().removed(removal), _ -> {}));
+    } else if (segments.count() > 1 && isTrimmed(segments.first())) {
+      changes.moveStart(state.offsets().start(), Outcome.of(_ -> {}, _ -> checkSoon()));
     }
+  }
+
+  /// Whether DeleteRecords has passed all of a segment's records.
+  private boolean isTrimmed(Segment segment) {
+    return segment.size() > 0 && segment.nextOffset() <= state.offsets().start();
   }
 
   private void warnOfFuture(Segment oldest, long nowMs) {

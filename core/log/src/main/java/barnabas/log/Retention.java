@@ -66,6 +66,7 @@ record Retention(LogSettings settings, long nowMs, long highWatermark) {
     }
     CompactionConfig compaction = settings.compaction();
     return isTooOld(log.firstSegmentMs())
+        || log.entry().startOffset() == log.endOffset()
         || (log.segmentCount() > 1 && isTooMuch(log.sizeBytes() - log.firstSegmentBytes()))
         || (compaction.enabled()
             && (compaction.storedHash() != log.compactionHash() || nowMs >= log.compactionDueMs()));

@@ -77,6 +77,20 @@ class DeletedProducersTest {
   }
 
   @Test
+  void retentionFreesATrimmedActiveSegmentAndKeepsItsProducers() {
+    w.onLoop(() -> w.log.settings(changing(LogSettings.DEFAULT).retention(-1, -1).build()));
+    deleteBefore(5);
+
+    w.world.runFor(400_000);
+    w.onLoop(() -> w.log.sweep(5, 5));
+    w.world.runFor(100);
+    w.restart();
+
+    assertThat(w.log.sizeBytes()).isZero();
+    assertDuplicate(0, 0);
+  }
+
+  @Test
   void anExpiredProducerIsDroppedBeforeACompaction() {
     deleteBefore(4);
     w.onLoop(() -> w.log.producers().forgetOldest(1));
