@@ -43,6 +43,7 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution><id>class-path</id><phase>none</phase></execution>
           <execution>
             <id>web-libraries</id>
             <phase>generate-resources</phase>

@@ -34,10 +34,7 @@
         <executions>
           <execution>
             <id>class-path</id>
-            <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <includeScope>runtime</includeScope>
               <excludeArtifactIds>testkit</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>

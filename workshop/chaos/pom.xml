@@ -35,10 +35,7 @@
         <executions>
           <execution>
             <id>class-path</id>
-            <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>

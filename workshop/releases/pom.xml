@@ -24,6 +24,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution><id>class-path</id><phase>none</phase></execution>
           <execution>
             <id>libraries</id>
             <phase>process-test-resources</phase>

@@ -48,18 +48,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>class-path</id>
-            <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <prependGroupId>true</prependGroupId>
-              <outputDirectory>${project.build.directory}/dist</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration><prependGroupId>true</prependGroupId></configuration>
       </plugin>
     </plugins>
   </build>
