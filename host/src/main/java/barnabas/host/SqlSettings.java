@@ -7,6 +7,7 @@ import barnabas.host.disk.DataDirectory;
 import barnabas.host.node.ChildSettings;
 import barnabas.host.sql.SqlPlan;
 import barnabas.process.SqlStartup;
+import barnabas.security.options.Options;
 import barnabas.sockets.HostNetwork;
 import barnabas.world.Network;
 import java.io.IOException;
@@ -106,15 +107,9 @@ record SqlSettings(ChildSettings keys) implements SqlPlan.Source {
 
   private Map<String, String> tls() throws IOException {
     SortedMap<String, String> values = keys.withTlsOfFirst(NAME);
-    SortedMap<String, String> tls = new TreeMap<>();
-    for (String prefix : new String[] {"", "listener.name.sql."}) {
-      values.forEach(
-          (key, value) -> {
-            if (key.startsWith(prefix + "ssl.")) {
-              tls.put(key.substring(prefix.length()), value);
-            }
-          });
-    }
+    SortedMap<String, String> tls = new TreeMap<>(values);
+    tls.putAll(Options.below("listener.name.sql.", values));
+    tls.keySet().removeIf(key -> !key.startsWith("ssl."));
     return tls;
   }
 

@@ -71,12 +71,7 @@ record SecurityKeys(String prefix, Map<String, String> values) {
   private SecurityKeys narrowedTo(String name) {
     String longer = prefix + name.toLowerCase(Locale.ROOT) + ".";
     Map<String, String> narrowed = new HashMap<>(values);
-    values.forEach(
-        (key, value) -> {
-          if (key.startsWith(longer)) {
-            narrowed.put(key.substring(longer.length()), value);
-          }
-        });
+    narrowed.putAll(Options.below(longer, values));
     return new SecurityKeys(longer, narrowed);
   }
 }

@@ -73,6 +73,18 @@ public final class Options {
     return found;
   }
 
+  /// The settings whose keys have a prefix, without that prefix.
+  public static SortedMap<String, String> below(String prefix, Map<String, String> settings) {
+    SortedMap<String, String> found = new TreeMap<>();
+    settings.forEach(
+        (key, value) -> {
+          if (key.startsWith(prefix)) {
+            found.put(key.substring(prefix.length()), value);
+          }
+        });
+    return found;
+  }
+
   private IllegalArgumentException wrong(String key, String expected) {
     return InvalidSetting.ofValue(key, " must be " + expected + ", not '" + text(key) + "'");
   }

@@ -6,6 +6,7 @@ import barnabas.schemas.client.RegistryClient;
 import barnabas.schemas.client.RegistryEndpoint;
 import barnabas.security.ConfigProviders;
 import barnabas.security.JaasLine;
+import barnabas.security.options.Options;
 import barnabas.security.tls.TlsContext;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -75,13 +76,8 @@ public record RegistrySettings(Map<String, String> values) {
   }
 
   private @Nullable Supplier<SSLSocketFactory> tls() {
-    Map<String, String> ssl = new TreeMap<>();
-    values.forEach(
-        (key, value) -> {
-          if (key.startsWith(PREFIX + "ssl.")) {
-            ssl.put(key.substring(PREFIX.length()), value);
-          }
-        });
+    Map<String, String> ssl = Options.below(PREFIX, values);
+    ssl.keySet().removeIf(key -> !key.startsWith("ssl."));
     return ssl.isEmpty() ? null : TlsContext.forClient("schema registry", ssl)::socketFactory;
   }
 

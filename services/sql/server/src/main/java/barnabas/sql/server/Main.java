@@ -7,6 +7,7 @@ import barnabas.process.Message;
 import barnabas.process.Message.Kind;
 import barnabas.process.Parent;
 import barnabas.process.SqlStartup;
+import barnabas.security.options.Options;
 import barnabas.security.tls.TlsContext;
 import barnabas.sockets.HostNetwork;
 import barnabas.sql.failover.ServerGroup;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -133,15 +133,6 @@ public final class Main {
   }
 
   private static Map<String, String> settings(Parent parent, String prefix) {
-    Map<String, String> settings = new TreeMap<>();
-    parent
-        .pairs(Kind.SETTING)
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(prefix)) {
-                settings.put(key.substring(prefix.length()), value);
-              }
-            });
-    return settings;
+    return Options.below(prefix, parent.pairs(Kind.SETTING));
   }
 }
