@@ -233,7 +233,8 @@ record ConnectRoutes(ServiceClient services) {
             .findFirst()
             .orElseThrow(
                 () -> ApiError.unavailable("This node is fenced. Use another node's console."));
-    ConnectWorker worker = ServiceClient.describe(user, own, NodeAdmin::describe).connectWorker();
+    ConnectWorker worker =
+        user.admin().probe(own.id(), own.address(), NodeAdmin::describe).connectWorker();
     return worker == null ? ConnectWorker.DEFAULT.withState("disabled") : worker;
   }
 }

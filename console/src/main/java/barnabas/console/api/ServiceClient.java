@@ -1,15 +1,12 @@
 package barnabas.console.api;
 
 import barnabas.auth.Secret;
-import barnabas.client.NodeAdmin;
-import barnabas.client.Reply;
 import barnabas.client.Topology;
 import barnabas.console.http.Binding;
 import barnabas.console.user.ApiError;
 import barnabas.console.user.User;
 import barnabas.http.RestClient;
 import barnabas.security.tls.TlsContext;
-import barnabas.wire.DescribeNodeResponse;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -18,30 +15,16 @@ import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Calls the REST APIs of SQL and Kafka Connect with a user's own credentials. Thread-safe.
-public final class ServiceClient {
+///
+/// @param tls the node's, with the certificates that it trusts
+public record ServiceClient(@Nullable TlsContext tls) {
   /// Connect gives up after 90 s.
   private static final int ANSWER_MS_MAX = 100_000;
 
   private static final int ANSWER_BYTES_MAX = 4 << 20;
-
-  private final @Nullable TlsContext tls;
-
-  /// @param tls the node's, with the certificates that it trusts
-  public ServiceClient(@Nullable TlsContext tls) {
-    this.tls = tls;
-  }
-
-  /// One broker's description of its services.
-  static DescribeNodeResponse describe(
-      User user,
-      Topology.Broker broker,
-      BiConsumer<NodeAdmin, Reply<DescribeNodeResponse>> question) {
-    return user.admin().probe(broker.id(), broker.address(), question);
-  }
 
   /// The live brokers, this one first.
   static List<Topology.Broker> brokers(User user) {

@@ -17,7 +17,6 @@ import barnabas.host.os.HostNames;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.acl.Acl;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
-import barnabas.wire.IncrementalAlterConfigsResponse;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -88,10 +87,7 @@ record SqlRoutes(ServiceClient services, boolean readOnly) {
       var change =
           new TreeMap<String, @Nullable String>(
               Map.of("sql.node", Integer.toString(user.clients().nodeId())));
-      user.admin()
-          .<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse>change(
-              (one, reply) ->
-                  one.configs().alter(ConfigAdmin.Resource.allBrokers(), change, reply));
+      user.admin().alterConfigs(ConfigAdmin.Resource.allBrokers(), change);
     }
   }
 
@@ -184,7 +180,9 @@ record SqlRoutes(ServiceClient services, boolean readOnly) {
     SqlServer best = SqlServer.DEFAULT.withState("disabled");
     for (Topology.Broker broker : ServiceClient.brokers(user)) {
       SqlServer server =
-          ServiceClient.describe(user, broker, NodeAdmin::describeSqlServer).sqlServer();
+          user.admin()
+              .probe(broker.id(), broker.address(), NodeAdmin::describeSqlServer)
+              .sqlServer();
       if (server != null && isOnOtherLoopback(server, broker, user)) {
         best =
             SqlServer.DEFAULT

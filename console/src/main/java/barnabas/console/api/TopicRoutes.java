@@ -24,10 +24,7 @@ import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import barnabas.wire.CreatePartitionsResponse;
-import barnabas.wire.CreateTopicsResponse;
-import barnabas.wire.DeleteTopicsResponse;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
-import barnabas.wire.IncrementalAlterConfigsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -202,10 +199,7 @@ final class TopicRoutes {
     int partitions = positiveOrDefault("partitions", topic.partitions);
     var replicas = (short) Math.min(Short.MAX_VALUE, positiveOrDefault("replicas", topic.replicas));
     Map<String, String> settings = requireNonNullElse(topic.settings, Map.of());
-    call.admin()
-        .<CreateTopicsResponse.CreatableTopicResult>change(
-            (one, reply) ->
-                one.createTopic(topic.name.strip(), partitions, replicas, settings, reply));
+    call.admin().createTopic(topic.name.strip(), partitions, replicas, settings);
   }
 
   /// Settings come first, since added partitions can't be taken back if a setting is refused.
@@ -213,10 +207,7 @@ final class TopicRoutes {
     String name = call.path("topic");
     if (change.settings != null && !change.settings.isEmpty()) {
       var settings = new TreeMap<String, @Nullable String>(change.settings);
-      call.admin()
-          .<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse>change(
-              (one, reply) ->
-                  one.configs().alter(ConfigAdmin.Resource.topic(name), settings, reply));
+      call.admin().alterConfigs(ConfigAdmin.Resource.topic(name), settings);
     }
     if (change.partitions instanceof Integer count) {
       call.admin()
@@ -227,9 +218,7 @@ final class TopicRoutes {
 
   private static void delete(Call call, Confirmation confirmation) {
     String name = call.confirmed("topic", confirmation.confirm());
-    call.admin()
-        .<DeleteTopicsResponse.DeletableTopicResult>change(
-            (one, reply) -> one.deleteTopic(name, reply));
+    call.admin().deleteTopic(name);
   }
 
   private static Settings settings(Call call) {

@@ -14,13 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 
 /// A [ReadOnlyView] of a directory in the host's file system.
-public final class ReadOnlyFolder implements ReadOnlyView {
-
-  private final Path root;
-
-  public ReadOnlyFolder(Path root) {
-    this.root = root;
-  }
+public record ReadOnlyFolder(Path root) implements ReadOnlyView {
 
   @Override
   public DiskFile open(String path) throws IOException {

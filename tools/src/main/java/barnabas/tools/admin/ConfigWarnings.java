@@ -10,6 +10,7 @@ import barnabas.client.Topology;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigReview;
 import barnabas.metadata.config.NameSuggestion;
+import barnabas.security.options.Options;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -184,9 +185,7 @@ record ConfigWarnings(ConfigCatalogue catalogue, Map<String, String> configs) {
   }
 
   private Stream<String> elements(String key) {
-    return Stream.of(lower(configs.getOrDefault(key, "")).split(","))
-        .map(String::strip)
-        .filter(element -> !element.isEmpty());
+    return Options.elements(lower(configs.getOrDefault(key, ""))).stream();
   }
 
   private static String lower(String text) {

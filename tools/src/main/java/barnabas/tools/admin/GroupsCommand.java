@@ -59,10 +59,8 @@ public record GroupsCommand(Terminal terminal) {
       GroupStates.check(state);
     }
     try (var admin = here.admin()) {
-      List<ListGroupsResponse.ListedGroup> groups =
-          admin.ask((one, reply) -> one.groups().list(reply));
       var table = new Table("GROUP", "STATE", "PROTOCOL", "TYPE");
-      groups.stream()
+      admin.groups().stream()
           .filter(group -> state == null || state.equalsIgnoreCase(group.groupState()))
           .sorted(Comparator.comparing(ListGroupsResponse.ListedGroup::groupId))
           .forEach(

@@ -15,7 +15,6 @@ import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
-import barnabas.wire.DeleteTopicsResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -123,8 +122,7 @@ public record TopicsCommand(Terminal terminal) {
       return topic + " already exists";
     }
     CreateTopicsResponse.CreatableTopicResult made =
-        admin.change(
-            (one, reply) -> one.createTopic(topic, partitions, replicationFactor, configs, reply));
+        admin.createTopic(topic, partitions, replicationFactor, configs);
     return "created %s with %s".formatted(topic, Counts.partitions(made.numPartitions()));
   }
 
@@ -242,8 +240,7 @@ public record TopicsCommand(Terminal terminal) {
         if (absent.contains(topic)) {
           continue;
         }
-        admin.<DeleteTopicsResponse.DeletableTopicResult>change(
-            (one, reply) -> one.deleteTopic(topic, reply));
+        admin.deleteTopic(topic);
         terminal.println("deleted " + topic);
       }
       if (!absent.isEmpty()) {

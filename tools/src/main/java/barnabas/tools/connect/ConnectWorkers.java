@@ -160,9 +160,7 @@ final class ConnectWorkers implements AutoCloseable {
   }
 
   private Worker ask(Topology.Broker broker) {
-    DescribeNodeResponse node =
-        admin.probe(
-            (one, reply) -> new NodeAdmin(one, broker.id(), broker.address()).describe(reply));
+    DescribeNodeResponse node = admin.probe(broker.id(), broker.address(), NodeAdmin::describe);
     ConnectWorker reported = node.connectWorker();
     return new Worker(
         broker.id(),

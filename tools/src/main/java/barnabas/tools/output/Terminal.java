@@ -54,6 +54,13 @@ public record Terminal(InputStream in, ResultStream out, PrintStream err, Intera
     err.println(line);
   }
 
+  /// Prints and flushes a line about a command's progress; to `err` if the results are JSON.
+  public void report(boolean json, String line) {
+    PrintStream stream = json ? err : out;
+    stream.println(line);
+    stream.flush();
+  }
+
   /// The process's standard streams.
   public static Terminal standard() {
     var out = ResultStream.to(new FileOutputStream(FileDescriptor.out));

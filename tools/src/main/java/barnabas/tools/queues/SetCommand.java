@@ -9,13 +9,10 @@ import barnabas.client.ConfigAdmin;
 import barnabas.record.DeadLetterHeaders;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import barnabas.wire.CreateTopicsResponse;
-import barnabas.wire.IncrementalAlterConfigsResponse;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -118,7 +115,7 @@ public final class SetCommand implements Runnable {
       if (topic != null && !topic.isEmpty()) {
         prepare(admin, topic);
       }
-      alter(admin, ConfigAdmin.Resource.group(group), changes);
+      admin.alterConfigs(ConfigAdmin.Resource.group(group), changes);
       QueueSettings settings = QueueSettings.ifAllowed(admin, group);
       terminal.println(group + ": " + (settings == null ? "changed" : settings.text()));
       if (exists && from != null) {
@@ -145,19 +142,10 @@ public final class SetCommand implements Runnable {
     if (Lookups.topic(admin, topic) == null) {
       var configs =
           Map.of(ENABLE, "true", "max.message.bytes", "" + DeadLetterHeaders.BATCH_BYTES_MAX);
-      admin.<CreateTopicsResponse.CreatableTopicResult>change(
-          (one, reply) -> one.createTopic(topic, 1, (short) -1, configs, reply));
+      admin.createTopic(topic, 1, (short) -1, configs);
       terminal.println("created " + topic);
     } else {
-      alter(admin, ConfigAdmin.Resource.topic(topic), new TreeMap<>(Map.of(ENABLE, "true")));
+      admin.alterConfigs(ConfigAdmin.Resource.topic(topic), new TreeMap<>(Map.of(ENABLE, "true")));
     }
-  }
-
-  private static void alter(
-      BlockingAdmin admin,
-      ConfigAdmin.Resource resource,
-      SortedMap<String, @Nullable String> changes) {
-    admin.<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse>change(
-        (one, reply) -> one.configs().alter(resource, changes, reply));
   }
 }

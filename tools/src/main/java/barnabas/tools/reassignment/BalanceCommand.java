@@ -25,7 +25,6 @@ import barnabas.wire.DescribeActivityResponse;
 import barnabas.wire.ElectLeadersResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
-import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
@@ -101,7 +100,7 @@ public final class BalanceCommand implements Runnable {
         terminal.out().flush();
       }
       if (rate != null) {
-        print(Sizes.throttle(rate));
+        terminal.report(json, Sizes.throttle(rate));
       }
       if (execute && !plan.decisions().isEmpty()) {
         carryOut(admin, plan, new MoveThrottle(admin, cluster, rate));
@@ -109,7 +108,7 @@ public final class BalanceCommand implements Runnable {
       if (json) {
         terminal.println(report.json(execute));
       } else {
-        print(report.conclusion(execute));
+        terminal.report(json, report.conclusion(execute));
       }
     }
   }
@@ -164,16 +163,10 @@ public final class BalanceCommand implements Runnable {
             .filter(code -> code != ErrorCode.NONE && code != ErrorCode.ELECTION_NOT_NEEDED)
             .count();
     if (postponed > 0) {
-      print(
+      terminal.report(
+          json,
           "the controller will elect the new leader of %s later"
               .formatted(Counts.partitions(postponed)));
     }
-  }
-
-  /// Prints and flushes a line; to standard error with `--json`.
-  private void print(String line) {
-    PrintStream stream = json ? terminal.err() : terminal.out();
-    stream.println(line);
-    stream.flush();
   }
 }

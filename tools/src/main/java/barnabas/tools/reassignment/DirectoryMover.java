@@ -8,7 +8,6 @@ import barnabas.client.TopicPartition;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.world.Backoff;
 import java.util.List;
 import java.util.Set;
@@ -91,8 +90,7 @@ record DirectoryMover(BlockingAdmin admin, Terminal terminal, int brokerId) {
   private void setRate(@Nullable String rate) {
     var change = new TreeMap<String, @Nullable String>();
     change.put(RATE, rate);
-    admin.<AlterConfigsResourceResponse>change(
-        (one, reply) -> one.configs().alter(Resource.broker(brokerId), change, reply));
+    admin.alterConfigs(Resource.broker(brokerId), change);
   }
 
   private static String why(@Nullable ErrorCode refusal) {

@@ -8,7 +8,6 @@ import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.reassignment.BrokerDirectories.Stored;
 import barnabas.tools.reassignment.BrokerDirectories.Transfer;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -87,10 +86,8 @@ public final class MoveDirCommand implements Runnable {
               ? directories.plan(chosen, to == null ? null : directories.path(to))
               : directories.underWay(chosen);
       print(moves);
-      PrintStream message = json ? terminal.err() : terminal.out();
       if (rate != null) {
-        message.println(Sizes.throttle(rate));
-        message.flush();
+        terminal.report(json, Sizes.throttle(rate));
       }
       if (execute) {
         SortedMap<TopicPartition, String> paths = new TreeMap<>();
@@ -99,9 +96,9 @@ public final class MoveDirCommand implements Runnable {
         mover.execute(paths, rate);
       }
       if (moves.isEmpty()) {
-        message.println(plans ? "there is nothing to do" : "no replica is moving");
+        terminal.report(json, plans ? "there is nothing to do" : "no replica is moving");
       } else if (execute || plans || cancel) {
-        message.println(execute ? "done" : "nothing was changed; add --execute to do it");
+        terminal.report(json, execute ? "done" : "nothing was changed; add --execute to do it");
       }
     }
   }

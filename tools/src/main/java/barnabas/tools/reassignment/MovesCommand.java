@@ -9,7 +9,6 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -49,14 +48,13 @@ public final class MovesCommand implements Runnable {
       DiskSnapshot disks = DiskSnapshot.of(admin, cluster);
       List<Move> moves = Move.underWay(cluster, disks);
       print(moves, cluster, disks);
-      PrintStream message = json ? terminal.err() : terminal.out();
       if (execute) {
         Mover.cancel(
             admin, moves.stream().map(Move::partition).toList(), "barnabas cluster moves --cancel");
         new MoveThrottle(admin, cluster, null).remove();
-        message.println("done");
+        terminal.report(json, "done");
       } else if (cancel) {
-        message.println("nothing was changed; add --execute to do it");
+        terminal.report(json, "nothing was changed; add --execute to do it");
       }
     }
   }

@@ -11,7 +11,6 @@ import barnabas.admin.text.Sizes;
 import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import java.io.PrintStream;
 import java.util.Collection;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -126,9 +125,7 @@ abstract sealed class ReassignmentCommand implements Runnable
 
   /// Prints and flushes a line; to standard error with `--json`.
   final void print(String line) {
-    PrintStream stream = json ? terminal.err() : terminal.out();
-    stream.println(line);
-    stream.flush();
+    terminal.report(json, line);
   }
 
   /// Not an error: the command that removed the node may have been interrupted at the very end.

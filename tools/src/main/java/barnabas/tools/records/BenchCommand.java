@@ -15,8 +15,6 @@ import barnabas.tools.output.Progress;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.wire.CreateTopicsResponse;
-import barnabas.wire.DeleteTopicsResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -101,24 +99,12 @@ public final class BenchCommand implements Runnable {
       var admin =
           new BlockingAdmin(
               loop, connecting.settings(Map.of(), ClientSettings::of, _ -> List.of()));
-      admin.<CreateTopicsResponse.CreatableTopicResult>change(
-          (one, reply) ->
-              one.createTopic(
-                  topic,
-                  partitions,
-                  (short) -1,
-                  Map.of(
-                      "retention.ms",
-                      "3600000",
-                      "retention.bytes",
-                      "-1",
-                      "cleanup.policy",
-                      "delete"),
-                  reply));
-      Runnable delete =
-          () ->
-              admin.<DeleteTopicsResponse.DeletableTopicResult>change(
-                  (one, reply) -> one.deleteTopic(topic, reply));
+      admin.createTopic(
+          topic,
+          partitions,
+          (short) -1,
+          Map.of("retention.ms", "3600000", "retention.bytes", "-1", "cleanup.policy", "delete"));
+      Runnable delete = () -> admin.deleteTopic(topic);
       try (var _ = new ShutdownHook(delete)) {
         measure(cluster, ofProducer, topic).print(terminal.out(), json);
       } catch (Refused refused) {

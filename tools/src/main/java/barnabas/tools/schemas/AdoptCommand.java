@@ -6,7 +6,6 @@ import barnabas.client.ConfigAdmin.Resource;
 import barnabas.client.Topology;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -66,8 +65,7 @@ public final class AdoptCommand implements Callable<Integer> {
       changes.forEach((key, value) -> terminal.println(TOPIC + " gets " + key + "=" + value));
       terminal.out().flush();
       if (!dryRun) {
-        admin.<AlterConfigsResourceResponse>change(
-            (one, reply) -> one.configs().alter(Resource.topic(TOPIC), changes, reply));
+        admin.alterConfigs(Resource.topic(TOPIC), changes);
       }
       terminal.println(dryRun ? "nothing was changed" : "done");
       return 0;

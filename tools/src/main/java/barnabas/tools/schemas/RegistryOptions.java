@@ -7,6 +7,7 @@ import barnabas.auth.Secret;
 import barnabas.client.NodeAdmin;
 import barnabas.client.Topology;
 import barnabas.security.ConfigProviders;
+import barnabas.security.options.Options;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.RestEndpoint;
 import barnabas.wire.DescribeNodeResponse;
@@ -58,12 +59,7 @@ public final class RegistryOptions {
   static RestEndpoint at(String url, ConnectionOptions connecting) {
     Map<String, String> given = connecting.given();
     Map<String, String> settings = new TreeMap<>(given);
-    given.forEach(
-        (key, value) -> {
-          if (key.startsWith(PREFIX)) {
-            settings.put(key.substring(PREFIX.length()), value);
-          }
-        });
+    settings.putAll(Options.below(PREFIX, given));
     try {
       return new RestEndpoint(url, login(settings, connecting), settings);
     } catch (IllegalArgumentException e) {
@@ -108,9 +104,7 @@ public final class RegistryOptions {
   private static SchemaRegistry ask(BlockingAdmin admin, Topology.Broker broker) {
     try {
       DescribeNodeResponse node =
-          admin.probe(
-              (one, reply) ->
-                  new NodeAdmin(one, broker.id(), broker.address()).describeSchemaRegistry(reply));
+          admin.probe(broker.id(), broker.address(), NodeAdmin::describeSchemaRegistry);
       SchemaRegistry registry = node.schemaRegistry();
       return registry == null ? SchemaRegistry.DEFAULT.withReason("it has none") : registry;
     } catch (ToolFailure unanswered) {

@@ -15,7 +15,6 @@ import barnabas.tools.output.Terminal;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import barnabas.wire.DescribeNodeResponse;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
-import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -183,8 +182,7 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
     SortedMap<String, @Nullable String> change = new TreeMap<>();
     change.put(NODE, String.valueOf(first.broker().id()));
     try {
-      admin.<AlterConfigsResourceResponse>change(
-          (one, reply) -> one.configs().alter(Resource.allBrokers(), change, reply));
+      admin.alterConfigs(Resource.allBrokers(), change);
     } catch (ToolFailure refused) {
       throw new ToolFailure(
           "no broker runs the SQL server, and " + NODE + " can't be set: " + refused.getMessage());
@@ -252,9 +250,7 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
 
   private BrokerReport ask(Topology.Broker broker) {
     DescribeNodeResponse node =
-        admin.probe(
-            (one, reply) ->
-                new NodeAdmin(one, broker.id(), broker.address()).describeSqlServer(reply));
+        admin.probe(broker.id(), broker.address(), NodeAdmin::describeSqlServer);
     SqlServer server = node.sqlServer();
     return new BrokerReport(
         broker,

@@ -49,11 +49,6 @@ public final class Endpoint implements AutoCloseable {
   private record Watch(List<String> topics, Predicate<Topology> isInVain) {}
 
   private Endpoint(
-      ConnectionOptions options, String label, BlockingAdmin admin, Consumer<String> warnings) {
-    this(options, label, admin, warnings, null);
-  }
-
-  private Endpoint(
       ConnectionOptions options,
       String label,
       BlockingAdmin admin,
@@ -71,7 +66,7 @@ public final class Endpoint implements AutoCloseable {
   /// @param label begins its error messages
   public static Endpoint of(ConnectionOptions options, String label, Consumer<String> warnings) {
     try {
-      return new Endpoint(options, label, options.admin(), warnings);
+      return new Endpoint(options, label, options.admin(), warnings, null);
     } catch (ToolFailure unreachable) {
       throw unreachable.exitCode() == ToolFailure.USAGE
           ? unreachable
@@ -83,7 +78,7 @@ public final class Endpoint implements AutoCloseable {
   ///
   /// @param warnings gets a line when a call is slow
   public static Endpoint patient(ConnectionOptions options, Consumer<String> warnings) {
-    return new Endpoint(options, "", options.patientAdmin(), warnings);
+    return new Endpoint(options, "", options.patientAdmin(), warnings, null);
   }
 
   /// Whether waiting may help.
@@ -100,7 +95,7 @@ public final class Endpoint implements AutoCloseable {
           one.cluster().wantAll();
           reply.answered(true);
         });
-    return new Endpoint(options, label, own, warnings);
+    return new Endpoint(options, label, own, warnings, null);
   }
 
   /// A view with the same connections, whose calls fail with BROKER_NOT_AVAILABLE once the metadata

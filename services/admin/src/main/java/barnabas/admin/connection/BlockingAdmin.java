@@ -11,12 +11,18 @@ import barnabas.client.Connector;
 import barnabas.client.NodeAdmin;
 import barnabas.client.Reply;
 import barnabas.client.Topology;
+import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
+import barnabas.wire.DeleteTopicsResponse.DeletableTopicResult;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import barnabas.wire.ListGroupsResponse.ListedGroup;
 import barnabas.world.Disconnect;
 import barnabas.world.Network;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -191,6 +197,25 @@ public final class BlockingAdmin implements AutoCloseable {
   public List<DescribeConfigsResourceResult> configs(Resource resource) {
     DescribeConfigsResult described = ask((one, reply) -> one.configs().describe(resource, reply));
     return described.configs();
+  }
+
+  /// @param changes null deletes a value
+  public void alterConfigs(Resource resource, SortedMap<String, @Nullable String> changes) {
+    this.<AlterConfigsResourceResponse>change(
+        (one, reply) -> one.configs().alter(resource, changes, reply));
+  }
+
+  public CreatableTopicResult createTopic(
+      String name, int partitions, short replicas, Map<String, String> configs) {
+    return change((one, reply) -> one.createTopic(name, partitions, replicas, configs, reply));
+  }
+
+  public void deleteTopic(String name) {
+    this.<DeletableTopicResult>change((one, reply) -> one.deleteTopic(name, reply));
+  }
+
+  public List<ListedGroup> groups() {
+    return ask((one, reply) -> one.groups().list(reply));
   }
 
   /// The topics to suggest for a mistyped name; none if the broker refuses or is slow.

@@ -80,9 +80,7 @@ public final class Lookups {
   ///
   /// @throws ToolFailure if a group of another type has the id
   public static boolean queueExists(BlockingAdmin admin, String id) {
-    List<ListGroupsResponse.ListedGroup> groups =
-        admin.ask((one, reply) -> one.groups().list(reply));
-    for (ListGroupsResponse.ListedGroup group : groups) {
+    for (ListGroupsResponse.ListedGroup group : admin.groups()) {
       if (group.groupId().equals(id)) {
         if (!isQueue(group)) {
           throw new ToolFailure(

@@ -10,7 +10,6 @@ import barnabas.wire.ConsumerGroupDescribeResponse;
 import barnabas.wire.DescribeGroupsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.GroupRebalances;
-import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.RebalanceTag;
 import barnabas.wire.StreamsGroupDescribeResponse;
@@ -50,9 +49,8 @@ public record GroupDescription(
   public static GroupDescription existing(BlockingAdmin admin, String group) {
     GroupDescription facts = of(admin, group);
     if (facts.state.equals(NO_GROUP)) {
-      List<ListGroupsResponse.ListedGroup> all =
-          admin.ask((one, reply) -> one.groups().list(reply));
-      if (all.stream().anyMatch(each -> each.groupId().equals(group) && Lookups.isQueue(each))) {
+      if (admin.groups().stream()
+          .anyMatch(each -> each.groupId().equals(group) && Lookups.isQueue(each))) {
         throw new ToolFailure(
             ErrorCode.GROUP_ID_NOT_FOUND,
             "%s is a share group; './barnabas queues describe %s' shows it"

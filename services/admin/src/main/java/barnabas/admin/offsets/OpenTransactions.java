@@ -149,9 +149,7 @@ public final class OpenTransactions {
   public SortedSet<String> groupsAt(TopicPartition partition) {
     if (groups == null) {
       groups = new TreeMap<>();
-      List<ListGroupsResponse.ListedGroup> all =
-          admin.ask((one, reply) -> one.groups().list(reply));
-      for (ListGroupsResponse.ListedGroup group : all) {
+      for (ListGroupsResponse.ListedGroup group : admin.groups()) {
         enter(group.groupId(), groups);
       }
     }

@@ -119,9 +119,7 @@ public record QueueReport(
 
   /// All share groups, sorted.
   public static List<QueueSummary> list(BlockingAdmin admin) {
-    List<ListGroupsResponse.ListedGroup> groups =
-        admin.ask((one, reply) -> one.groups().list(reply));
-    return groups.stream()
+    return admin.groups().stream()
         .filter(Lookups::isQueue)
         .sorted(Comparator.comparing(ListGroupsResponse.ListedGroup::groupId))
         .map(group -> summary(admin, group))
