@@ -1,11 +1,10 @@
 package barnabas.sql.plan;
 
+import static barnabas.sql.plan.Script.compile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.sql.engine.Result;
-import barnabas.sql.expression.Compiler;
-import barnabas.sql.expression.Scope;
 import barnabas.sql.expression.TypedExpression;
 import barnabas.sql.type.Values;
 import java.util.ArrayList;
@@ -189,10 +188,5 @@ class EvaluationTest {
       pull.release();
     }
     return results;
-  }
-
-  private static TypedExpression compile(String text) {
-    return new Compiler(Scope.EMPTY)
-        .compile(Projection.expressions(Script.select("SELECT " + text)).getFirst());
   }
 }

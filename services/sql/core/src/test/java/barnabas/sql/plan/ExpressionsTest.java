@@ -1,10 +1,9 @@
 package barnabas.sql.plan;
 
+import static barnabas.sql.plan.Script.compile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.sql.expression.Compiler;
-import barnabas.sql.expression.Scope;
 import barnabas.sql.expression.TypedExpression;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.Values;
@@ -167,10 +166,5 @@ class ExpressionsTest {
     }
 
     aWrongTypeOrNameIsRefusedAtOnce(text, words);
-  }
-
-  private static TypedExpression compile(String text) {
-    return new Compiler(Scope.EMPTY)
-        .compile(Projection.expressions(Script.select("SELECT " + text)).getFirst());
   }
 }

@@ -3,8 +3,11 @@ package barnabas.sql.plan;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.engine.Job;
+import barnabas.sql.expression.Compiler;
+import barnabas.sql.expression.Scope;
 import barnabas.sql.expression.Source;
 import barnabas.sql.expression.SourceDefaults;
+import barnabas.sql.expression.TypedExpression;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.syntax.Statement;
@@ -63,5 +66,10 @@ final class Script {
 
   static Select select(String text) {
     return (Select) Parser.parse(text, Map.of());
+  }
+
+  static TypedExpression compile(String text) {
+    return new Compiler(Scope.EMPTY)
+        .compile(Projection.expressions(select("SELECT " + text)).getFirst());
   }
 }

@@ -21,7 +21,7 @@ final class CatalogueTest {
   private final Queries queries =
       new Queries(
           sql,
-          new Session(sql),
+          new Session(ScriptedSql.USER),
           new Settings("ann", Map.of("database", "shop")),
           new SessionObjects(),
           7);

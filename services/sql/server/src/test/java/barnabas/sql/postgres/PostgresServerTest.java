@@ -175,7 +175,7 @@ final class PostgresServerTest {
 
   @Test
   void aNewerProtocolIsNegotiatedDownAndEncryptionIsDeclined() throws IOException {
-    listen(new Door(null, false, sql), 1, LONG);
+    listen(new Door(null, false, ScriptedSql.USER), 1, LONG);
     Frontend client = connect();
 
     client.send('\0', Login.GSS_REQUEST);
@@ -189,7 +189,7 @@ final class PostgresServerTest {
 
   @Test
   void aLoginIsBoundedInSize() throws IOException {
-    listen(new Door(null, false, sql), 1, LONG);
+    listen(new Door(null, false, ScriptedSql.USER), 1, LONG);
     Frontend client = connect();
 
     client.send('\0', Login.VERSION, "user", "a".repeat(Login.STARTUP_BYTES_MAX), "");
@@ -199,7 +199,7 @@ final class PostgresServerTest {
 
   @Test
   void aLoginIsBoundedInTime() throws IOException {
-    listen(new Door(null, false, sql), 1, Duration.ofMillis(20));
+    listen(new Door(null, false, ScriptedSql.USER), 1, Duration.ofMillis(20));
 
     assertThat(connect().letter()).isNegative();
   }
@@ -209,7 +209,7 @@ final class PostgresServerTest {
     SSLContext tls = selfSigned(folder.resolve("keys.p12"));
     var ssl =
         Map.of("ssl.keystore.location", folder + "/keys.p12", "ssl.keystore.password", "secret");
-    listen(new Door(TlsContext.forServer("SQL", ssl), true, sql), 4, LONG);
+    listen(new Door(TlsContext.forServer("SQL", ssl), true, ScriptedSql.USER), 4, LONG);
 
     assertThat(connect().start(Login.VERSION)).containsExactly("E 28000");
     assertThat(logIn(tls, "wrong")).containsExactly("E 28P01");
@@ -228,7 +228,7 @@ final class PostgresServerTest {
   }
 
   private Frontend session() throws IOException {
-    listen(new Door(null, false, sql), 4, LONG);
+    listen(new Door(null, false, ScriptedSql.USER), 4, LONG);
     Frontend client = connect();
     assertThat(client.start(Login.VERSION)).containsExactly("R 0", "Z I");
     return client;

@@ -9,6 +9,7 @@ import barnabas.sql.service.Caller;
 import barnabas.sql.service.Cursor;
 import barnabas.sql.service.Session;
 import barnabas.sql.service.Sql;
+import barnabas.sql.service.TestUser;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A fake SQL service for the protocol tests, with a stream and a table. Every query returns the
 /// rows 1 and 2, a problem, and 3. A query with EMIT then stays open without further rows.
-final class ScriptedSql implements Sql, Caller {
+final class ScriptedSql implements Sql {
+  static final Caller USER = new TestUser("User:ann");
   private static final List<Field> COLUMNS = List.of(new Field("N", Simple.INTEGER));
 
   final List<String> executed = new CopyOnWriteArrayList<>();
@@ -89,27 +91,6 @@ final class ScriptedSql implements Sql, Caller {
   @Override
   public Info info() {
     return new Info("1.2", "cluster", "");
-  }
-
-  @Override
-  public String principal() {
-    return "User:ann";
-  }
-
-  @Override
-  public boolean may(Permission right, String topic) {
-    return true;
-  }
-
-  @Override
-  public void require(Permission right, String topic) {}
-
-  @Override
-  public void changed(String what) {}
-
-  @Override
-  public boolean otherMay(String other, Permission right, String topic) {
-    return true;
   }
 
   private static Source source(String name, SqlType type) {

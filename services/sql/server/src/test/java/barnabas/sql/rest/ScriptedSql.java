@@ -9,6 +9,7 @@ import barnabas.sql.service.Caller;
 import barnabas.sql.service.Cursor;
 import barnabas.sql.service.Session;
 import barnabas.sql.service.Sql;
+import barnabas.sql.service.TestUser;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A fake SQL service for the REST tests, with one user and one query whose results the test
 /// supplies.
-final class ScriptedSql implements Sql, Cursor, Authenticator, Caller {
+final class ScriptedSql implements Sql, Cursor, Authenticator {
   final List<InetSocketAddress> peers = new CopyOnWriteArrayList<>();
 
   /// Results, refusals, and an empty `Optional` for the end.
@@ -142,27 +143,6 @@ final class ScriptedSql implements Sql, Cursor, Authenticator, Caller {
   @Override
   public @Nullable Caller login(InetSocketAddress from, String user, String given) {
     peers.add(from);
-    return password == null || given.equals(password) ? this : null;
-  }
-
-  @Override
-  public String principal() {
-    return "User:alice";
-  }
-
-  @Override
-  public boolean may(Permission right, String topic) {
-    return true;
-  }
-
-  @Override
-  public void require(Permission right, String topic) {}
-
-  @Override
-  public void changed(String what) {}
-
-  @Override
-  public boolean otherMay(String other, Permission right, String topic) {
-    return true;
+    return password == null || given.equals(password) ? new TestUser("User:alice") : null;
   }
 }

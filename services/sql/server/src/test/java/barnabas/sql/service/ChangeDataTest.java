@@ -11,7 +11,7 @@ import barnabas.testkit.Barnabas;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// The resources are keys and values of Debezium 3.7.1 for PostgreSQL, with its defaults. `orders`
@@ -21,12 +21,7 @@ class ChangeDataTest {
   private static final String ORDERS = " WITH (KAFKA_TOPIC='orders', FORMAT='DEBEZIUM_JSON')";
 
   private final Barnabas broker = Barnabas.start();
-  private final SqlFixture sql = new SqlFixture(broker);
-
-  @AfterEach
-  void stop() {
-    sql.close();
-  }
+  @AutoClose private final SqlFixture sql = new SqlFixture(broker);
 
   @Test
   void aTableKeepsItsInferredColumnsAndLosesADeletedRowWithoutATombstone() throws IOException {

@@ -15,7 +15,7 @@ import barnabas.testkit.Barnabas;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,12 +27,7 @@ class ChangeValuesTest {
   private final Barnabas broker = Barnabas.builder().topic("t").start();
   private final Registry registry =
       new Registry(Map.of("schema.registry.url", broker.schemaRegistryUrl()));
-  private final SqlFixture sql = new SqlFixture(broker, registry);
-
-  @AfterEach
-  void stop() {
-    sql.close();
-  }
+  @AutoClose private final SqlFixture sql = new SqlFixture(broker, registry);
 
   @ParameterizedTest
   @CsvSource(

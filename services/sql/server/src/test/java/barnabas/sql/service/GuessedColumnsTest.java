@@ -8,19 +8,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests queries on a topic without a declared schema.
 class GuessedColumnsTest {
-  private final SqlFixture sql = new SqlFixture(Barnabas.builder().topic("t").start());
-
-  @AfterEach
-  void close() {
-    sql.close();
-  }
+  @AutoClose private final SqlFixture sql = new SqlFixture(Barnabas.builder().topic("t").start());
 
   @Test
   void aFractionAndAFieldInTheMiddleCount() {

@@ -3,7 +3,6 @@ package barnabas.sql.service;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.schemas.client.RegistryClient;
 import barnabas.schemas.format.SchemaType;
@@ -17,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,12 +33,7 @@ class KsqlDbSubjectsTest {
   private final Registry registry =
       new Registry(Map.of("schema.registry.url", broker.schemaRegistryUrl()));
   private final RegistryClient client = registry.call(it -> it);
-  private final SqlFixture sql = new SqlFixture(broker, registry);
-
-  @AfterEach
-  void stop() {
-    sql.close();
-  }
+  @AutoClose private final SqlFixture sql = new SqlFixture(broker, registry);
 
   @Test
   void aDecimalsOptionsCountWithoutTheirImport() {
@@ -191,7 +185,7 @@ class KsqlDbSubjectsTest {
             "syntax = 'proto3'; import 'confluent/type/decimal.proto'; message Bill { confluent.type.Decimal total = 1 %s; }"
                 .formatted(options));
     byte[] payload = {10, 8, 10, 2, 1975 >> 8, (byte) 1975, 16, 4, 24, 2};
-    send(
+    sql.send(
         ProducerRecord.of(
             "a", null, ByteBuffer.wrap(WireFormat.write(id, new byte[] {0}, payload))));
     sql.run("CREATE STREAM a WITH (KAFKA_TOPIC='a', VALUE_FORMAT='PROTOBUF')");
@@ -205,14 +199,8 @@ class KsqlDbSubjectsTest {
 
   private ProducerRecord writeFirstResult() {
     ProducerRecord result = ((Result.Write) sql.firstResult(registry)).record();
-    send(result);
+    sql.send(result);
     return result;
-  }
-
-  private void send(ProducerRecord record) {
-    try (Producer producer = sql.cluster().producer()) {
-      producer.send(record).join();
-    }
   }
 
   private int register(String subject, SchemaType type, String schema) {

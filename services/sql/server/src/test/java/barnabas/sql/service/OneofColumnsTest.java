@@ -9,7 +9,7 @@ import barnabas.sql.format.Registry;
 import barnabas.testkit.Barnabas;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class OneofColumnsTest {
@@ -32,12 +32,7 @@ class OneofColumnsTest {
   private final Barnabas broker = Barnabas.start();
   private final Registry registry =
       new Registry(Map.of("schema.registry.url", broker.schemaRegistryUrl()));
-  private final SqlFixture sql = new SqlFixture(broker, registry);
-
-  @AfterEach
-  void stop() {
-    sql.close();
-  }
+  @AutoClose private final SqlFixture sql = new SqlFixture(broker, registry);
 
   @Test
   void aColumnOrFieldThatBypassesItsOneofIsRefused() {

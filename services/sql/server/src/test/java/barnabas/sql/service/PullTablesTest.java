@@ -12,17 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Pull queries on tables that are kept on disk.
 class PullTablesTest {
-  private final SqlFixture sql = new SqlFixture(Barnabas.start());
-
-  @AfterEach
-  void close() {
-    sql.close();
-  }
+  @AutoClose private final SqlFixture sql = new SqlFixture(Barnabas.start());
 
   @Test
   void aFolderOutlivesTheServerButNotItsDefinition() throws IOException {

@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// and leaves a debt of minutes.
 class QuotasTest {
   private static final String TEXT = "x".repeat(500);
-  private static final SqlFixture SQL = new SqlFixture(Barnabas.start());
+  @AutoClose private static final SqlFixture SQL = new SqlFixture(Barnabas.start());
 
   @BeforeAll
   static void declare() {
@@ -34,11 +34,6 @@ class QuotasTest {
     List.of("insert", "rows").forEach(user -> set(user, "producer_byte_rate", 1));
     set("cpu", "request_percentage", 1e-7);
     SQL.restart();
-  }
-
-  @AfterAll
-  static void close() {
-    SQL.close();
   }
 
   @ParameterizedTest
@@ -117,7 +112,7 @@ class QuotasTest {
   }
 
   private static Session session(String user) {
-    var session = new Session(new User("User:" + user));
+    var session = new Session(new TestUser("User:" + user));
     session.properties().put("auto.offset.reset", "earliest");
     return session;
   }
@@ -134,24 +129,5 @@ class QuotasTest {
                           reply))
           .join();
     }
-  }
-
-  /// A user with all permissions.
-  private record User(String principal) implements Caller {
-    @Override
-    public boolean may(Permission right, String topic) {
-      return true;
-    }
-
-    @Override
-    public boolean otherMay(String other, Permission right, String topic) {
-      return true;
-    }
-
-    @Override
-    public void require(Permission right, String topic) {}
-
-    @Override
-    public void changed(String what) {}
   }
 }

@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,12 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReferenceTest {
   private final Barnabas broker = Barnabas.start();
-  private final SqlFixture sql = new SqlFixture(broker, registryOf(broker));
-
-  @AfterAll
-  void stop() {
-    sql.close();
-  }
+  @AutoClose private final SqlFixture sql = new SqlFixture(broker, registryOf(broker));
 
   @ParameterizedTest
   @MethodSource("statements")
@@ -71,7 +66,7 @@ class ReferenceTest {
 
   @Test
   void assertSchemaFindsAnIdOnlyInSubjectsThatTheUserMayDescribe() {
-    var stranger = new SqlServiceTest.User("stranger", (_, _) -> false);
+    var stranger = new TestUser("stranger", (_, _) -> false);
     Barnabas other = Barnabas.start();
     try (var own = new SqlFixture(other, registryOf(other))) {
       own.run("CREATE STREAM a (n INT) WITH (KAFKA_TOPIC='a', VALUE_FORMAT='AVRO', PARTITIONS=1)");

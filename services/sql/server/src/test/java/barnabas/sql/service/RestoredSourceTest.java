@@ -10,7 +10,7 @@ import barnabas.sql.topic.Topics;
 import barnabas.testkit.Barnabas;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests a query whose position names an earlier topic than its source has now.
 @Timeout(60)
 class RestoredSourceTest {
-  private final SqlFixture sql = new SqlFixture(Barnabas.builder().topic("s").start());
+  @AutoClose private final SqlFixture sql = new SqlFixture(Barnabas.builder().topic("s").start());
   private final Topics topics = new Topics(sql.cluster());
   private final String earlierId = topics.require("s").id();
 
@@ -31,11 +31,6 @@ class RestoredSourceTest {
     sql.run("CREATE STREAM s (n INT) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='DELIMITED')");
     sql.run("CREATE STREAM o AS SELECT n FROM s");
     topics.delete("s");
-  }
-
-  @AfterEach
-  void stop() {
-    sql.close();
   }
 
   @ParameterizedTest

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.record.Header;
 import barnabas.schemas.client.RegistryClient;
@@ -25,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,12 +40,7 @@ class SchemaFormatsTest {
   private final Registry registry =
       new Registry(Map.of("schema.registry.url", broker.schemaRegistryUrl()));
   private final RegistryClient client = registry.call(it -> it);
-  private final SqlFixture sql = new SqlFixture(broker, registry);
-
-  @AfterEach
-  void stop() {
-    sql.close();
-  }
+  @AutoClose private final SqlFixture sql = new SqlFixture(broker, registry);
 
   @ParameterizedTest
   @ValueSource(strings = {"AVRO", "JSON_SR", "PROTOBUF", "PROTOBUF_NOSR"})
@@ -113,7 +107,7 @@ class SchemaFormatsTest {
             WireFormat.VALUE_HEADER,
             ByteBuffer.wrap(WireFormat.write(id, new byte[0], new byte[0])));
     ByteBuffer payload = ByteBuffer.wrap(codec(id).fromJson("{\"id\":1,\"item\":\"tea\"}"));
-    send(
+    sql.send(
         new ProducerRecord(
             "orders",
             0,
@@ -128,7 +122,7 @@ class SchemaFormatsTest {
         "CREATE STREAM items WITH (VALUE_FORMAT='PROTOBUF', VALUE_SCHEMA_FULL_NAME='shop.Item') AS SELECT item FROM orders");
     sql.restart();
     ProducerRecord result = firstResult(registry);
-    send(result);
+    sql.send(result);
 
     assertThat(client.version("ITEMS-value", "1").schema().codec(null).recordName())
         .isEqualTo("shop.Item");
@@ -269,7 +263,7 @@ class SchemaFormatsTest {
     int secret = register("secret-value", "{'name':'salary','type':'int'}");
     var user = new User(Set.of("mine", "aliased"), Set.of("readable"));
     write("mine", secret, "{'salary':1}");
-    send(
+    sql.send(
         ProducerRecord.of(
             "mine", null, ByteBuffer.wrap(WireFormat.write(secret, new byte[0], new byte[0]))));
     List.of("readable", "aliased").forEach(broker::createTopic);
@@ -376,7 +370,7 @@ class SchemaFormatsTest {
     }
     int id = register("orders-value", price, ID);
     byte[] value = WireFormat.write(id, new byte[0], new byte[] {10, 2});
-    send(ProducerRecord.of("orders", UTF_8.encode("k"), ByteBuffer.wrap(value)));
+    sql.send(ProducerRecord.of("orders", UTF_8.encode("k"), ByteBuffer.wrap(value)));
 
     sql.run(ORDERS);
 
@@ -430,19 +424,13 @@ class SchemaFormatsTest {
     byte[] value =
         WireFormat.write(
             id, codec(id).messageIndexes(), codec(id).fromJson(json.replace('\'', '"')));
-    send(ProducerRecord.of(topic, UTF_8.encode("k"), ByteBuffer.wrap(value)));
+    sql.send(ProducerRecord.of(topic, UTF_8.encode("k"), ByteBuffer.wrap(value)));
   }
 
   private void writeWith(SchemaType type, String schema, String... values) {
     var request = RegistryClient.request(type, schema.replace('\'', '"'), List.of());
     int id = client.register("orders-value", request, false);
     Stream.of(values).forEach(json -> write("orders", id, json));
-  }
-
-  private void send(ProducerRecord record) {
-    try (Producer producer = sql.cluster().producer()) {
-      producer.send(record).join();
-    }
   }
 
   private String subjects() {

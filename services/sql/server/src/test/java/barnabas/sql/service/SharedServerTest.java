@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.sql.engine.Result;
-import barnabas.sql.failover.Peers;
-import barnabas.sql.format.Registry;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.testkit.Barnabas;
 import java.time.Duration;
@@ -17,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,21 +28,11 @@ class SharedServerTest {
   private static final String SLOW =
       "LEN(REGEXP_EXTRACT('(a{1,20}c?){90}b', LPAD('a', 4000000, 'a')))";
 
-  private final Barnabas broker = Barnabas.start();
-  private final Cluster cluster = Cluster.at(broker.bootstrapServers());
-  private final TemporaryFolder tables = new TemporaryFolder();
   private final List<String> audit = new ArrayList<>();
   private final Session admin = new Session(new User("admin", audit));
   private final Session alice = new Session(new User("alice", audit));
-  private SqlService service = open();
-
-  @AfterEach
-  void close() {
-    service.close();
-    cluster.close();
-    broker.close();
-    tables.close();
-  }
+  @AutoClose private final SqlFixture sql = new SqlFixture(Barnabas.start());
+  private final Cluster cluster = sql.cluster();
 
   @Test
   void aTypeNeedsARightAndNamesAndDefinitionsHaveLimits() {
@@ -87,8 +75,7 @@ class SharedServerTest {
       }
     }
 
-    service.close();
-    service = open();
+    sql.restart();
 
     run(alice, STREAM.formatted("mine", "n", "alice-1"));
     assertThat(((Answer.Sources) run(admin, "SHOW STREAMS")).sources()).hasSize(2);
@@ -110,10 +97,9 @@ class SharedServerTest {
       }
     }
 
-    service.close();
-    service = open();
+    sql.restart();
 
-    assertThat(service.persistentQueries()).hasSize(1);
+    assertThat(sql.service().persistentQueries()).hasSize(1);
     assertThat(((Answer.Sources) run(admin, "SHOW STREAMS")).sources()).hasSize(2);
     assertThatThrownBy(() -> run(admin, "CREATE TYPE t" + (1_000 + last) + " AS INT"))
         .hasMessageContaining("was not loaded");
@@ -286,29 +272,12 @@ class SharedServerTest {
         .containsExactly(new Result.Row(List.of(7, 7), false));
   }
 
-  private SqlService open() {
-    return SqlService.open(
-        cluster,
-        Registry.NONE,
-        new SqlServiceTest.NotingEngine(),
-        OwnerPermissions.ALL,
-        Peers.NONE,
-        "test",
-        tables.path());
-  }
-
   private Answer run(Session session, String statement) {
-    return service.execute(statement, session);
+    return sql.service().execute(statement, session);
   }
 
   private List<Result> results(Session session, String query) {
-    List<Result> results = new ArrayList<>();
-    try (Cursor cursor = ((Answer.Rows) run(session, query)).cursor()) {
-      for (List<Result> some = List.of(); some != null; some = cursor.next(Duration.ofSeconds(1))) {
-        results.addAll(some);
-      }
-    }
-    return results;
+    return SqlFixture.drain(run(session, query));
   }
 
   private record User(String principal, List<String> audit) implements Caller {

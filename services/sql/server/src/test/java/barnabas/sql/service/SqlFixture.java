@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
+import barnabas.client.ProducerRecord;
 import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.QueryReader;
@@ -19,12 +20,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// The SQL service on a real broker, for a user with all rights. Owned by the test's thread.
-final class SqlFixture implements AutoCloseable, Caller {
+final class SqlFixture implements AutoCloseable {
   private final Barnabas broker;
   private final Cluster cluster;
   private final TemporaryFolder tables = new TemporaryFolder();
-  private final Session session = new Session(this);
+  private final Session session = new Session(new TestUser("User:admin"));
   private final SqlServiceTest.NotingEngine engine = new SqlServiceTest.NotingEngine();
+  private final OwnerPermissions owners;
   private Registry registry;
   private SqlService service;
 
@@ -33,12 +35,15 @@ final class SqlFixture implements AutoCloseable, Caller {
   }
 
   SqlFixture(Barnabas broker, Registry registry) {
+    this(broker, registry, OwnerPermissions.ALL);
+  }
+
+  SqlFixture(Barnabas broker, Registry registry, OwnerPermissions owners) {
+    this.owners = owners;
     this.registry = registry;
     this.broker = broker;
     cluster = Cluster.at(broker.bootstrapServers());
-    service =
-        SqlService.open(
-            cluster, registry, engine, OwnerPermissions.ALL, Peers.NONE, "test", tables.path());
+    service = SqlService.open(cluster, registry, engine, owners, Peers.NONE, "test", tables.path());
   }
 
   Cluster cluster() {
@@ -47,6 +52,10 @@ final class SqlFixture implements AutoCloseable, Caller {
 
   void runInParallel() {
     engine.parallel = true;
+  }
+
+  SqlServiceTest.NotingEngine engine() {
+    return engine;
   }
 
   /// The one query that the engine runs.
@@ -84,9 +93,7 @@ final class SqlFixture implements AutoCloseable, Caller {
   void restart() {
     service.close();
     engine.jobs.clear();
-    service =
-        SqlService.open(
-            cluster, registry, engine, OwnerPermissions.ALL, Peers.NONE, "test", tables.path());
+    service = SqlService.open(cluster, registry, engine, owners, Peers.NONE, "test", tables.path());
   }
 
   Answer run(String statement, Caller caller) {
@@ -99,21 +106,28 @@ final class SqlFixture implements AutoCloseable, Caller {
 
   /// The rows and problems of a query, as texts.
   List<String> results(String query) {
-    return results(query, this);
+    return texts(run(query));
   }
 
   List<String> results(String query, Caller caller) {
-    List<String> results = new ArrayList<>();
-    try (Cursor cursor =
-        ((Answer.Rows) (caller == this ? run(query) : run(query, caller))).cursor()) {
+    return texts(run(query, caller));
+  }
+
+  /// Reads a query's results to their end.
+  static List<Result> drain(Answer rows) {
+    List<Result> results = new ArrayList<>();
+    try (Cursor cursor = ((Answer.Rows) rows).cursor()) {
       for (List<Result> some = List.of(); some != null; some = cursor.next(Duration.ofSeconds(1))) {
-        for (Result result : some) {
-          results.add(
-              result instanceof Result.Row row ? row.values().toString() : result.toString());
-        }
+        results.addAll(some);
       }
     }
     return results;
+  }
+
+  void send(ProducerRecord record) {
+    try (Producer producer = cluster.producer()) {
+      producer.send(record).join();
+    }
   }
 
   void write(String topic, String key, List<String> values) {
@@ -126,31 +140,16 @@ final class SqlFixture implements AutoCloseable, Caller {
   }
 
   @Override
-  public String principal() {
-    return "User:admin";
-  }
-
-  @Override
-  public boolean may(Permission right, String topic) {
-    return true;
-  }
-
-  @Override
-  public boolean otherMay(String other, Permission right, String topic) {
-    return true;
-  }
-
-  @Override
-  public void require(Permission right, String topic) {}
-
-  @Override
-  public void changed(String what) {}
-
-  @Override
   public void close() {
     service.close();
     cluster.close();
     broker.close();
     tables.close();
+  }
+
+  private static List<String> texts(Answer rows) {
+    return drain(rows).stream()
+        .map(each -> each instanceof Result.Row row ? row.values().toString() : each.toString())
+        .toList();
   }
 }

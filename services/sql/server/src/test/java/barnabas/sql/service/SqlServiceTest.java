@@ -15,7 +15,6 @@ import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.engine.QueryReader;
 import barnabas.sql.engine.Result;
 import barnabas.sql.expression.Source;
-import barnabas.sql.failover.Peers;
 import barnabas.sql.format.Registry;
 import barnabas.sql.plan.Jobs;
 import barnabas.sql.topic.Topics;
@@ -34,8 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiPredicate;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Statements on a real broker. The engine only notes what it is asked to run.
@@ -48,21 +46,10 @@ class SqlServiceTest {
       "CREATE TABLE sums AS SELECT id, SUM(amount) AS total FROM orders GROUP BY id;";
 
   private final Barnabas broker = Barnabas.start();
-  private final Cluster cluster = Cluster.at(broker.bootstrapServers());
-  private final TemporaryFolder tables = new TemporaryFolder();
-  private final NotingEngine engine = new NotingEngine();
-  private final Session admin = new Session(new User("admin", (_, _) -> true));
-  private SqlService service =
-      SqlService.open(
-          cluster, Registry.NONE, engine, OwnerPermissions.ALL, Peers.NONE, "test", tables.path());
-
-  @AfterEach
-  void close() {
-    service.close();
-    cluster.close();
-    broker.close();
-    tables.close();
-  }
+  private final Session admin = new Session(new TestUser("admin"));
+  @AutoClose private final SqlFixture sql = new SqlFixture(broker);
+  private final Cluster cluster = sql.cluster();
+  private final NotingEngine engine = sql.engine();
 
   @Test
   void aNewServerRunsTheSameJobsButNotPausedOnes() {
@@ -73,10 +60,10 @@ class SqlServiceTest {
             + "CREATE STREAM big AS SELECT * FROM orders WHERE amount > 9; PAUSE CSAS_BIG_2");
     Map<String, Job> before = Map.copyOf(engine.jobs);
 
-    restart();
+    sql.restart();
 
     assertThat(engine.jobs).isEqualTo(before).containsOnlyKeys("CTAS_SUMS_1");
-    assertThat(service.persistentQueries())
+    assertThat(sql.service().persistentQueries())
         .extracting(Answer.QueryInfo::state)
         .containsExactly("PAUSED", "STARTING");
   }
@@ -99,7 +86,7 @@ class SqlServiceTest {
             .formatted(stream, copy));
     write(Catalog.TOPIC, "sequence", "{\"version\":1,\"sequence\":41}");
 
-    restart();
+    sql.restart();
 
     assertThat(((Answer.Sources) run(admin, "SHOW STREAMS")).sources())
         .extracting(Source::name)
@@ -175,7 +162,7 @@ class SqlServiceTest {
   void aPushQueryEndsWhenItsRightIsWithdrawn() {
     run(admin, ORDERS);
     var allowed = new AtomicBoolean(true);
-    var reader = new Session(new User("reader", (_, _) -> allowed.get()));
+    var reader = new Session(new TestUser("reader", (_, _) -> allowed.get()));
     try (Cursor cursor =
         ((Answer.Rows) run(reader, "SELECT * FROM orders EMIT CHANGES")).cursor()) {
       allowed.set(false);
@@ -215,7 +202,8 @@ class SqlServiceTest {
                     admin,
                     "CREATE OR REPLACE STREAM kept WITH (KAFKA_TOPIC='kept') AS SELECT * FROM orders"))
         .hasMessageContaining("SOURCE");
-    assertThatThrownBy(() -> run(new Session(new User("other", (_, _) -> false)), "DROP TYPE t"))
+    assertThatThrownBy(
+            () -> run(new Session(new TestUser("other", (_, _) -> false)), "DROP TYPE t"))
         .hasMessageContaining("WRITE");
   }
 
@@ -256,13 +244,13 @@ class SqlServiceTest {
             .always()
             .answer(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
 
-    service.tidy();
-    String problem = service.info().problem();
+    sql.service().tidy();
+    String problem = sql.service().info().problem();
     fault.remove();
-    service.tidy();
+    sql.service().tidy();
 
     assertThat(problem).contains("lacks a permission");
-    assertThat(service.info().problem()).isEmpty();
+    assertThat(sql.service().info().problem()).isEmpty();
   }
 
   @Test
@@ -283,19 +271,15 @@ class SqlServiceTest {
   @Test
   void aKeyIsFoundInWhicheverPartitionItsProducerChose() {
     run(admin, ORDERS);
-    try (Producer producer = cluster.producer()) {
-      for (int partition = 0; partition < 3; partition++) {
-        producer
-            .send(
-                new ProducerRecord(
-                    "orders",
-                    partition,
-                    1,
-                    UTF_8.encode("a"),
-                    UTF_8.encode("{\"amount\":1}"),
-                    List.of()))
-            .join();
-      }
+    for (int partition = 0; partition < 3; partition++) {
+      sql.send(
+          new ProducerRecord(
+              "orders",
+              partition,
+              1,
+              UTF_8.encode("a"),
+              UTF_8.encode("{\"amount\":1}"),
+              List.of()));
     }
 
     assertThat(rows(admin, "SELECT COUNT(*) FROM orders WHERE id = 'a'"))
@@ -319,7 +303,7 @@ class SqlServiceTest {
   @Test
   void aStrangerIsRefusedEverythingAndShownNothing() {
     run(admin, ORDERS + USERS + SUMS);
-    var foreignPeer = new Session(new User("stranger", (_, _) -> false));
+    var foreignPeer = new Session(new TestUser("stranger", (_, _) -> false));
 
     for (String statement :
         List.of(
@@ -354,7 +338,7 @@ class SqlServiceTest {
     run(admin, ORDERS);
     var reader =
         new Session(
-            new User(
+            new TestUser(
                 "reader",
                 (right, _) ->
                     right == Caller.Permission.READ || right == Caller.Permission.DESCRIBE));
@@ -380,20 +364,6 @@ class SqlServiceTest {
         .hasMessageContaining("read-only");
   }
 
-  private void restart() {
-    service.close();
-    engine.jobs.clear();
-    service =
-        SqlService.open(
-            cluster,
-            Registry.NONE,
-            engine,
-            OwnerPermissions.ALL,
-            Peers.NONE,
-            "test",
-            tables.path());
-  }
-
   /// The topics of the next events that a reader sends to stages.
   private static List<Object> topicsRead(QueryReader reader, int count, Duration wait) {
     List<Object> topics = new ArrayList<>();
@@ -406,63 +376,26 @@ class SqlServiceTest {
   }
 
   private void writeAt(String topic, String value, long timeMs) {
-    try (Producer producer = cluster.producer()) {
-      producer
-          .send(
-              new ProducerRecord(
-                  topic,
-                  ProducerRecord.ANY,
-                  timeMs,
-                  UTF_8.encode("a"),
-                  UTF_8.encode(value),
-                  List.of()))
-          .join();
-    }
+    sql.send(
+        new ProducerRecord(
+            topic, ProducerRecord.ANY, timeMs, UTF_8.encode("a"), UTF_8.encode(value), List.of()));
   }
 
   private void write(String topic, String key, String value) {
-    try (Producer producer = cluster.producer()) {
-      producer.send(topic, key, value).join();
-    }
+    sql.write(topic, key, List.of(value));
   }
 
   private Answer run(Session session, String script) {
-    return service.split(script).stream()
-        .map(each -> service.execute(each, session))
+    return sql.service().split(script).stream()
+        .map(each -> sql.service().execute(each, session))
         .toList()
         .getLast();
   }
 
   private List<List<Object>> rows(Session session, String query) {
-    List<List<Object>> rows = new ArrayList<>();
-    try (Cursor cursor = ((Answer.Rows) run(session, query)).cursor()) {
-      for (List<Result> some = List.of(); some != null; some = cursor.next(Duration.ofSeconds(1))) {
-        some.forEach(each -> rows.add(((Result.Row) each).values()));
-      }
-    }
-    return rows;
-  }
-
-  record User(String principal, BiPredicate<Permission, String> rights) implements Caller {
-    @Override
-    public boolean may(Permission right, String topic) {
-      return rights.test(right, topic);
-    }
-
-    @Override
-    public void require(Permission right, String topic) {
-      if (!may(right, topic)) {
-        throw new SqlRefusal(SqlRefusal.Kind.FORBIDDEN, right + " " + topic);
-      }
-    }
-
-    @Override
-    public void changed(String what) {}
-
-    @Override
-    public boolean otherMay(String other, Permission right, String topic) {
-      return true;
-    }
+    return SqlFixture.drain(run(session, query)).stream()
+        .map(each -> ((Result.Row) each).values())
+        .toList();
   }
 
   static final class NotingEngine implements Engine {

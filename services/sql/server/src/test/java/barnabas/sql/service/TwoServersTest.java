@@ -188,7 +188,7 @@ class TwoServersTest {
   }
 
   /// A service with an engine that notes its calls, for a user with all permissions.
-  private final class Server implements Engine, Caller {
+  private final class Server implements Engine {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final SqlService service;
 
@@ -205,7 +205,7 @@ class TwoServersTest {
     }
 
     Answer run(String statement) {
-      return service.execute(statement, new Session(this));
+      return service.execute(statement, new Session(new TestUser("User:admin")));
     }
 
     @Override
@@ -224,27 +224,6 @@ class TwoServersTest {
       events.add("remove " + id);
       return CompletableFuture.completedFuture(null);
     }
-
-    @Override
-    public String principal() {
-      return "User:admin";
-    }
-
-    @Override
-    public boolean may(Permission right, String topic) {
-      return true;
-    }
-
-    @Override
-    public boolean otherMay(String other, Permission right, String topic) {
-      return true;
-    }
-
-    @Override
-    public void require(Permission right, String topic) {}
-
-    @Override
-    public void changed(String what) {}
 
     @Override
     public void close() {

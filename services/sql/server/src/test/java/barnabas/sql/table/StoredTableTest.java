@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -52,7 +52,7 @@ class StoredTableTest {
   private static final Topics TOPICS = new Topics(CLUSTER);
 
   @TempDir private Path directory;
-  private TableFolders folders;
+  @AutoClose private TableFolders folders;
   private String topic;
 
   /// The offsets that the last view has read.
@@ -63,11 +63,6 @@ class StoredTableTest {
     topic = "t" + test.getDisplayName().hashCode();
     folders = new TableFolders(directory, "test");
     TOPICS.create(topic, 1, 1, Map.of());
-  }
-
-  @AfterEach
-  void close() {
-    folders.close();
   }
 
   @AfterAll

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.sql.engine.Dataflow;
@@ -15,7 +14,6 @@ import barnabas.sql.plan.Jobs;
 import barnabas.sql.plan.Position;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.Packed;
-import barnabas.testkit.Barnabas;
 import barnabas.wire.ApiKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +23,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,13 +31,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The order in which joins, and the queries that write their tables, read from a real broker.
 @Timeout(60)
-class JoinOrderTest {
+class JoinOrderTest extends BrokerFixture {
   private static final int ROWS = 3_000;
   private static final String S = stream("s");
   private static final String JOIN = "SELECT id, n FROM s JOIN t ON s.k = t.k EMIT CHANGES";
 
-  private final Barnabas broker = Barnabas.start();
-  private final Cluster cluster = Cluster.at(broker.bootstrapServers());
   private final List<Read> reads = new ArrayList<>();
   private Topics topics = new Topics(cluster);
 
@@ -48,12 +43,6 @@ class JoinOrderTest {
   void createTopics() {
     broker.createTopic("s", 2);
     broker.createTopic("t", 2);
-  }
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    broker.close();
   }
 
   /// Each subtask writes its share of the keys in timestamp order, one after the other.

@@ -2,7 +2,6 @@ package barnabas.sql.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.application.Cluster;
 import barnabas.application.Consumer;
 import barnabas.application.Producer;
 import barnabas.application.Received;
@@ -10,29 +9,18 @@ import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Header;
-import barnabas.testkit.Barnabas;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The consumer as SQL configures it reads a batch in parts.
-class LargeRecordsTest {
+class LargeRecordsTest extends BrokerFixture {
   private static final Duration SOON = Duration.ofSeconds(20);
-
-  private final Barnabas broker = Barnabas.start();
-  private final Cluster cluster = Cluster.at(broker.bootstrapServers());
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    broker.close();
-  }
 
   @Test
   void aProducersHeaderMakesNoPlaceholder() {

@@ -3,11 +3,9 @@ package barnabas.sql.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.TopicPartition;
 import barnabas.sql.type.SqlRefusal;
-import barnabas.testkit.Barnabas;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,26 +13,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// All readers together stay within one budget, whatever their number and their records' size.
-class ReaderMemoryTest {
+class ReaderMemoryTest extends BrokerFixture {
   private static final int RECORD_BYTES = 1 << 20;
   private static final int BUDGET_BYTES = 8 << 20;
 
-  private final Barnabas broker = Barnabas.start();
-  private final Cluster cluster = Cluster.at(broker.bootstrapServers());
   private final Topics topics = new Topics(cluster);
   private final AtomicLong usedBytes = new AtomicLong();
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    broker.close();
-  }
 
   @ParameterizedTest
   @ValueSource(strings = {"none", "zstd"})

@@ -3,10 +3,8 @@ package barnabas.sql.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.application.Cluster;
 import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Job;
-import barnabas.testkit.Barnabas;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import java.util.List;
@@ -17,11 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// A join's wait for a query that has one record left to read, on a real broker.
-class UpstreamTest {
+class UpstreamTest extends BrokerFixture {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-  private final Barnabas broker = Barnabas.start();
-  private final Cluster cluster = Cluster.at(broker.bootstrapServers());
   private final Topics topics = new Topics(cluster);
 
   @BeforeEach
@@ -34,10 +30,8 @@ class UpstreamTest {
   }
 
   @AfterEach
-  void close() {
+  void closeTopics() {
     topics.close();
-    cluster.close();
-    broker.close();
   }
 
   @Test

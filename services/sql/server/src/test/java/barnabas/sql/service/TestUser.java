@@ -1,0 +1,37 @@
+package barnabas.sql.service;
+
+import barnabas.sql.type.SqlRefusal;
+import java.util.function.BiPredicate;
+
+/// A caller with fixed permissions, whose changes are not audited.
+public record TestUser(String principal, String host, BiPredicate<Permission, String> rights)
+    implements Caller {
+  /// A user with all permissions.
+  public TestUser(String principal) {
+    this(principal, (_, _) -> true);
+  }
+
+  TestUser(String principal, BiPredicate<Permission, String> rights) {
+    this(principal, "", rights);
+  }
+
+  @Override
+  public boolean may(Permission right, String topic) {
+    return rights.test(right, topic);
+  }
+
+  @Override
+  public void require(Permission right, String topic) {
+    if (!may(right, topic)) {
+      throw new SqlRefusal(SqlRefusal.Kind.FORBIDDEN, right + " " + topic);
+    }
+  }
+
+  @Override
+  public void changed(String what) {}
+
+  @Override
+  public boolean otherMay(String other, Permission right, String topic) {
+    return true;
+  }
+}
