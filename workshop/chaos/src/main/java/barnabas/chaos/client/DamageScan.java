@@ -2,8 +2,6 @@ package barnabas.chaos.client;
 
 import barnabas.client.TopicPartition;
 import barnabas.sim.check.Violation;
-import barnabas.sim.history.Values;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,10 +53,7 @@ public record DamageScan(SortedMap<Long, Long> values, SortedSet<Long> refused) 
       }
       try {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-          String where = partition + " " + record.offset();
-          byte[] value = record.value();
-          values.put(
-              record.offset(), Values.id(value == null ? null : ByteBuffer.wrap(value), where));
+          values.put(record.offset(), JavaReader.id(record));
         }
       } catch (KafkaException refusal) {
         if (!String.valueOf(refusal.getMessage()).startsWith(REFUSED)) {

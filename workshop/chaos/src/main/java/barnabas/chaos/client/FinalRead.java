@@ -1,5 +1,7 @@
 package barnabas.chaos.client;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.chaos.client.TransactionHistory.Content;
 import barnabas.chaos.process.Pause;
 import barnabas.chaos.process.ScenarioContext;
@@ -11,12 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -49,18 +52,31 @@ public record FinalRead(ScenarioContext context, Admin admin) {
     try (KafkaConsumer<String, byte[]> consumer = CommittedReader.consumer(settings, "final")) {
       consumer.assign(partitions);
       Map<TopicPartition, Long> ends = ends(partitions, IsolationLevel.READ_COMMITTED);
-      long deadline = System.nanoTime() + READ_TIMEOUT_NANOS;
-      while (ends.entrySet().stream().anyMatch(e -> consumer.position(e.getKey()) < e.getValue())) {
-        if (System.nanoTime() > deadline) {
-          throw new Violation("a recovered broker serves requests", "can't read up to " + ends);
-        }
-        ConsumerRecords<String, byte[]> records = consumer.poll(POLL);
-        contents.forEach(
-            (partition, content) ->
-                records.records(partition).forEach(r -> content.keys().put(r.offset(), r.key())));
-      }
+      pollUpTo(
+          consumer,
+          ends,
+          READ_TIMEOUT_NANOS,
+          record -> {
+            var partition = new TopicPartition(record.topic(), record.partition());
+            requireNonNull(contents.get(partition)).keys().put(record.offset(), record.key());
+          });
     }
     return contents;
+  }
+
+  /// Polls until the consumer has reached these offsets.
+  static <K, V> void pollUpTo(
+      KafkaConsumer<K, V> consumer,
+      Map<TopicPartition, Long> ends,
+      long timeoutNanos,
+      Consumer<ConsumerRecord<K, V>> reader) {
+    long deadline = System.nanoTime() + timeoutNanos;
+    while (ends.entrySet().stream().anyMatch(e -> consumer.position(e.getKey()) < e.getValue())) {
+      if (System.nanoTime() > deadline) {
+        throw new Violation("a recovered broker serves requests", "can't read up to " + ends);
+      }
+      consumer.poll(POLL).forEach(reader);
+    }
   }
 
   /// Checks for open transactions that consumers cannot see: at the coordinator, and in the offsets

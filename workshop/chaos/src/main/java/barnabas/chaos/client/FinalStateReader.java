@@ -3,8 +3,6 @@ package barnabas.chaos.client;
 import barnabas.client.TopicPartition;
 import barnabas.sim.check.ClusterSnapshot;
 import barnabas.sim.check.Violation;
-import barnabas.sim.history.Values;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -123,15 +121,8 @@ public final class FinalStateReader implements AutoCloseable {
     try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings)) {
       consumer.assign(ends.keySet());
       starts.forEach(consumer::seek);
-      long deadline = System.nanoTime() + READ_TIMEOUT_MS * 1_000_000;
-      while (ends.entrySet().stream().anyMatch(e -> consumer.position(e.getKey()) < e.getValue())) {
-        if (System.nanoTime() > deadline) {
-          throw new Violation(PROMISE, "can't read %s up to %s".formatted(prefix, ends));
-        }
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
-          put(values, record);
-        }
-      }
+      FinalRead.pollUpTo(
+          consumer, ends, READ_TIMEOUT_MS * 1_000_000, record -> put(values, record));
     }
     return values;
   }
@@ -140,9 +131,7 @@ public final class FinalStateReader implements AutoCloseable {
       Map<org.apache.kafka.common.TopicPartition, SortedMap<Long, Long>> values,
       ConsumerRecord<byte[], byte[]> record) {
     var place = new org.apache.kafka.common.TopicPartition(record.topic(), record.partition());
-    byte[] value = record.value();
-    long id =
-        Values.id(value == null ? null : ByteBuffer.wrap(value), place + " " + record.offset());
+    long id = JavaReader.id(record);
     SortedMap<Long, Long> found = values.get(place);
     if (found != null) {
       found.put(record.offset(), id);

@@ -25,23 +25,13 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Checks a cluster's health with the standard Java clients, as an operator would. Owned by the
 /// running test scenario.
-public final class Health {
+public record Health(ScenarioContext context, Admin admin, Machines machines) {
   public static final String TOPIC = "probe";
   private static final int TIMEOUT_MS = 90_000;
   private static final int PAUSE_MS = 500;
 
   /// A single good response may come from a node that has not noticed the last fault yet.
   private static final int GOOD_POLLS = 2;
-
-  private final ScenarioContext context;
-  private final Admin admin;
-  private final Machines machines;
-
-  public Health(ScenarioContext context, Admin admin, Machines machines) {
-    this.context = context;
-    this.admin = admin;
-    this.machines = machines;
-  }
 
   /// Creates the topic for [#requireWritable], with a partition for each node to lead.
   public void createProbe() throws InterruptedException {

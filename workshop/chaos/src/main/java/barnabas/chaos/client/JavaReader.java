@@ -47,10 +47,7 @@ public final class JavaReader extends RestartingWorkload {
   }
 
   private void begin(KafkaConsumer<byte[], byte[]> consumer, String session) {
-    List<org.apache.kafka.common.TopicPartition> partitions =
-        IntStream.range(0, topic.partitions())
-            .mapToObj(index -> new org.apache.kafka.common.TopicPartition(topic.name(), index))
-            .toList();
+    List<org.apache.kafka.common.TopicPartition> partitions = CommittedReader.partitions(topic);
     consumer.assign(partitions);
     consumer.seekToBeginning(partitions);
     for (org.apache.kafka.common.TopicPartition partition : partitions) {
@@ -68,11 +65,15 @@ public final class JavaReader extends RestartingWorkload {
   /// @return its id
   static long read(ScenarioContext context, String reader, ConsumerRecord<byte[], byte[]> record) {
     TopicPartition place = new TopicPartition(record.topic(), record.partition());
-    byte[] value = record.value();
-    long id =
-        Values.id(value == null ? null : ByteBuffer.wrap(value), place + " " + record.offset());
+    long id = id(record);
     context.witness().read(reader, place, record.offset(), id);
     return id;
+  }
+
+  /// The id in a record's value, whose bytes are verified.
+  static long id(ConsumerRecord<byte[], byte[]> record) {
+    String where = record.topic() + "-" + record.partition() + " " + record.offset();
+    return Values.id(record.value() == null ? null : ByteBuffer.wrap(record.value()), where);
   }
 
   public static TopicPartition of(org.apache.kafka.common.TopicPartition partition) {

@@ -11,7 +11,6 @@ import barnabas.sim.queue.Place;
 import barnabas.sim.queue.QueueContents;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// compares the records with those that producers and workers saw. Shared by their threads.
 public final class QueueTopics {
   private static final String PROMISE = "an offset has one record for ever";
-  private static final Duration POLL = Duration.ofMillis(50);
   private static final long READ_TIMEOUT_NANOS = 120_000_000_000L;
 
   private final ScenarioContext context;
@@ -81,14 +79,8 @@ public final class QueueTopics {
             new ByteArrayDeserializer())) {
       consumer.assign(partitions);
       consumer.seekToBeginning(partitions);
-      Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-      long deadline = System.nanoTime() + READ_TIMEOUT_NANOS;
-      while (ends.entrySet().stream().anyMatch(e -> consumer.position(e.getKey()) < e.getValue())) {
-        if (System.nanoTime() > deadline) {
-          throw new Violation("a recovered broker serves requests", "can't read up to " + ends);
-        }
-        consumer.poll(POLL).forEach(records::add);
-      }
+      FinalRead.pollUpTo(
+          consumer, consumer.endOffsets(partitions), READ_TIMEOUT_NANOS, records::add);
     }
     return records;
   }

@@ -10,20 +10,12 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /// Corrupts the files of a broker that is down. Owned by the running test scenario.
-public final class FileCorrupter {
+public record FileCorrupter(Path data, SplittableRandom random) {
   /// Behind the journal's two heads.
   public static final long RING_BEGIN = 8192;
 
   private static final int PAGE_BYTES = 4096;
   private static final String SEGMENT = ".log";
-
-  private final Path data;
-  private final SplittableRandom random;
-
-  public FileCorrupter(Path data, SplittableRandom random) {
-    this.data = data;
-    this.random = random;
-  }
 
   /// Corrupts some files that recovery can rebuild.
   ///

@@ -12,7 +12,9 @@ import java.util.SplittableRandom;
 /// A single broker as the target of faults. It sends SIGKILL (while the broker serves, starts or is
 /// paused), SIGTERM and SIGSTOP at random moments, and restarts the broker. Owned by the running
 /// test scenario.
-public final class SingleBroker implements Target {
+public record SingleBroker(
+    BrokerProcess broker, HistoryRecorder witness, Statistics figures, SplittableRandom random)
+    implements Target {
   public static final String KILLS = "kills";
   static final String KILLS_IN_START = "kills during startup";
   static final String STARTS = "starts";
@@ -22,19 +24,6 @@ public final class SingleBroker implements Target {
   private static final long START_TIMEOUT_MS = 60_000;
   private static final long ACKNOWLEDGE_TIMEOUT_MS = 60_000;
   private static final long START_GUESS_MS = 400;
-
-  private final BrokerProcess broker;
-  private final HistoryRecorder witness;
-  private final Statistics figures;
-  private final SplittableRandom random;
-
-  public SingleBroker(
-      BrokerProcess broker, HistoryRecorder witness, Statistics figures, SplittableRandom random) {
-    this.broker = broker;
-    this.witness = witness;
-    this.figures = figures;
-    this.random = random;
-  }
 
   @Override
   public void play(List<WeightedFault> faults, long untilNanos, int restMs)

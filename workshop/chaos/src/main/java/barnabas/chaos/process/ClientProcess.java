@@ -1,5 +1,6 @@
 package barnabas.chaos.process;
 
+import barnabas.harness.JavaProcess;
 import barnabas.harness.Program;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -53,16 +54,11 @@ public final class ClientProcess implements AutoCloseable {
   }
 
   public static List<String> java(Class<?> main) {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-Xmx128m",
-        "-XX:+UseSerialGC",
-        "-XX:TieredStopAtLevel=1",
-        "-XX:-UsePerfData",
-        "--enable-native-access=ALL-UNNAMED",
-        "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
-        "-cp",
+    return JavaProcess.command(
+        128,
         System.getProperty("java.class.path"),
+        "-XX:-UsePerfData",
+        "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
         main.getName());
   }
 
