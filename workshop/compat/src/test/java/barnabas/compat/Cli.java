@@ -40,7 +40,11 @@ public record Cli(List<String> options) {
 
   /// What a command prints that has to end well.
   public String run(String message, String... more) {
-    Program.Ended ended = attempt(message, more);
+    return runWithInput("", message, more);
+  }
+
+  public String runWithInput(String input, String message, String... more) {
+    Program.Ended ended = feed(input, message, more);
     assertThat(ended.code()).as("%s: %s", message, ended.output()).isZero();
     return ended.output();
   }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ThreeNodes;
-import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,12 +127,10 @@ class FlightsTest {
 
   /// Large batches would bypass the journal.
   private static void produce(Cli cli, List<String> lines) {
-    Program.Ended ended =
-        cli.feed(
-            String.join("\n", lines),
-            "produce --fields timestamp,key,value -X batch.size=16384",
-            TOPIC);
-    assertThat(ended.code()).as(ended.output()).isZero();
+    cli.runWithInput(
+        String.join("\n", lines),
+        "produce --fields timestamp,key,value -X batch.size=16384",
+        TOPIC);
   }
 
   /// Lines without a tab are the command's messages.

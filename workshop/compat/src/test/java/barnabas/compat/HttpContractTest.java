@@ -109,7 +109,7 @@ class HttpContractTest {
 
   @ParameterizedTest
   @EnumSource
-  void aWrongPasswordIsAuditedAndClosesTheConnection(Api api) {
+  void aWrongPasswordIsAuditedAndClosesTheConnection(Api api) throws Exception {
     String user = "unknown-to-" + api;
 
     String responses = send(api, get(api, login(user, "wrong")) + get(api, admin, CLOSE));
@@ -118,7 +118,8 @@ class HttpContractTest {
     Scenarios.await(
         "the audit line",
         () ->
-            log()
+            broker
+                .output()
                 .lines()
                 .anyMatch(
                     line -> line.contains(user) && line.contains("listener=\"" + api.listener)));
@@ -193,14 +194,6 @@ class HttpContractTest {
       socket.setSoTimeout(60_000);
       socket.getOutputStream().write(requests.getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static String log() {
-    try {
-      return broker.output();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -3,7 +3,6 @@ package barnabas.compat.connect;
 import barnabas.compat.harness.Scenarios;
 import barnabas.harness.Folders;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -72,12 +71,12 @@ final class ConnectFiles {
   }
 
   /// Waits until the second file has the lines of the first, each once and in order.
-  void awaitCarried() {
+  void awaitCarried() throws Exception {
     awaitCarried(written);
   }
 
   /// Waits until the second file has these lines.
-  void awaitCarried(List<String> lines) {
+  void awaitCarried(List<String> lines) throws Exception {
     Scenarios.await(
         "the sink file to have " + lines.size() + " lines", () -> carried().size() >= lines.size());
     List<String> carried = carried();
@@ -94,11 +93,7 @@ final class ConnectFiles {
     return carried.size() + " instead of " + lines.size();
   }
 
-  private List<String> carried() {
-    try {
-      return Files.exists(to) ? Files.readAllLines(to) : List.of();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private List<String> carried() throws IOException {
+    return Files.exists(to) ? Files.readAllLines(to) : List.of();
   }
 }

@@ -188,22 +188,18 @@ public final class ConnectScenarios {
       await(
           group + " to have no members",
           () -> {
-            try {
-              var groups = admin.describeClassicGroups(List.of(group)).all().get();
-              return requireNonNull(groups.get(group)).members().isEmpty();
-            } catch (Exception e) {
-              throw new IllegalStateException(e);
-            }
+            var groups = admin.describeClassicGroups(List.of(group)).all().get();
+            return requireNonNull(groups.get(group)).members().isEmpty();
           });
     }
   }
 
-  private static Set<String> states(ConnectWorker worker, String connector) {
+  private static Set<String> states(ConnectWorker worker, String connector) throws Exception {
     return worker.placed(connector).stream().map(Placed::state).collect(Collectors.toSet());
   }
 
   /// Waits until both connectors and a task of each run, at these workers.
-  private void awaitRunning(ConnectWorker asked, Set<String> places) {
+  private void awaitRunning(ConnectWorker asked, Set<String> places) throws Exception {
     await(
         "connectors and tasks to run at " + places,
         () -> {
@@ -218,25 +214,21 @@ public final class ConnectScenarios {
         });
   }
 
-  private void awaitOffsetsKept(ConnectWorker asked) throws IOException {
+  private void awaitOffsetsKept(ConnectWorker asked) throws Exception {
     String position = "\"position\":" + files.size() + "}";
     String end = "\"kafka_offset\":" + files.written().size() + "}";
     awaitOffset(asked, source(), position);
     awaitOffset(asked, sink(), end);
   }
 
-  private static void awaitOffset(ConnectWorker asked, String connector, String reported) {
+  private static void awaitOffset(ConnectWorker asked, String connector, String reported)
+      throws Exception {
     await(
         connector + " to keep " + reported,
-        () -> {
-          try {
-            return asked
+        () ->
+            asked
                 .ask("GET", "/connectors/" + connector + "/offsets", "")
                 .body()
-                .contains(reported);
-          } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-          }
-        });
+                .contains(reported));
   }
 }

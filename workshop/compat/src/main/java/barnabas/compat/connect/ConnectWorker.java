@@ -131,18 +131,14 @@ final class ConnectWorker implements AutoCloseable {
   }
 
   /// A connector and its tasks, where they are and how they are.
-  List<Placed> placed(String connector) {
-    try {
-      Answer answer = ask("GET", "/connectors/" + connector + "/status", "");
-      var placed = new ArrayList<Placed>();
-      Matcher found = PLACED.matcher(answer.body);
-      while (found.find()) {
-        placed.add(new Placed(found.group(1), found.group(2)));
-      }
-      return placed;
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
+  List<Placed> placed(String connector) throws InterruptedException {
+    Answer answer = ask("GET", "/connectors/" + connector + "/status", "");
+    var placed = new ArrayList<Placed>();
+    Matcher found = PLACED.matcher(answer.body);
+    while (found.find()) {
+      placed.add(new Placed(found.group(1), found.group(2)));
     }
+    return placed;
   }
 
   /// Ends it with SIGKILL.

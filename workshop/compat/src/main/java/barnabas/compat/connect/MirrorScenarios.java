@@ -7,6 +7,7 @@ import static barnabas.compat.harness.Scenarios.equal;
 
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ClusterView;
+import barnabas.compat.harness.DynamicConfigs;
 import barnabas.compat.harness.JavaCluster;
 import barnabas.compat.harness.Scenarios;
 import barnabas.harness.Folders;
@@ -18,8 +19,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -139,32 +138,20 @@ public final class MirrorScenarios {
         to, mirrored(from, topic), Map.of("max.message.bytes", "500000", "retention.ms", "-1"));
   }
 
-  private static void awaitTopic(ClusterView cluster, String topic, int partitions) {
+  private static void awaitTopic(ClusterView cluster, String topic, int partitions)
+      throws Exception {
     await(
         topic + " with " + partitions + " partitions",
-        () -> {
-          try {
-            return topics(cluster).contains(topic)
-                && cluster.offsets(topic, OffsetSpec.latest()).size() == partitions;
-          } catch (Exception e) {
-            throw new IllegalStateException(e);
-          }
-        });
+        () ->
+            topics(cluster).contains(topic)
+                && cluster.offsets(topic, OffsetSpec.latest()).size() == partitions);
   }
 
-  private static void awaitSettings(
-      ClusterView cluster, String topic, Map<String, String> settings) {
+  private static void awaitSettings(ClusterView cluster, String topic, Map<String, String> settings)
+      throws Exception {
     await(
         topic + " to have " + settings,
-        () -> {
-          try {
-            return cluster
-                .settings(topic, settings.keySet().toArray(String[]::new))
-                .equals(settings);
-          } catch (Exception e) {
-            throw new IllegalStateException(e);
-          }
-        });
+        () -> cluster.settings(topic, settings.keySet().toArray(String[]::new)).equals(settings));
   }
 
   private static Collection<String> topics(ClusterView cluster) throws Exception {
@@ -212,14 +199,9 @@ public final class MirrorScenarios {
   private void topicsChange() throws Exception {
     String topic = far.topics().named("there");
     var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    var entry = new ConfigEntry("retention.ms", "86400000");
     try (Admin admin = far.topics().admin()) {
       admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(PARTITIONS + 2))).all().get();
-      admin
-          .incrementalAlterConfigs(
-              Map.of(resource, List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET))))
-          .all()
-          .get();
+      DynamicConfigs.set(admin, resource, Map.of("retention.ms", "86400000")).get();
     }
 
     awaitTopic(near, mirrored(far, topic), PARTITIONS + 2);
@@ -264,18 +246,13 @@ public final class MirrorScenarios {
     String kept = "mm2-offsets." + prefix + "-near.internal";
     await(
         "the mirror to keep " + last,
-        () -> {
-          try {
-            return far.contents(kept).stream()
+        () ->
+            far.contents(kept).stream()
                     .filter(record -> text(record.key()).contains("\"topic\":\"" + topic + "\""))
                     .filter(record -> last.equals(MirrorRecords.orNull(record.value())))
                     .map(record -> text(record.key()))
                     .distinct()
                     .count()
-                == PARTITIONS;
-          } catch (Exception e) {
-            throw new IllegalStateException(e);
-          }
-        });
+                == PARTITIONS);
   }
 }

@@ -6,23 +6,20 @@ import static barnabas.compat.harness.Scenarios.equal;
 import barnabas.compat.harness.ClusterView;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.functions.MapFunction;
 import org.apache.flink.api.common.serialization.SimpleStringSchema;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.sink.TransactionNamingStrategy;
-import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
-import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /// Tests a sink that commits a transaction with each checkpoint. After a failed checkpoint, the
 /// restarted job must find the open transactions and abort them.
-final class FlinkExactlyOnce {
+record FlinkExactlyOnce(ClusterView cluster, FlinkJobs jobs) {
 
   private static final int PARTITIONS = 3;
   private static final Map<String, String> SETTINGS =
@@ -30,14 +27,6 @@ final class FlinkExactlyOnce {
           "execution.checkpointing.interval", "500 ms",
           "restart-strategy.type", "fixed-delay",
           "restart-strategy.fixed-delay.delay", "100 ms");
-
-  private final ClusterView cluster;
-  private final FlinkJobs jobs;
-
-  FlinkExactlyOnce(ClusterView cluster) {
-    this.cluster = cluster;
-    this.jobs = new FlinkJobs(cluster);
-  }
 
   /// Finds them by the epochs that InitProducerId answers.
   void withNewIds() throws Exception {
@@ -68,15 +57,8 @@ final class FlinkExactlyOnce {
 
   private JobClient copy(String input, String output, TransactionNamingStrategy naming)
       throws Exception {
-    StreamExecutionEnvironment environment = FlinkJobs.environment(SETTINGS);
-    environment
-        .fromSource(
-            jobs.source("once")
-                .setTopics(input)
-                .setStartingOffsets(OffsetsInitializer.earliest())
-                .build(),
-            WatermarkStrategy.noWatermarks(),
-            "texts")
+    var texts = FlinkJobs.stream(jobs.source("once").setTopics(input), SETTINGS);
+    texts
         .map(new FailingCheckpoint())
         .sinkTo(
             KafkaSink.<String>builder()
@@ -93,7 +75,7 @@ final class FlinkExactlyOnce {
                 // Flink's own is an hour, and the brokers' limit 15 minutes.
                 .setProperty("transaction.timeout.ms", "900000")
                 .build());
-    return environment.executeAsync();
+    return texts.getExecutionEnvironment().executeAsync();
   }
 
   /// Forwards records, and fails the first checkpoint after a given record. By then the sink has

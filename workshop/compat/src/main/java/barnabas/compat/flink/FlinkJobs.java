@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.serialization.SimpleStringSchema;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.base.DeliveryGuarantee;
@@ -17,21 +18,17 @@ import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.connector.kafka.source.KafkaSourceBuilder;
+import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
+import org.apache.flink.streaming.api.datastream.DataStreamSource;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /// Builds the environments, sources and sinks of the Flink jobs, and their test records, which are
 /// unique strings.
-final class FlinkJobs {
+record FlinkJobs(ClusterView cluster) {
 
   private static final int PARALLELISM = 2;
-
-  private final ClusterView cluster;
-
-  FlinkJobs(ClusterView cluster) {
-    this.cluster = cluster;
-  }
 
   /// An environment that makes a Flink cluster inside this process for each job.
   static StreamExecutionEnvironment environment(Map<String, String> settings) throws IOException {
@@ -42,13 +39,21 @@ final class FlinkJobs {
         PARALLELISM, Configuration.fromMap(all));
   }
 
-  /// A source of the values in topics.
+  /// A source of the values in topics, from their start.
   KafkaSourceBuilder<String> source(String group) {
     return KafkaSource.<String>builder()
         .setBootstrapServers(cluster.bootstrap())
         .setGroupId(cluster.topics().named(group))
+        .setStartingOffsets(OffsetsInitializer.earliest())
         .setValueOnlyDeserializer(new SimpleStringSchema())
         .setProperty("partition.discovery.interval.ms", "200");
+  }
+
+  /// A new job's stream of a source's texts, without event time.
+  static DataStreamSource<String> stream(
+      KafkaSourceBuilder<String> source, Map<String, String> settings) throws IOException {
+    return environment(settings)
+        .fromSource(source.build(), WatermarkStrategy.noWatermarks(), "texts");
   }
 
   /// A sink of records that have the text as key and value, and a header.

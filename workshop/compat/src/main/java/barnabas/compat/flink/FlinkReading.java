@@ -17,7 +17,6 @@ import org.apache.flink.connector.kafka.source.KafkaSourceBuilder;
 import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.streaming.api.datastream.DataStream;
-import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.windowing.ProcessWindowFunction;
 import org.apache.flink.streaming.api.windowing.assigners.TumblingEventTimeWindows;
 import org.apache.flink.streaming.api.windowing.windows.TimeWindow;
@@ -28,26 +27,17 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /// Tests Flink's Kafka source: start and stop offsets, discovery, and event-time windows.
-final class FlinkReading {
+record FlinkReading(ClusterView cluster, FlinkJobs jobs) {
 
   private static final long MORNING = 1_750_000_000_000L / 86_400_000 * 86_400_000;
   private static final int MANY = 1_000_000;
   private static final long WINDOW_MS = Duration.ofMinutes(5).toMillis();
 
-  private final ClusterView cluster;
-  private final FlinkJobs jobs;
-
-  FlinkReading(ClusterView cluster) {
-    this.cluster = cluster;
-    this.jobs = new FlinkJobs(cluster);
-  }
-
   void bounded() throws Exception {
     String topic = cluster.topics().topic("bounded", 3);
     jobs.produce(topic, 3, MORNING, FlinkJobs.texts(0, 3_000));
 
-    List<String> read =
-        read(jobs.source("bounded").setTopics(topic).setStartingOffsets(earliest()));
+    List<String> read = read(jobs.source("bounded").setTopics(topic));
 
     equal(read, FlinkJobs.texts(0, 3_000));
   }
@@ -119,11 +109,8 @@ final class FlinkReading {
     cluster.topics().produce(orders, Map.of());
 
     KafkaSource<String> source =
-        jobs.source("orders")
-            .setTopics(topic)
-            .setStartingOffsets(earliest())
-            .setBounded(OffsetsInitializer.latest())
-            .build();
+        jobs.source("orders").setTopics(topic).setBounded(OffsetsInitializer.latest()).build();
+
     List<String> counts =
         collected(
             FlinkJobs.environment(Map.of())
@@ -151,12 +138,7 @@ final class FlinkReading {
 
   /// All that a job reads that ends where the topic ended as it began.
   private static List<String> read(KafkaSourceBuilder<String> source) throws Exception {
-    return collected(
-        FlinkJobs.environment(Map.of())
-            .fromSource(
-                source.setBounded(OffsetsInitializer.latest()).build(),
-                WatermarkStrategy.noWatermarks(),
-                "texts"));
+    return collected(FlinkJobs.stream(source.setBounded(OffsetsInitializer.latest()), Map.of()));
   }
 
   /// All that a stream brings, sorted.
@@ -166,17 +148,8 @@ final class FlinkReading {
 
   /// Starts a job that copies without an end.
   private JobClient copies(KafkaSourceBuilder<String> source, String output) throws Exception {
-    StreamExecutionEnvironment environment = FlinkJobs.environment(Map.of());
-    environment
-        .fromSource(
-            source.setStartingOffsets(earliest()).build(),
-            WatermarkStrategy.noWatermarks(),
-            "texts")
-        .sinkTo(jobs.sink(output, DeliveryGuarantee.NONE));
-    return environment.executeAsync();
-  }
-
-  private static OffsetsInitializer earliest() {
-    return OffsetsInitializer.earliest();
+    var texts = FlinkJobs.stream(source, Map.of());
+    texts.sinkTo(jobs.sink(output, DeliveryGuarantee.NONE));
+    return texts.getExecutionEnvironment().executeAsync();
   }
 }

@@ -4,35 +4,23 @@ import static barnabas.compat.harness.Scenarios.check;
 import static barnabas.compat.harness.Scenarios.equal;
 
 import barnabas.compat.harness.ClusterView;
-import barnabas.compat.harness.JavaCluster;
 import barnabas.harness.Folders;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.functions.MapFunction;
 import org.apache.flink.connector.base.DeliveryGuarantee;
-import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.SavepointFormatType;
-import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /// Tests how checkpointed jobs that copy a topic recover after a failure or a stop.
-final class FlinkRecovery {
+record FlinkRecovery(ClusterView cluster, FlinkJobs jobs) {
 
   private static final int PARTITIONS = 3;
   private static final Map<String, String> CHECKPOINTS =
       Map.of("execution.checkpointing.interval", "200 ms");
-
-  private final ClusterView cluster;
-  private final FlinkJobs jobs;
-
-  FlinkRecovery(ClusterView cluster) {
-    this.cluster = cluster;
-    this.jobs = new FlinkJobs(cluster);
-  }
 
   void commits() throws Exception {
     String input = cluster.topics().topic("checkpointed", PARTITIONS);
@@ -43,7 +31,7 @@ final class FlinkRecovery {
       produce(input, FlinkJobs.texts(i * 1_000, i * 1_000 + 1_000));
       cluster.awaitCommitted("checkpoints", input);
       // What is committed has been written before.
-      equal(Set.copyOf(texts(output)), Set.copyOf(FlinkJobs.texts(0, i * 1_000 + 1_000)));
+      equal(Set.copyOf(cluster.values(output)), Set.copyOf(FlinkJobs.texts(0, i * 1_000 + 1_000)));
     }
     job.cancel().get();
   }
@@ -66,7 +54,7 @@ final class FlinkRecovery {
 
     job.cancel().get();
     check(!Failure.DUE.get(), "the job did not fail");
-    List<String> copied = texts(output);
+    List<String> copied = cluster.values(output);
     equal(Set.copyOf(copied), Set.copyOf(FlinkJobs.texts(0, 6_000)));
     equal(copied.stream().filter(text -> text.compareTo("text-03000") < 0).count(), 3_000L);
   }
@@ -89,26 +77,19 @@ final class FlinkRecovery {
 
     cluster.awaitCommitted("savepoints", input);
     next.cancel().get();
-    equal(texts(output).stream().sorted().toList(), FlinkJobs.texts(0, 2_000));
+    equal(cluster.values(output).stream().sorted().toList(), FlinkJobs.texts(0, 2_000));
   }
 
   /// Starts a job that copies a topic from its beginning, but for records when a failure is due.
   private JobClient copy(String input, String output, String group, Map<String, String> settings)
       throws Exception {
-    StreamExecutionEnvironment environment = FlinkJobs.environment(settings);
-    environment
-        .fromSource(
-            jobs.source(group)
-                .setTopics(input)
-                .setStartingOffsets(OffsetsInitializer.earliest())
-                .build(),
-            WatermarkStrategy.noWatermarks(),
-            "texts")
+    var texts = FlinkJobs.stream(jobs.source(group).setTopics(input), settings);
+    texts
         .uid("texts")
         .map(new Failure())
         .sinkTo(jobs.sink(output, DeliveryGuarantee.AT_LEAST_ONCE))
         .uid("copy");
-    return environment.executeAsync();
+    return texts.getExecutionEnvironment().executeAsync();
   }
 
   /// Forwards records, and fails once at a given record if a failure is requested.
@@ -126,9 +107,5 @@ final class FlinkRecovery {
 
   private void produce(String topic, List<String> texts) throws Exception {
     jobs.produce(topic, PARTITIONS, System.currentTimeMillis(), texts);
-  }
-
-  private List<String> texts(String topic) throws Exception {
-    return cluster.contents(topic).stream().map(each -> JavaCluster.text(each.value())).toList();
   }
 }

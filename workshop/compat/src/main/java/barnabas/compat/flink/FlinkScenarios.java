@@ -10,10 +10,11 @@ import barnabas.compat.harness.Scenarios;
 public final class FlinkScenarios {
   public static void main(String[] args) {
     var cluster = new ClusterView(args[0], args[1]);
-    var reading = new FlinkReading(cluster);
-    var recovery = new FlinkRecovery(cluster);
-    var writing = new FlinkWriting(cluster);
-    var once = new FlinkExactlyOnce(cluster);
+    var jobs = new FlinkJobs(cluster);
+    var reading = new FlinkReading(cluster, jobs);
+    var recovery = new FlinkRecovery(cluster, jobs);
+    var writing = new FlinkWriting(cluster, jobs);
+    var once = new FlinkExactlyOnce(cluster, jobs);
     var all = new Scenarios();
     all.add("a bounded job reads what is there and ends", reading::bounded);
     all.add("a job starts at a time", reading::fromTime);

@@ -6,25 +6,15 @@ import static barnabas.compat.harness.Scenarios.equal;
 import barnabas.compat.harness.ClusterView;
 import java.util.ArrayList;
 import java.util.Map;
-import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.core.execution.JobClient;
-import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /// Tests Flink's Kafka sink without transactions.
-final class FlinkWriting {
+record FlinkWriting(ClusterView cluster, FlinkJobs jobs) {
 
   private static final long NOON = 1_750_000_000_000L / 86_400_000 * 86_400_000 + 43_200_000;
   private static final int COUNT = 2_000;
-
-  private final ClusterView cluster;
-  private final FlinkJobs jobs;
-
-  FlinkWriting(ClusterView cluster) {
-    this.cluster = cluster;
-    this.jobs = new FlinkJobs(cluster);
-  }
 
   void atLeastOnce() throws Exception {
     writes("at-least-once", DeliveryGuarantee.AT_LEAST_ONCE);
@@ -56,17 +46,11 @@ final class FlinkWriting {
   private JobClient copy(String name, String output, DeliveryGuarantee guarantee) throws Exception {
     String input = cluster.topics().topic(name, 1);
     jobs.produce(input, 1, NOON, FlinkJobs.texts(0, COUNT));
-    StreamExecutionEnvironment environment = FlinkJobs.environment(Map.of());
-    environment
-        .fromSource(
-            jobs.source(name)
-                .setTopics(input)
-                .setStartingOffsets(OffsetsInitializer.earliest())
-                .setBounded(OffsetsInitializer.latest())
-                .build(),
-            WatermarkStrategy.noWatermarks(),
-            "texts")
-        .sinkTo(jobs.sink(output, guarantee));
-    return environment.executeAsync();
+    var texts =
+        FlinkJobs.stream(
+            jobs.source(name).setTopics(input).setBounded(OffsetsInitializer.latest()), Map.of());
+
+    texts.sinkTo(jobs.sink(output, guarantee));
+    return texts.getExecutionEnvironment().executeAsync();
   }
 }

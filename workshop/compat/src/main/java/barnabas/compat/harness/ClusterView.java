@@ -24,11 +24,10 @@ public final class ClusterView {
 
   private static final Map<String, Object> COMMITTED = Map.of("isolation.level", "read_committed");
 
-  private final String bootstrap;
   private final JavaCluster cluster;
 
   public ClusterView(String bootstrap, String prefix) {
-    this.bootstrap = bootstrap;
+
     this.cluster = new JavaCluster(bootstrap, prefix);
   }
 
@@ -37,7 +36,7 @@ public final class ClusterView {
   }
 
   public String bootstrap() {
-    return bootstrap;
+    return cluster.bootstrap();
   }
 
   /// Creates a topic of one partition, and waits until its leader responds.
@@ -91,17 +90,13 @@ public final class ClusterView {
 
   /// Waits until an application has committed all that a topic holds. Nothing is committed of a
   /// partition that was always empty.
-  public void awaitCommitted(String id, String topic) {
+  public void awaitCommitted(String id, String topic) throws Exception {
     Scenarios.await(
         id + " to commit all of " + topic,
         () -> {
-          try {
-            Map<TopicPartition, Long> held = offsets(topic, OffsetSpec.latest());
-            held.values().removeIf(end -> end == 0);
-            return held.equals(committed(id, topic));
-          } catch (ExecutionException | InterruptedException e) {
-            throw new IllegalStateException(e);
-          }
+          Map<TopicPartition, Long> held = offsets(topic, OffsetSpec.latest());
+          held.values().removeIf(end -> end == 0);
+          return held.equals(committed(id, topic));
         });
   }
 
@@ -201,19 +196,12 @@ public final class ClusterView {
   }
 
   /// Waits until a topic holds this many records.
-  public void awaitRecords(String topic, long count) {
+  public void awaitRecords(String topic, long count) throws Exception {
     Scenarios.await(
         count + " records in " + topic,
-        () -> {
-          try {
-            return offsets(topic, OffsetSpec.latest()).values().stream()
-                    .mapToLong(Long::longValue)
-                    .sum()
-                >= count;
-          } catch (ExecutionException | InterruptedException e) {
-            throw new IllegalStateException(e);
-          }
-        });
+        () ->
+            offsets(topic, OffsetSpec.latest()).values().stream().mapToLong(Long::longValue).sum()
+                >= count);
   }
 
   private static int byPartition(TopicPartition one, TopicPartition other) {

@@ -21,20 +21,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Creates Java clients for the broker under test, and provides the operations that several
 /// scenarios share.
-public final class JavaCluster {
+public record JavaCluster(String bootstrap, String prefix) {
 
   public static final Duration DEADLINE = Duration.ofSeconds(30);
 
   /// A consumer that seeks or closes waits for its last fetch: half a second by default.
   public static final String FETCH_WAIT_MS = "100";
-
-  private final String bootstrap;
-  private final String prefix;
-
-  public JavaCluster(String bootstrap, String prefix) {
-    this.bootstrap = bootstrap;
-    this.prefix = prefix;
-  }
 
   public String named(String name) {
     return prefix + "-" + name;

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The named scenarios of one suite, in order, with the assertions that they use.
@@ -96,11 +95,12 @@ public final class Scenarios {
   }
 
   /// Asks until the answer is yes, with pauses that leave the cores to those who bring it about.
-  public static void await(String what, BooleanSupplier holds) {
+  public static <E extends Exception> void await(String what, Wait.Condition<E> holds) throws E {
     await(what, DEADLINE_S, holds);
   }
 
-  public static void await(String what, long deadlineS, BooleanSupplier holds) {
-    Wait.until(what, Duration.ofSeconds(deadlineS), holds::getAsBoolean);
+  public static <E extends Exception> void await(
+      String what, long deadlineS, Wait.Condition<E> holds) throws E {
+    Wait.until(what, Duration.ofSeconds(deadlineS), holds);
   }
 }

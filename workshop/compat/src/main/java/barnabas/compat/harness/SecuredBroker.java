@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -125,8 +124,7 @@ public final class SecuredBroker {
   /// Adds a user of both SCRAM mechanisms, and waits until that is in force.
   ///
   /// @param rights as for [#allow]
-  public Login addUser(String user, String password, String rights)
-      throws ExecutionException, InterruptedException {
+  public Login addUser(String user, String password, String rights) throws Exception {
     for (var mechanism : List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
       var credential =
           new UserScramCredentialUpsertion(
@@ -138,14 +136,14 @@ public final class SecuredBroker {
   }
 
   /// Waits until all changes so far are in force: a broker applies them in their order.
-  public void settle() throws ExecutionException, InterruptedException {
+  public void settle() throws Exception {
     allow("nobody", "GROUP settled-" + System.nanoTime() + " DESCRIBE");
   }
 
   /// Adds ACLs, and waits until they are in force.
   ///
   /// @param rights lines as `TOPIC orders READ WRITE`; a name that ends with `…` is a prefix
-  public void allow(String user, String rights) throws ExecutionException, InterruptedException {
+  public void allow(String user, String rights) throws Exception {
     var acls = new ArrayList<AclBinding>();
     for (String line : rights.lines().toList()) {
       List<String> words = List.of(line.split(" +"));
@@ -165,13 +163,6 @@ public final class SecuredBroker {
     admin.createAcls(acls).all().get();
     Scenarios.await(
         "the ACLs of " + user,
-        () ->
-            admin
-                .describeAcls(AclBindingFilter.ANY)
-                .values()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join()
-                .containsAll(acls));
+        () -> admin.describeAcls(AclBindingFilter.ANY).values().get().containsAll(acls));
   }
 }

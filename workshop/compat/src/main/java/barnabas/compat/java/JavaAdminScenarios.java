@@ -11,7 +11,6 @@ import static java.util.Objects.requireNonNull;
 import barnabas.compat.harness.JavaCluster;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -27,13 +26,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicExistsException;
 
 /// Tests the Java admin client: topics, configs, groups and log directories.
-final class JavaAdminScenarios {
-
-  private final JavaCluster cluster;
-
-  JavaAdminScenarios(JavaCluster cluster) {
-    this.cluster = cluster;
-  }
+record JavaAdminScenarios(JavaCluster cluster) {
 
   void topics() throws Exception {
     String topic = cluster.named("topics");
@@ -61,15 +54,9 @@ final class JavaAdminScenarios {
       equal(offset(admin, partition, OffsetSpec.latest()), 10L);
       admin.deleteTopics(List.of(topic)).all().get();
       // Apache Kafka's brokers take a moment to learn of it.
-      await("the topic to disappear from the list", () -> !listed(admin, topic));
-    }
-  }
-
-  private static boolean listed(Admin admin, String topic) {
-    try {
-      return admin.listTopics().names().get().contains(topic);
-    } catch (InterruptedException | ExecutionException e) {
-      throw new IllegalStateException(e);
+      await(
+          "the topic to disappear from the list",
+          () -> !admin.listTopics().names().get().contains(topic));
     }
   }
 

@@ -26,20 +26,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /// Tests consumer groups with the classic protocol or the consumer protocol (KIP-848).
-final class JavaGroupScenarios {
+///
+/// @param protocol `classic`, the only one that old clients know, or `consumer`
+record JavaGroupScenarios(JavaCluster cluster, String protocol) {
 
   private static final int RECORDS = 400;
 
   private static final int CROWD = 10;
-
-  private final JavaCluster cluster;
-  private final String protocol;
-
-  /// @param protocol `classic`, the only one that old clients know, or `consumer`
-  JavaGroupScenarios(JavaCluster cluster, String protocol) {
-    this.cluster = cluster;
-    this.protocol = protocol;
-  }
 
   private KafkaConsumer<byte[], byte[]> consumer(String group, Map<String, Object> more) {
     var properties = new HashMap<>(more);

@@ -24,16 +24,10 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
 /// Tests the group features that need a client of version 4.0 or later (KIP-848).
-final class JavaModernScenarios {
+record JavaModernScenarios(JavaCluster cluster) {
   private static final Map<String, Object> CONSUMER = Map.of("group.protocol", "consumer");
 
   private static final Duration LONGER_THAN_A_FETCH = Duration.ofSeconds(1);
-
-  private final JavaCluster cluster;
-
-  JavaModernScenarios(JavaCluster cluster) {
-    this.cluster = cluster;
-  }
 
   /// The broker resolves a pattern, and follows topics as they are created and deleted.
   void patternOfTheBroker() throws Exception {

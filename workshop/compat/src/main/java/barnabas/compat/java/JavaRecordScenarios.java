@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -21,16 +22,10 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 
 /// Tests producing and consuming records with the Java client.
-final class JavaRecordScenarios {
+record JavaRecordScenarios(JavaCluster cluster) {
 
   /// Old enough to differ from the time of writing, too young for any retention.
   private static final long START_MS = System.currentTimeMillis() - 3_600_000;
-
-  private final JavaCluster cluster;
-
-  JavaRecordScenarios(JavaCluster cluster) {
-    this.cluster = cluster;
-  }
 
   void codec(String codec) throws Exception {
     String topic = cluster.topic("codec-" + codec, 1);
@@ -77,7 +72,7 @@ final class JavaRecordScenarios {
     for (String acks : List.of("0", "1", "all")) {
       String topic = cluster.topic("acks-" + acks, 1);
       cluster.produce(numbered(topic, 200), Map.of("acks", acks, "enable.idempotence", "false"));
-      equal(numbers(topic, 200), numbersTo(200));
+      equal(numbers(topic, 200), IntStream.range(0, 200).boxed().toList());
     }
     String topic = cluster.topic("idempotent", 3);
     var places =
@@ -176,13 +171,5 @@ final class JavaRecordScenarios {
       read(consumer, count).forEach(record -> numbers.add(Integer.valueOf(text(record.value()))));
       return numbers;
     }
-  }
-
-  private static List<Integer> numbersTo(int count) {
-    var numbers = new ArrayList<Integer>();
-    for (int i = 0; i < count; i++) {
-      numbers.add(i);
-    }
-    return numbers;
   }
 }

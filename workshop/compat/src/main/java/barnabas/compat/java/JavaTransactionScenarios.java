@@ -27,15 +27,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /// Tests transactions with the Java client. It uses the protocol of KIP-890 from version 4.0 on,
 /// and the older protocol before that.
-final class JavaTransactionScenarios {
+record JavaTransactionScenarios(JavaCluster cluster) {
 
   private static final int TIMEOUT_MS = 60_000;
-
-  private final JavaCluster cluster;
-
-  JavaTransactionScenarios(JavaCluster cluster) {
-    this.cluster = cluster;
-  }
 
   void isolation() throws Exception {
     var first = new TopicPartition(cluster.topic("isolation", 2), 0);

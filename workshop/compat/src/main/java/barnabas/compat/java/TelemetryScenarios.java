@@ -5,6 +5,7 @@ import static barnabas.compat.harness.Scenarios.equal;
 import static barnabas.compat.harness.Scenarios.failsWith;
 
 import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.DynamicConfigs;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Setup;
 import barnabas.harness.Folders;
@@ -12,7 +13,6 @@ import barnabas.harness.JavaProcess;
 import barnabas.harness.Ports;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,8 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -100,19 +98,11 @@ public final class TelemetryScenarios {
   }
 
   private void set(String key, String value) throws Exception {
-    var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-    admin.incrementalAlterConfigs(Map.of(ORDERS, List.of(change))).all().get();
+    DynamicConfigs.set(admin, ORDERS, Map.of(key, value)).get();
     await(
         key + " to be in force",
         () ->
-            admin
-                .describeConfigs(List.of(ORDERS))
-                .all()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join()
-                .values()
-                .stream()
+            admin.describeConfigs(List.of(ORDERS)).all().get().values().stream()
                 .allMatch(configs -> value.equals(configs.get(key).value())));
   }
 
@@ -123,13 +113,11 @@ public final class TelemetryScenarios {
         new StringSerializer());
   }
 
-  private boolean hasPushed(String instanceId, String metric) {
+  private boolean hasPushed(String instanceId, String metric) throws IOException {
     try (InputStream in = pushed.toURL().openStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .anyMatch(line -> line.contains(instanceId) && line.contains(metric));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Checkout;
+import barnabas.compat.harness.DynamicConfigs;
 import barnabas.compat.harness.JavaCluster;
 import barnabas.compat.harness.ThreeNodes;
 import barnabas.harness.Program;
@@ -28,8 +29,6 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -234,14 +233,8 @@ final class ShapedTopics {
 
   private static void shortenCleanerBackoff(Admin admin)
       throws ExecutionException, InterruptedException {
-    var change =
-        new AlterConfigOp(
-            new ConfigEntry("log.cleaner.backoff.ms", "200"), AlterConfigOp.OpType.SET);
-    admin
-        .incrementalAlterConfigs(
-            Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(change)))
-        .all()
-        .get();
+    var brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
+    DynamicConfigs.set(admin, brokers, Map.of("log.cleaner.backoff.ms", "200")).get();
   }
 
   /// Apache Kafka does not remove a tombstone at a log's end.

@@ -1,12 +1,11 @@
 package barnabas.compat.shapes;
 
+import barnabas.compat.harness.DynamicConfigs;
 import barnabas.compat.harness.JavaCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -19,13 +18,8 @@ final class ShareReader {
     var cluster = new JavaCluster(args[0], args[3]);
     String group = cluster.named(args[1]);
     try (Admin admin = cluster.admin()) {
-      var changes =
-          List.of(
-              set("share.auto.offset.reset", "earliest"), set("share.isolation.level", args[1]));
-      admin
-          .incrementalAlterConfigs(
-              Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), changes))
-          .all()
+      var configs = Map.of("share.auto.offset.reset", "earliest", "share.isolation.level", args[1]);
+      DynamicConfigs.set(admin, new ConfigResource(ConfigResource.Type.GROUP, group), configs)
           .get();
     }
     Map<String, Object> settings = Map.of("bootstrap.servers", args[0], "group.id", group);
@@ -36,9 +30,5 @@ final class ShareReader {
         consumer.poll(JavaCluster.DEADLINE).forEach(JavaReader::print);
       }
     }
-  }
-
-  private static AlterConfigOp set(String key, String value) {
-    return new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
   }
 }

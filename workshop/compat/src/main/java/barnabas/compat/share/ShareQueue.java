@@ -6,6 +6,7 @@ import static barnabas.compat.harness.Scenarios.equal;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.compat.harness.ClusterView;
+import barnabas.compat.harness.DynamicConfigs;
 import barnabas.compat.harness.JavaCluster;
 import barnabas.harness.Wait;
 import java.time.Duration;
@@ -14,8 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
@@ -93,8 +92,7 @@ public final class ShareQueue implements AutoCloseable {
   void configure(String config) {
     var resource = new ConfigResource(ConfigResource.Type.GROUP, name);
     String[] parts = config.split("=", 2);
-    var set = new AlterConfigOp(new ConfigEntry(parts[0], parts[1]), AlterConfigOp.OpType.SET);
-    join(admin.incrementalAlterConfigs(Map.of(resource, List.of(set))).all());
+    join(DynamicConfigs.set(admin, resource, Map.of(parts[0], parts[1])));
     await(
         config,
         () -> {

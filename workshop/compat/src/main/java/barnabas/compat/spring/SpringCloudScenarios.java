@@ -184,13 +184,11 @@ public final class SpringCloudScenarios {
         .run(all.toArray(String[]::new));
   }
 
-  private int members(String group) {
+  private int members(String group) throws Exception {
     try (var admin = cluster.topics().admin()) {
       return requireNonNull(admin.describeConsumerGroups(Set.of(group)).all().get().get(group))
           .members()
           .size();
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
     }
   }
 

@@ -29,16 +29,8 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.core.ProducerFactory;
 
 /// Creates Spring application contexts, and the topic and group names that they share.
-final class SpringContexts {
+record SpringContexts(String bootstrap, String prefix) {
   private static final long DEADLINE_S = 30;
-
-  private final String bootstrap;
-  private final String prefix;
-
-  SpringContexts(String bootstrap, String prefix) {
-    this.bootstrap = bootstrap;
-    this.prefix = prefix;
-  }
 
   String named(String name) {
     return prefix + "-" + name;

@@ -26,14 +26,8 @@ import org.springframework.kafka.requestreply.ReplyingKafkaTemplate;
 import org.springframework.messaging.handler.annotation.SendTo;
 
 /// Tests topics declared as beans, templates, and request-reply messaging.
-final class SpringExchanges {
+record SpringExchanges(SpringContexts spring) {
   private static final long DEADLINE_S = 30;
-
-  private final SpringContexts spring;
-
-  SpringExchanges(SpringContexts spring) {
-    this.spring = spring;
-  }
 
   void topics() {
     String topic = spring.named("beans");

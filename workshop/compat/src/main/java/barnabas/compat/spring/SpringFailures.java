@@ -34,12 +34,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.backoff.FixedBackOff;
 
 /// Tests failing listeners, with retries and dead-letter topics.
-final class SpringFailures {
-  private final SpringContexts spring;
-
-  SpringFailures(SpringContexts spring) {
-    this.spring = spring;
-  }
+record SpringFailures(SpringContexts spring) {
 
   void deadLetters() throws Exception {
     try (var context = spring.open(DeadLetters.class)) {

@@ -35,12 +35,7 @@ import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.kafka.support.Acknowledgment;
 
 /// Tests listeners with batches, manual acknowledgement, several threads, pausing and seeking.
-final class SpringListeners {
-  private final SpringContexts spring;
-
-  SpringListeners(SpringContexts spring) {
-    this.spring = spring;
-  }
+record SpringListeners(SpringContexts spring) {
 
   void batches() throws Exception {
     try (var context = spring.open(Batches.class)) {

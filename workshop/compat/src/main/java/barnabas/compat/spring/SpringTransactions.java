@@ -21,15 +21,7 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
 /// Tests methods and listeners with `@Transactional`.
-final class SpringTransactions {
-
-  private final SpringContexts spring;
-  private final ClusterView cluster;
-
-  SpringTransactions(SpringContexts spring, ClusterView cluster) {
-    this.spring = spring;
-    this.cluster = cluster;
-  }
+record SpringTransactions(SpringContexts spring, ClusterView cluster) {
 
   void method() throws Exception {
     String topic = cluster.topics().topic("transactional", 1);

@@ -2,6 +2,7 @@ package barnabas.compat.streams;
 
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.ClusterView;
+import barnabas.compat.harness.DynamicConfigs;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Setup;
 import barnabas.compat.harness.Suites;
@@ -11,8 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.config.ConfigResource;
@@ -61,13 +60,8 @@ final class GroupProtocol {
   /// Gives each task of a streams group a standby replica.
   static void keepStandbys(ClusterView cluster, String id) throws Exception {
     var group = new ConfigResource(ConfigResource.Type.GROUP, cluster.topics().named(id));
-    var entry = new ConfigEntry("streams.num.standby.replicas", "1");
     try (Admin admin = cluster.topics().admin()) {
-      admin
-          .incrementalAlterConfigs(
-              Map.of(group, List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET))))
-          .all()
-          .get();
+      DynamicConfigs.set(admin, group, Map.of("streams.num.standby.replicas", "1")).get();
     }
   }
 

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
@@ -175,14 +174,12 @@ public final class StreamsGroupScenarios {
     return settings;
   }
 
-  private StreamsGroupDescription describe(String id) {
+  private StreamsGroupDescription describe(String id) throws Exception {
     String group = cluster.topics().named(id);
     var options = new DescribeStreamsGroupsOptions().includeTopologyDescription(true);
     try (Admin admin = cluster.topics().admin()) {
       return requireNonNull(
           admin.describeStreamsGroups(List.of(group), options).all().get().get(group));
-    } catch (ExecutionException | InterruptedException e) {
-      throw new IllegalStateException(e);
     }
   }
 

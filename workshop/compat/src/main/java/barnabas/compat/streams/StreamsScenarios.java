@@ -88,15 +88,10 @@ public final class StreamsScenarios {
     cluster.awaitCommitted("words", topic);
     Scenarios.await(
         "the counted records of " + topic + " to be deleted",
-        () -> {
-          try {
-            return cluster
+        () ->
+            cluster
                 .offsets(topic, OffsetSpec.earliest())
-                .equals(cluster.offsets(topic, OffsetSpec.latest()));
-          } catch (Exception e) {
-            throw new IllegalStateException(e);
-          }
-        });
+                .equals(cluster.offsets(topic, OffsetSpec.latest())));
   }
 
   private void changelogHoldsTheCounts(Map<String, List<String>> expected) throws Exception {

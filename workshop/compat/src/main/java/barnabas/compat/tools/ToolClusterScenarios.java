@@ -9,13 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Tests the tools that describe the cluster and its brokers.
-final class ToolClusterScenarios {
-
-  private final KafkaTools tools;
-
-  ToolClusterScenarios(KafkaTools tools) {
-    this.tools = tools;
-  }
+record ToolClusterScenarios(KafkaTools tools) {
 
   void addTo(Scenarios all) {
     all.add("kafka-cluster tells the cluster's id and endpoints", this::cluster);

@@ -6,13 +6,7 @@ import barnabas.compat.harness.Scenarios;
 import java.util.List;
 
 /// Tests kafka-configs.
-final class ToolConfigScenarios {
-
-  private final KafkaTools tools;
-
-  ToolConfigScenarios(KafkaTools tools) {
-    this.tools = tools;
-  }
+record ToolConfigScenarios(KafkaTools tools) {
 
   void addTo(Scenarios all) {
     all.add("kafka-configs sets, shows and takes back what is set for a topic", this::topics);

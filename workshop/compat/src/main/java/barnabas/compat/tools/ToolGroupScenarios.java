@@ -14,15 +14,9 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 
 /// Tests kafka-consumer-groups and related tools, which describe groups and change their offsets.
-final class ToolGroupScenarios {
+record ToolGroupScenarios(KafkaTools tools) {
 
   private static final int RECORDS = 5;
-
-  private final KafkaTools tools;
-
-  ToolGroupScenarios(KafkaTools tools) {
-    this.tools = tools;
-  }
 
   void addTo(Scenarios all) {
     for (String protocol : List.of("classic", "consumer")) {

@@ -10,13 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Tests the tools that produce and consume records and measure performance.
-final class ToolRecordScenarios {
-
-  private final KafkaTools tools;
-
-  ToolRecordScenarios(KafkaTools tools) {
-    this.tools = tools;
-  }
+record ToolRecordScenarios(KafkaTools tools) {
 
   void addTo(Scenarios all) {
     all.add("kafka-console-producer's keys, headers and nulls are read back", this::console);

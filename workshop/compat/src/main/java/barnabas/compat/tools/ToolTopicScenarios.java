@@ -7,13 +7,7 @@ import barnabas.compat.harness.Scenarios;
 import java.util.stream.IntStream;
 
 /// Tests kafka-topics.
-final class ToolTopicScenarios {
-
-  private final KafkaTools tools;
-
-  ToolTopicScenarios(KafkaTools tools) {
-    this.tools = tools;
-  }
+record ToolTopicScenarios(KafkaTools tools) {
 
   void addTo(Scenarios all) {
     all.add("kafka-topics makes a topic with configs, lists and describes it", this::made);

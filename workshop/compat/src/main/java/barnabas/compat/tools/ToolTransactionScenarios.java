@@ -10,15 +10,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /// Tests the tools that describe and abort transactions.
-final class ToolTransactionScenarios {
-
-  private final KafkaTools tools;
-  private final JavaCluster cluster;
-
-  ToolTransactionScenarios(KafkaTools tools, JavaCluster cluster) {
-    this.tools = tools;
-    this.cluster = cluster;
-  }
+record ToolTransactionScenarios(KafkaTools tools, JavaCluster cluster) {
 
   void addTo(Scenarios all) {
     all.add("kafka-transactions lists and describes an open transaction", this::describes);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.compat.Cli;
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Checkout;
-import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,9 +109,7 @@ final class ChangeDataPageTest {
   }
 
   private static String sql(Cli cli, String statements) throws Exception {
-    Program.Ended ended = cli.feed(statements, "sql");
-    assertThat(ended.code()).as(ended.output()).isZero();
-    return ended.output();
+    return cli.runWithInput(statements, "sql");
   }
 
   private static void awaitRecords(Broker broker, String topic, int count) throws Exception {

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AutoClose;
@@ -143,19 +142,15 @@ final class IcebergSinkTest {
   }
 
   /// The table, once it has all that was sent. The offsets tell when to look, at far less cost.
-  private List<String> awaitRows() {
+  private List<String> awaitRows() throws Exception {
     Scenarios.await("the sink's offsets", DEADLINE_S, () -> committedCount() >= sent.size());
     Scenarios.await(
         "all rows", DEADLINE_S, () -> rows().stream().distinct().count() >= sent.size());
     return rows();
   }
 
-  private long committedCount() {
-    try {
-      return cluster.committed("lake", topic).values().stream().mapToLong(Long::longValue).sum();
-    } catch (ExecutionException | InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
+  private long committedCount() throws Exception {
+    return cluster.committed("lake", topic).values().stream().mapToLong(Long::longValue).sum();
   }
 
   private List<String> rows() {

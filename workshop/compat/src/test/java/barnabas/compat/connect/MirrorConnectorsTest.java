@@ -15,7 +15,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -169,12 +168,8 @@ final class MirrorConnectorsTest {
     }
   }
 
-  private Map<TopicPartition, Long> committed(String topic) {
-    try {
-      return target.committed("billing", topic);
-    } catch (ExecutionException | InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
+  private Map<TopicPartition, Long> committed(String topic) throws Exception {
+    return target.committed("billing", topic);
   }
 
   /// All of each record but its offset, which the markers of transactions shift.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.answers.Link;
 import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.DynamicConfigs;
 import barnabas.compat.harness.Setup;
 import barnabas.harness.Certificates;
 import barnabas.harness.Ports;
@@ -36,8 +37,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -176,14 +175,7 @@ final class LoadedBroker implements AutoCloseable {
 
   void configure(ConfigResource.Type type, String name, Map<String, String> configs)
       throws Exception {
-    var changes =
-        configs.entrySet().stream()
-            .map(
-                each ->
-                    new AlterConfigOp(
-                        new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
-            .toList();
-    admin.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), changes)).all().get();
+    DynamicConfigs.set(admin, new ConfigResource(type, name), configs).get();
   }
 
   long endOffset(String topic) {

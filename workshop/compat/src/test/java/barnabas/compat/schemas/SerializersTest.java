@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,7 +65,7 @@ class SerializersTest {
           .toList();
 
   private final int registryPort = Ports.free();
-  private final Broker broker = Broker.start("schema.registry.listener=" + registryPort);
+  @AutoClose private final Broker broker = Broker.start("schema.registry.listener=" + registryPort);
   private final Cli cli = Cli.of(broker);
 
   SerializersTest() throws IOException, InterruptedException {}
@@ -91,8 +91,9 @@ class SerializersTest {
     String orders = Files.readString(FOLDER.resolve("orders.jsonl"));
     FILES.forEach(
         (format, file) -> {
-          feed(orders, "produce produce-" + format + " --value-schema " + FOLDER.resolve(file));
-          feed(
+          cli.runWithInput(
+              orders, "produce produce-" + format + " --value-schema " + FOLDER.resolve(file));
+          cli.runWithInput(
               """
               CREATE STREAM out_%s (`id` INT, `item` STRING, `price` DOUBLE, `tags` ARRAY<STRING>)
                 WITH (KAFKA_TOPIC='sql-%1$s', VALUE_FORMAT='%s');
@@ -102,11 +103,6 @@ class SerializersTest {
                   .formatted(format, SQL_FORMATS.get(format)),
               "sql");
         });
-  }
-
-  @AfterAll
-  void stop() {
-    broker.close();
   }
 
   @ParameterizedTest
@@ -135,7 +131,7 @@ class SerializersTest {
             .formatted(topic, SQL_FORMATS.get(topic.replaceFirst(".*-", "")), COLUMNS);
 
     String consumed = cli.run("consume " + topic + " --decode");
-    String selected = feed(statements, "sql --json");
+    String selected = cli.runWithInput(statements, "sql --json");
 
     assertThat(parse(consumed.lines().filter(line -> line.startsWith("{")))).isEqualTo(orders());
     assertThat(parse(selected.lines().filter(line -> line.startsWith("{\"id"))))
@@ -155,12 +151,6 @@ class SerializersTest {
   void protobufWithoutMessageIndexesFailsValidation() {
     assertThatThrownBy(() -> visit("kafkajs", "write", List.of(WITHOUT_INDEXES)))
         .hasMessageContaining("INVALID_RECORD");
-  }
-
-  private String feed(String input, String command) {
-    Program.Ended ended = cli.feed(input, command);
-    assertThat(ended.code()).as("%s: %s", command, ended.output()).isZero();
-    return ended.output();
   }
 
   private String visit(String client, String action, List<String> topics) {

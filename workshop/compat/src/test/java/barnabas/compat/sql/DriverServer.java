@@ -1,7 +1,5 @@
 package barnabas.compat.sql;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import barnabas.compat.Cli;
 import barnabas.compat.harness.Checkout;
 import barnabas.compat.harness.Scenarios;
@@ -69,14 +67,14 @@ final class DriverServer implements AutoCloseable {
         StandardOpenOption.APPEND);
     broker = Node.serve(List.of(launcher, "start", settings.toString()), port);
 
-    feed(SOURCES, "sql");
-    feed(
+    admin.runWithInput(SOURCES, "sql");
+    admin.runWithInput(
         IntStream.rangeClosed(1, 1_000)
             .mapToObj("{\"n\":%d}\n"::formatted)
             .collect(Collectors.joining()),
         "produce numbers");
-    feed("{\"n\":1}\nno JSON\n", "produce damaged");
-    feed(PASSWORD + "\n", "users add ann");
+    admin.runWithInput("{\"n\":1}\nno JSON\n", "produce damaged");
+    admin.runWithInput(PASSWORD + "\n", "users add ann");
     for (String topic : List.of("kinds", "kinds_of_nothing", "numbers", "live", "damaged")) {
       admin.run("acls add --user ann --operation read --topic " + topic);
     }
@@ -89,7 +87,7 @@ final class DriverServer implements AutoCloseable {
   }
 
   void change(String statement) {
-    feed(statement, "sql");
+    admin.runWithInput(statement, "sql");
   }
 
   /// Runs a program with libpq's variables for `ann`, and a time zone that is not UTC. `$BARNABAS`
@@ -117,10 +115,5 @@ final class DriverServer implements AutoCloseable {
   public void close() {
     broker.beginStop();
     Scenarios.await("the broker to stop", Scenarios.RECOVERY_S, () -> !broker.isAlive());
-  }
-
-  private void feed(String input, String command) {
-    Program.Ended ended = admin.feed(input, command);
-    assertThat(ended.code()).as("%s: %s", command, ended.output()).isZero();
   }
 }

@@ -9,7 +9,7 @@ import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -18,14 +18,9 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("postgres")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PostgresDriversTest {
-  private final DriverServer server = new DriverServer();
+  @AutoClose private final DriverServer server = new DriverServer();
 
   PostgresDriversTest() throws IOException {}
-
-  @AfterAll
-  void stop() {
-    server.close();
-  }
 
   @Test
   void theSuiteOfPsycopgPasses() {

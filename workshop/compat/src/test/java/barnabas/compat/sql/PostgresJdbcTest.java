@@ -32,7 +32,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,14 +55,9 @@ class PostgresJdbcTest {
   private static final OffsetDateTime PLACED = OffsetDateTime.parse("2026-01-02T03:04:05.678Z");
   private static final String ENDLESS = "SELECT n FROM numbers WHERE n < 0 EMIT CHANGES";
 
-  private final DriverServer server = new DriverServer();
+  @AutoClose private final DriverServer server = new DriverServer();
 
   PostgresJdbcTest() throws IOException {}
-
-  @AfterAll
-  void stop() {
-    server.close();
-  }
 
   @Test
   void aLoginNeedsThePasswordAndTls() {

@@ -8,12 +8,7 @@ import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Checkout;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.math.BigDecimal;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
@@ -223,17 +218,9 @@ final class SqlPostgresTest {
     return all;
   }
 
-  private static void change(String script) throws Exception {
-    String body = new ObjectMapper().writeValueAsString(Map.of("ksql", script));
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + REST_PORT + "/ksql"))
-            .version(HttpClient.Version.HTTP_1_1)
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
-      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+  private static void change(String script) {
+    try (var user = new SqlUser(broker, "http://127.0.0.1:" + REST_PORT)) {
+      user.run(script);
     }
   }
 }
