@@ -26,7 +26,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ForkJoinWorkerThread;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,17 +58,7 @@ class AllocationTest {
     foreign.removeIf(
         thread -> thread instanceof ForkJoinWorkerThread && thread != Thread.currentThread());
     // A journal that grows would allocate beside the requests.
-    server =
-        Server.start(
-            new TreeMap<>(
-                Map.of(
-                    "listeners",
-                    "PLAINTEXT://127.0.0.1:0",
-                    "log.dirs",
-                    folder.toString(),
-                    "log.journal.bytes",
-                    "8388608")),
-            _ -> {});
+    server = SocketCaller.server(folder, Map.of("log.journal.bytes", "8388608"));
     caller = new SocketCaller(server, "test");
     var topic =
         CreatableTopic.DEFAULT.withName("t").withNumPartitions(1).withReplicationFactor((short) 1);

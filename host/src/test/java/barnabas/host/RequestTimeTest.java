@@ -33,7 +33,7 @@ class RequestTimeTest {
 
   @BeforeEach
   void start() throws StartRefused {
-    server = SocketCaller.server(folder);
+    server = SocketCaller.server(folder, Map.of());
   }
 
   @Test

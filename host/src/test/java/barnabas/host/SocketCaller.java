@@ -32,9 +32,12 @@ final class SocketCaller implements AutoCloseable {
   }
 
   /// Starts a broker on a free port.
-  static Server server(Path folder) throws StartRefused {
-    var settings = Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", folder.toString());
-    return Server.start(new TreeMap<>(settings), failure -> {});
+  static Server server(Path folder, Map<String, String> more) throws StartRefused {
+    var settings =
+        new TreeMap<>(
+            Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", folder.toString()));
+    settings.putAll(more);
+    return Server.start(settings, failure -> {});
   }
 
   static int port(Server server) {

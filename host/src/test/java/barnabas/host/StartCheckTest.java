@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,15 +68,7 @@ class StartCheckTest {
   @Test
   void whatARunningBrokerHoldsIsToldAndWhatIsWrongIsRefused() throws Exception {
     Path data = folder.resolve("data");
-    Server server =
-        Server.start(
-            new TreeMap<>(
-                Map.of(
-                    "listeners", "PLAINTEXT://127.0.0.1:0",
-                    "log.dirs", data.toString(),
-                    "cluster.id", "my-cluster",
-                    "node.id", "7")),
-            _ -> {});
+    Server server = SocketCaller.server(data, Map.of("cluster.id", "my-cluster", "node.id", "7"));
     String same = "listeners=" + server.listeners().getFirst() + "\nlog.dirs=" + data;
 
     String reported = check(same);

@@ -13,7 +13,6 @@ import barnabas.wire.ApiVersionsRequest;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.ConsumerGroupDescribeRequest;
 import barnabas.wire.ConsumerGroupDescribeResponse;
-import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.DescribeAclsRequest;
 import barnabas.wire.DescribeAclsResponse;
@@ -272,13 +271,7 @@ class AdminApisTest {
 
   @Test
   void aClusterWithoutTheGroupsFeatureHasNoConsumerProtocol() {
-    var joins =
-        ConsumerGroupHeartbeatRequest.DEFAULT
-            .withGroupId("g")
-            .withMemberId("m")
-            .withRebalanceTimeoutMs(60_000)
-            .withSubscribedTopicNames(List.of("t"))
-            .withTopicPartitions(List.of());
+    var joins = Requests.subscribe("m", "t", 60_000);
     var whole = caller.call(joins, 1, ConsumerGroupHeartbeatResponse.class);
     // Nobody has asked for the group's coordinator yet, so there is none.
     assertThat(whole.errorCode()).isEqualTo(ErrorCode.NOT_COORDINATOR.code());

@@ -96,13 +96,7 @@ class AuthorizationTest {
 
   @Test
   void aGroupsDescriptionDoesNotGiveItsTopicsAway() {
-    guarded.call(
-        ConsumerGroupHeartbeatRequest.DEFAULT
-            .withGroupId("g")
-            .withMemberId("m")
-            .withRebalanceTimeoutMs(10_000)
-            .withSubscribedTopicNames(List.of(NAME))
-            .withTopicPartitions(List.of()));
+    guarded.call(Requests.subscribe("m", NAME, 10_000));
 
     showsOnlyWith(
         "DESCRIBE TOPIC",

@@ -17,8 +17,6 @@ import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
-import barnabas.wire.OffsetCommitRequest;
-import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.ProduceResponse;
 import barnabas.world.Disk;
 import barnabas.world.DiskFile;
@@ -143,9 +141,7 @@ class BugTest {
   }
 
   private ErrorCode commit() {
-    OffsetCommitRequest request = Requests.commit("g", "flights", 1);
-    OffsetCommitResponse response = node.caller().call(request, 9, OffsetCommitResponse.class);
-    return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
+    return node.caller().commit(Requests.commit("g", "flights", 1), 9);
   }
 
   private static final class BuggyDisk implements Disk {

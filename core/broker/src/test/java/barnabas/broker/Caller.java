@@ -4,7 +4,10 @@ import barnabas.sim.ports.FrameCollector;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.Frame;
+import barnabas.wire.OffsetCommitRequest;
+import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.Payload;
 import barnabas.wire.Reader;
 import barnabas.wire.RequestHeader;
@@ -47,6 +50,12 @@ public final class Caller extends FrameCollector {
 
   public <R extends ResponseMessage> R call(RequestMessage request, Class<R> kind) {
     return call(request, request.apiKey().highestVersion(), kind);
+  }
+
+  /// Returns the error of the first partition.
+  ErrorCode commit(OffsetCommitRequest request, int version) {
+    OffsetCommitResponse response = call(request, version, OffsetCommitResponse.class);
+    return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
   }
 
   /// Sends a request; its correlation id is the result.

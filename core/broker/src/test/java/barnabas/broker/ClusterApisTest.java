@@ -24,9 +24,6 @@ import barnabas.wire.ElectLeadersResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
-import barnabas.wire.IncrementalAlterConfigsRequest;
-import barnabas.wire.IncrementalAlterConfigsRequest.AlterConfigsResource;
-import barnabas.wire.IncrementalAlterConfigsRequest.AlterableConfig;
 import barnabas.wire.IncrementalAlterConfigsResponse;
 import barnabas.wire.ListConfigResourcesRequest;
 import barnabas.wire.ListConfigResourcesResponse;
@@ -227,7 +224,6 @@ class ClusterApisTest {
     for (int id = 1; id <= 3; id++) {
       Caller caller =
           new Caller(nodes.world.node("client"), new Network.Address(Nodes.host(id), 9093));
-      var change = new AlterableConfig("retention.ms", (byte) 0, "100" + id, List.of());
       var topic =
           DescribeConfigsResource.DEFAULT
               .withResourceType((byte) 2)
@@ -235,8 +231,7 @@ class ClusterApisTest {
               .withConfigurationKeys(List.of("retention.ms"));
 
       caller.call(
-          IncrementalAlterConfigsRequest.DEFAULT.withResources(
-              List.of(new AlterConfigsResource((byte) 2, "flights", List.of(change), List.of()))),
+          Requests.alterConfig(2, "flights", "retention.ms", "100" + id),
           IncrementalAlterConfigsResponse.class);
       var described =
           caller.call(

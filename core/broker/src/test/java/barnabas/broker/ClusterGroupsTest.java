@@ -6,14 +6,12 @@ import barnabas.broker.measure.Lag;
 import barnabas.metadata.command.DeleteTopics;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.sim.ports.SimWorld;
-import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.ListGroupsRequest;
 import barnabas.wire.ListGroupsResponse;
-import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.OffsetFetchRequest;
 import barnabas.wire.OffsetFetchResponse;
 import barnabas.wire.Uuid;
@@ -167,9 +165,9 @@ class ClusterGroupsTest {
   }
 
   private ErrorCode commit(int broker, long offset) {
-    var request = Requests.commit("g", "flights", IntStream.range(0, 3), offset, "");
-    var answer = nodes.caller(broker).call(request, 8, OffsetCommitResponse.class);
-    return ErrorCode.of(answer.topics().getFirst().partitions().getFirst().errorCode());
+    return nodes
+        .caller(broker)
+        .commit(Requests.commit("g", "flights", IntStream.range(0, 3), offset, ""), 8);
   }
 
   private OffsetFetchResponse fetch(int broker) {
@@ -191,13 +189,7 @@ class ClusterGroupsTest {
     return nodes
         .caller(broker)
         .call(
-            ConsumerGroupHeartbeatRequest.DEFAULT
-                .withGroupId("g")
-                .withMemberId(member)
-                .withMemberEpoch(epoch)
-                .withRebalanceTimeoutMs(60_000)
-                .withSubscribedTopicNames(List.of("flights"))
-                .withTopicPartitions(List.of()),
+            Requests.subscribe(member, "flights", 60_000).withMemberEpoch(epoch),
             ConsumerGroupHeartbeatResponse.class);
   }
 }

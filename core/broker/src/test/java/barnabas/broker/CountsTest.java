@@ -33,7 +33,7 @@ class CountsTest {
     caller.call(OneNode.produce("flights", 1, three), 9, ProduceResponse.class);
     caller.call(OneNode.produce("flights", 1, OneNode.batch("four")), 9, ProduceResponse.class);
 
-    PartitionMetrics partition = partition("flights", 1);
+    PartitionMetrics partition = node.metrics("flights", 1);
     assertThat(partition.appended().records()).isEqualTo(4);
     assertThat(partition.appended().bytes()).isEqualTo(partition.sizeBytes()).isGreaterThan(bytes);
     assertThat(partition.startOffset()).isZero();
@@ -41,7 +41,7 @@ class CountsTest {
     assertThat(partition.highWatermark()).isEqualTo(4);
     assertThat(partition.leading()).isTrue();
     assertThat(partition.underReplicated()).isFalse();
-    assertThat(partition("flights", 0).appended().records()).isZero();
+    assertThat(node.metrics("flights", 0).appended().records()).isZero();
   }
 
   @Test
@@ -60,7 +60,7 @@ class CountsTest {
         .containsEntry(ErrorCode.CORRUPT_MESSAGE, 1L)
         .containsEntry(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 2L)
         .hasSize(2);
-    assertThat(partition("flights", 0).appended().refused()).isOne();
+    assertThat(node.metrics("flights", 0).appended().refused()).isOne();
   }
 
   @Test
@@ -162,14 +162,6 @@ class CountsTest {
         .flatMap(shard -> shard.apis().stream())
         .filter(api -> api.key() == key)
         .reduce(CountsTest::plus)
-        .orElseThrow();
-  }
-
-  private PartitionMetrics partition(String topic, int index) {
-    return node.snapshot().shards().stream()
-        .flatMap(shard -> shard.partitions().stream())
-        .filter(each -> each.topic().equals(topic) && each.partition() == index)
-        .findFirst()
         .orElseThrow();
   }
 

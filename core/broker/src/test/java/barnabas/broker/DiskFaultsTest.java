@@ -26,8 +26,6 @@ import barnabas.wire.ListOffsetsRequest;
 import barnabas.wire.ListOffsetsResponse;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
-import barnabas.wire.OffsetCommitRequest;
-import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
@@ -187,8 +185,6 @@ class DiskFaultsTest {
   }
 
   private ErrorCode commit() {
-    OffsetCommitRequest request = Requests.commit("readers", "flights", 1);
-    OffsetCommitResponse response = other.call(request, 8, OffsetCommitResponse.class);
-    return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
+    return other.commit(Requests.commit("readers", "flights", 1), 8);
   }
 }

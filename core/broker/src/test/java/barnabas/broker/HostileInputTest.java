@@ -18,7 +18,6 @@ import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.ListOffsetsRequest;
 import barnabas.wire.ListOffsetsResponse;
-import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.OffsetForLeaderEpochRequest;
 import barnabas.wire.OffsetForLeaderEpochRequest.OffsetForLeaderPartition;
@@ -216,12 +215,7 @@ class HostileInputTest {
   void aTopicNameThatIsNoneIsRefused(String name) {
     assertThat(create(name)).isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION.code());
     MetadataResponse response =
-        node.caller()
-            .call(
-                MetadataRequest.DEFAULT.withTopics(
-                    List.of(MetadataRequest.MetadataRequestTopic.DEFAULT.withName(name))),
-                9,
-                MetadataResponse.class);
+        node.caller().call(Requests.metadata(name), 9, MetadataResponse.class);
     assertThat(response.topics().getFirst().errorCode())
         .isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION.code());
   }
@@ -258,9 +252,7 @@ class HostileInputTest {
     ByteBuffer batch = batch("one", "two");
     batch.put(position, HexFormat.of().parseHex(hex));
     if (stamp) {
-      java.util.zip.CRC32C crc = new java.util.zip.CRC32C();
-      crc.update(batch.slice(21, batch.remaining() - 21));
-      batch.putInt(17, (int) crc.getValue());
+      RandomRequests.stampCrc(batch);
     }
 
     var answer = only(node.caller().call(produce("flights", 0, batch), 12, ProduceResponse.class));

@@ -14,7 +14,6 @@ import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchResponse;
-import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.ProduceRequest;
 import barnabas.wire.ProduceResponse;
@@ -190,11 +189,7 @@ class IdempotenceTest {
   private static boolean sees(Caller caller) {
     MetadataResponse response =
         caller.call(
-            MetadataRequest.DEFAULT
-                .withAllowAutoTopicCreation(false)
-                .withTopics(
-                    List.of(MetadataRequest.MetadataRequestTopic.DEFAULT.withName("flights"))),
-            MetadataResponse.class);
+            Requests.metadata("flights").withAllowAutoTopicCreation(false), MetadataResponse.class);
     return response.topics().getFirst().errorCode() == 0;
   }
 

@@ -20,8 +20,6 @@ import barnabas.wire.JoinGroupRequest;
 import barnabas.wire.JoinGroupResponse;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
-import barnabas.wire.OffsetCommitRequest;
-import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
@@ -332,10 +330,8 @@ class MemoryTest {
   /// Commits an offset of a hundred partitions each; the answer for the first.
   private ErrorCode commit(String group, String metadata) {
 
-    OffsetCommitRequest request =
-        Requests.commit(group, "wide", IntStream.range(0, 100), 0, metadata);
-    OffsetCommitResponse response = node.caller().call(request, 8, OffsetCommitResponse.class);
-    return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
+    return node.caller()
+        .commit(Requests.commit(group, "wide", IntStream.range(0, 100), 0, metadata), 8);
   }
 
   private static JoinGroupRequest join(String group, byte[] subscription) {

@@ -154,10 +154,7 @@ class MetadataTest {
 
   private static MetadataResponseTopic ask(
       Caller caller, String name, boolean create, int version) {
-    MetadataRequest request =
-        MetadataRequest.DEFAULT
-            .withAllowAutoTopicCreation(create)
-            .withTopics(List.of(MetadataRequestTopic.DEFAULT.withName(name)));
+    MetadataRequest request = Requests.metadata(name).withAllowAutoTopicCreation(create);
     return caller.call(request, version, MetadataResponse.class).topics().getFirst();
   }
 

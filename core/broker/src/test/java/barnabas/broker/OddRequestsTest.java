@@ -19,7 +19,6 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.MetadataRequest;
-import barnabas.wire.MetadataRequest.MetadataRequestTopic;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.SaslAuthenticateRequest;
 import barnabas.wire.SaslAuthenticateResponse;
@@ -106,9 +105,7 @@ class OddRequestsTest {
   @Test
   void askingForTheLogOfTheMetadataDoesNotTryToMakeIt() {
     MetadataRequest request =
-        MetadataRequest.DEFAULT
-            .withAllowAutoTopicCreation(true)
-            .withTopics(List.of(MetadataRequestTopic.DEFAULT.withName("__cluster_metadata")));
+        Requests.metadata("__cluster_metadata").withAllowAutoTopicCreation(true);
 
     MetadataResponse response = caller.call(request, 4, MetadataResponse.class);
 

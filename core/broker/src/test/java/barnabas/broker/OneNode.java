@@ -3,6 +3,7 @@ package barnabas.broker;
 import barnabas.auth.ListenerSecurity;
 import barnabas.broker.measure.MetricsQuery;
 import barnabas.broker.measure.NodeMetrics;
+import barnabas.broker.measure.PartitionMetrics;
 import barnabas.broker.session.Interception;
 import barnabas.broker.session.SessionLimits;
 import barnabas.broker.shard.Shard;
@@ -22,7 +23,6 @@ import barnabas.wire.DeleteTopicsRequest;
 import barnabas.wire.DeleteTopicsResponse;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
-import barnabas.wire.IncrementalAlterConfigsRequest;
 import barnabas.wire.IncrementalAlterConfigsResponse;
 import barnabas.wire.Payload;
 import barnabas.wire.ProduceRequest;
@@ -211,6 +211,14 @@ public final class OneNode {
     return world.await(60_000, done -> node.collectMetrics(query, done));
   }
 
+  PartitionMetrics metrics(String topic, int index) {
+    return snapshot().shards().stream()
+        .flatMap(shard -> shard.partitions().stream())
+        .filter(each -> each.topic().equals(topic) && each.partition() == index)
+        .findFirst()
+        .orElseThrow();
+  }
+
   /// Stops the broker as SIGTERM does, and ends its life.
   void stop() {
     world.awaitDone(60_000, node::stop);
@@ -296,16 +304,10 @@ public final class OneNode {
 
   /// Changes a config of a topic.
   void configure(String topic, String name, String value) {
-    var change =
-        new IncrementalAlterConfigsRequest.AlterableConfig(name, (byte) 0, value, List.of());
     Caller caller = caller();
     IncrementalAlterConfigsResponse response =
         caller.call(
-            IncrementalAlterConfigsRequest.DEFAULT.withResources(
-                List.of(
-                    new IncrementalAlterConfigsRequest.AlterConfigsResource(
-                        (byte) 2, topic, List.of(change), List.of()))),
-            IncrementalAlterConfigsResponse.class);
+            Requests.alterConfig(2, topic, name, value), IncrementalAlterConfigsResponse.class);
     caller.close();
     if (response.responses().getFirst().errorCode() != 0) {
       throw new AssertionError(response.responses().getFirst().errorMessage());

@@ -39,9 +39,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProduceTest {
   private static final long NOW_MS = SimNode.WALL_START_MS;
 
+  private final OneNode node = new OneNode(new SimWorld(1));
+
   @Test
   void aTopicOfLogAppendTimeStampsTheBatchAndSaysSo() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1, "message.timestamp.type", "LogAppendTime");
     Caller caller = node.caller();
 
@@ -62,7 +63,6 @@ class ProduceTest {
     "3700000,INVALID_TIMESTAMP"
   })
   void timestampsOutsideOfTheBoundsAreRefusedByRecord(long fromNowMs, ErrorCode expected) {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1, "message.timestamp.before.max.ms", "86400000");
 
     var answer = send(node.caller(), at(NOW_MS + fromNowMs));
@@ -73,7 +73,6 @@ class ProduceTest {
 
   @Test
   void ofAPartitionThatIsNamedTwiceTheLastTimeCounts() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 2);
     Caller caller = node.caller();
     var first = produce("flights", 0, batch("a")).topicData().getFirst();
@@ -92,7 +91,6 @@ class ProduceTest {
 
   @Test
   void aBatchLargerThanTheTopicTakesIsRefused() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1, "max.message.bytes", "1000");
     Caller caller = node.caller();
 
@@ -104,9 +102,9 @@ class ProduceTest {
   @ParameterizedTest
   @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd", "uncompressed"})
   void aTopicWithACodecOfItsOwnRecompressesInOrder(String codec) {
-    OneNode node = new OneNode(new SimWorld(1, SimTuning.ROUGH));
-    node.createTopic("flights", 1, "compression.type", codec);
-    Caller caller = node.caller();
+    OneNode rough = new OneNode(new SimWorld(1, SimTuning.ROUGH));
+    rough.createTopic("flights", 1, "compression.type", codec);
+    Caller caller = rough.caller();
     List<Integer> sent = new ArrayList<>();
     List<String> expected = new ArrayList<>();
 
@@ -131,7 +129,6 @@ class ProduceTest {
 
   @Test
   void zstdNeedsAVersionThatKnowsIt() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1);
     ByteBuffer batch = zstd();
     Caller caller = node.caller();
@@ -156,7 +153,6 @@ class ProduceTest {
   })
   void aRefusalSaysWhereTheLogBeginsIfItIsForWhatABatchHolds(
       String fault, ErrorCode error, long logStart) {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1);
     ByteBuffer sound = at(NOW_MS);
     int size = sound.remaining();
@@ -183,7 +179,6 @@ class ProduceTest {
 
   @Test
   void aCompactedTopicTakesNoRecordWithoutAKey() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1, "cleanup.policy", "compact");
 
     var answer = send(node.caller(), batch("no key"));
@@ -195,7 +190,6 @@ class ProduceTest {
 
   @Test
   void aCompactedTopicLosesNothingToTime() {
-    OneNode node = new OneNode(new SimWorld(1));
     String[] aged = {"retention.ms", "1", "segment.bytes", "1048576", "segment.ms", "1000"};
     node.createTopic("deleted", 1, aged);
     node.createTopic("kept", 1, "cleanup.policy", "compact", aged[0], aged[1], aged[4], aged[5]);
@@ -216,7 +210,6 @@ class ProduceTest {
 
   @Test
   void aChangedConfigCountsFromThenOn() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1);
     Caller caller = node.caller();
     ByteBuffer batch = batch("x".repeat(2_000));
@@ -230,7 +223,6 @@ class ProduceTest {
 
   @Test
   void asManyReplicasAsThereAreMustBeInSync() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1, "min.insync.replicas", "2");
 
     assertThat(error(send(node.caller(), batch("one")))).isEqualTo(ErrorCode.NONE);
@@ -238,7 +230,6 @@ class ProduceTest {
 
   @Test
   void nothingIsAcknowledgedBeforeItsSync() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1);
     Caller caller = node.caller();
     send(caller, batch("warm"));
@@ -257,7 +248,6 @@ class ProduceTest {
 
   @Test
   void aRelaxedTopicIsAcknowledgedWithoutASync() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1, "flush.messages", "1000000");
     Caller caller = node.caller();
     send(caller, batch("warm"));
@@ -272,7 +262,6 @@ class ProduceTest {
 
   @Test
   void aDiskThatHangsHoldsUpNobodyElse() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1);
     Caller caller = node.caller();
     send(caller, batch("warm"));
@@ -288,7 +277,6 @@ class ProduceTest {
 
   @Test
   void anAppendThatIsNotCommittedInItsTimeIsAnsweredSo() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1);
     Caller caller = node.caller();
     send(caller, batch("warm"));
@@ -306,7 +294,6 @@ class ProduceTest {
 
   @Test
   void aBrokenDiskIsSaidAndTheBrokerStops() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1);
     Caller caller = node.caller();
     send(caller, batch("warm"));
@@ -323,7 +310,6 @@ class ProduceTest {
 
   @Test
   void aTopicThatWasMadeOnAFullDiskServesOnceThereIsRoom() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("before", 1);
     fillUp(node);
 
@@ -344,7 +330,6 @@ class ProduceTest {
 
   @Test
   void aStorageErrorIsReportedOnlyFromVersion4() {
-    OneNode node = new OneNode(new SimWorld(1));
     fillUp(node);
     node.createTopic("flights", 1);
 
@@ -357,7 +342,6 @@ class ProduceTest {
 
   @Test
   void aTopicThatIsDeletedWhileTheDiskIsFullLeavesNothing() {
-    OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 3);
     List<String> folders = node.logFolders();
     fillUp(node);

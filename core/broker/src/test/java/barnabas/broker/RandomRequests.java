@@ -134,7 +134,7 @@ public final class RandomRequests {
     return random.nextInt(10) == 0 ? records.slice(0, random.nextInt(80)) : records;
   }
 
-  private static void stampCrc(ByteBuffer records) {
+  static void stampCrc(ByteBuffer records) {
     java.util.zip.CRC32C crc = new java.util.zip.CRC32C();
     crc.update(records.slice(21, records.remaining() - 21));
     records.putInt(17, (int) crc.getValue());

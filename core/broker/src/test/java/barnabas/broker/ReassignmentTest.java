@@ -10,9 +10,6 @@ import barnabas.wire.AlterPartitionReassignmentsRequest;
 import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignablePartition;
 import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignableTopic;
 import barnabas.wire.AlterPartitionReassignmentsResponse;
-import barnabas.wire.IncrementalAlterConfigsRequest;
-import barnabas.wire.IncrementalAlterConfigsRequest.AlterConfigsResource;
-import barnabas.wire.IncrementalAlterConfigsRequest.AlterableConfig;
 import barnabas.wire.IncrementalAlterConfigsResponse;
 import barnabas.wire.ListPartitionReassignmentsRequest;
 import barnabas.wire.ListPartitionReassignmentsRequest.ListPartitionReassignmentsTopics;
@@ -127,10 +124,7 @@ class ReassignmentTest {
 
   /// Sets the cordon of broker 4, and gives the error message.
   private String cordon(int through, String paths) {
-    var config = new AlterableConfig(Cordons.KEY, (byte) 0, paths, List.of());
-    var request =
-        IncrementalAlterConfigsRequest.DEFAULT.withResources(
-            List.of(new AlterConfigsResource((byte) 4, "4", List.of(config), List.of())));
+    var request = Requests.alterConfig(4, "4", Cordons.KEY, paths);
     return nodes
         .caller(through)
         .call(request, IncrementalAlterConfigsResponse.class)

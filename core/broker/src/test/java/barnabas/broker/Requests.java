@@ -3,13 +3,19 @@ package barnabas.broker;
 import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.config.ConfigResource;
+import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.CreateTopicsRequest;
 import barnabas.wire.CreateTopicsRequest.CreatableTopic;
+import barnabas.wire.IncrementalAlterConfigsRequest;
+import barnabas.wire.IncrementalAlterConfigsRequest.AlterConfigsResource;
+import barnabas.wire.IncrementalAlterConfigsRequest.AlterableConfig;
 import barnabas.wire.JoinGroupRequest;
 import barnabas.wire.JoinGroupRequest.JoinGroupRequestProtocol;
 import barnabas.wire.ListOffsetsRequest;
 import barnabas.wire.ListOffsetsRequest.ListOffsetsPartition;
 import barnabas.wire.ListOffsetsRequest.ListOffsetsTopic;
+import barnabas.wire.MetadataRequest;
+import barnabas.wire.MetadataRequest.MetadataRequestTopic;
 import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
 import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestTopic;
@@ -44,6 +50,28 @@ final class Requests {
         .withProtocolType("consumer")
         .withProtocols(
             List.of(new JoinGroupRequestProtocol("range", ByteBuffer.wrap(subscription))));
+  }
+
+  /// The first heartbeat of a member of the consumer group `g`.
+  static ConsumerGroupHeartbeatRequest subscribe(String member, String topic, int rebalanceMs) {
+    return ConsumerGroupHeartbeatRequest.DEFAULT
+        .withGroupId("g")
+        .withMemberId(member)
+        .withRebalanceTimeoutMs(rebalanceMs)
+        .withSubscribedTopicNames(List.of(topic))
+        .withTopicPartitions(List.of());
+  }
+
+  static MetadataRequest metadata(String topic) {
+    return MetadataRequest.DEFAULT.withTopics(
+        List.of(MetadataRequestTopic.DEFAULT.withName(topic)));
+  }
+
+  static IncrementalAlterConfigsRequest alterConfig(
+      int type, String name, String key, String value) {
+    var set = new AlterableConfig(key, (byte) 0, value, List.of());
+    return IncrementalAlterConfigsRequest.DEFAULT.withResources(
+        List.of(new AlterConfigsResource((byte) type, name, List.of(set), List.of())));
   }
 
   /// Commits the same offset and metadata in each partition, from outside the group.

@@ -20,9 +20,6 @@ import barnabas.quorum.Discovery;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.DescribeQuorumRequest;
 import barnabas.wire.DescribeQuorumResponse;
-import barnabas.wire.IncrementalAlterConfigsRequest;
-import barnabas.wire.IncrementalAlterConfigsRequest.AlterConfigsResource;
-import barnabas.wire.IncrementalAlterConfigsRequest.AlterableConfig;
 import barnabas.wire.SaslAuthenticateResponse;
 import barnabas.wire.SaslHandshakeResponse;
 import barnabas.world.Network;
@@ -58,12 +55,8 @@ class SecuredStartTest {
     early.call(SaslNodes.handshake("PLAIN"), SaslHandshakeResponse.class);
     early.call(SaslNodes.token("\0node\0secret"), SaslAuthenticateResponse.class);
     early.call(DescribeQuorumRequest.DEFAULT, DescribeQuorumResponse.class);
-    var config = new AlterableConfig("log.retention.ms", (byte) 0, "5", List.of());
 
-    early.send(
-        IncrementalAlterConfigsRequest.DEFAULT.withResources(
-            List.of(new AlterConfigsResource((byte) 4, "", List.of(config), List.of()))),
-        1);
+    early.send(Requests.alterConfig(4, "", "log.retention.ms", "5"), 1);
     nodes.start(2, 3);
     nodes.world.runFor(2_000);
 

@@ -19,7 +19,6 @@ import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.wire.AlterShareGroupOffsetsRequest;
-import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.DeleteGroupsRequest;
 import barnabas.wire.DeleteShareGroupOffsetsRequest;
 import barnabas.wire.DescribeQueueRequest;
@@ -407,13 +406,7 @@ class ShareGroupTest extends ShareFixture {
   void aShareGroupsIdIsNotFreeForOtherTypesUntilItIsDeleted() {
     ShareCaller worker = member();
     worker.fetch(1);
-    var join =
-        ConsumerGroupHeartbeatRequest.DEFAULT
-            .withGroupId("g")
-            .withMemberId("c")
-            .withRebalanceTimeoutMs(1_000)
-            .withSubscribedTopicNames(List.of("jobs"))
-            .withTopicPartitions(List.of());
+    var join = Requests.subscribe("c", "jobs", 1_000);
     var delete = new DeleteGroupsRequest(List.of("g"));
     assertThat(ErrorCode.firstIn(guarded.call(join))).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
     assertThat(ErrorCode.firstIn(guarded.call(delete))).isEqualTo(ErrorCode.NON_EMPTY_GROUP);

@@ -151,10 +151,6 @@ class TransactionWatchTest {
   }
 
   private PartitionMetrics partition() {
-    return node.snapshot().shards().stream()
-        .flatMap(shard -> shard.partitions().stream())
-        .filter(each -> each.topic().equals("flights") && each.partition() == 0)
-        .findFirst()
-        .orElseThrow();
+    return node.metrics("flights", 0);
   }
 }

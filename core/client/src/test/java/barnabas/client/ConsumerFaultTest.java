@@ -13,8 +13,6 @@ import barnabas.wire.MetadataResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -236,7 +234,7 @@ class ConsumerFaultTest {
     broker.write(20, 40);
 
     assertThat(world.runUntil(() -> reading.count() == 40, 30_000)).isTrue();
-    assertThat(reading.values("t", 0)).isEqualTo(names(40));
+    assertThat(reading.values("t", 0)).isEqualTo(Texts.names(0, 40));
     assertThat(other.seen(ApiKey.FETCH)).isNotEmpty();
     assertThat(reading.failures).isEmpty();
   }
@@ -262,7 +260,7 @@ class ConsumerFaultTest {
     broker.write(20, 40);
 
     assertThat(world.runUntil(() -> other.seen(ApiKey.OFFSET_COMMIT).size() > 2, 30_000)).isTrue();
-    assertThat(reading.values("t", 0)).isEqualTo(names(40));
+    assertThat(reading.values("t", 0)).isEqualTo(Texts.names(0, 40));
     assertThat(reading.scenario).containsExactly("assigned 3");
     assertThat(reading.failures).isEmpty();
   }
@@ -296,12 +294,12 @@ class ConsumerFaultTest {
     broker.write(0, 30);
     Reading first = reading("c1", "g", SETTINGS);
     first.run(c -> c.subscribe(List.of("t")));
-    assertThat(world.runUntil(() -> read(first).size() == 30, 60_000))
+    assertThat(world.runUntil(() -> first.distinctValues().size() == 30, 60_000))
         .as(world::lastEvents)
         .isTrue();
     world.runFor(4_000);
     broker.write(30, 60);
-    assertThat(world.runUntil(() -> read(first).size() == 60, 60_000))
+    assertThat(world.runUntil(() -> first.distinctValues().size() == 60, 60_000))
         .as(world::lastEvents)
         .isTrue();
     first.close();
@@ -309,7 +307,7 @@ class ConsumerFaultTest {
     broker.write(60, 70);
     Reading second = reading("c2", "g", SETTINGS);
     second.run(c -> c.subscribe(List.of("t")));
-    assertThat(world.runUntil(() -> read(second).contains("r69"), 60_000)).isTrue();
+    assertThat(world.runUntil(() -> second.distinctValues().contains("r69"), 60_000)).isTrue();
     second.close();
 
     assertThat(second.values("t", 0)).startsWith("r60").hasSize(10);
@@ -318,15 +316,7 @@ class ConsumerFaultTest {
     assertThat(broker.failure).isNull();
   }
 
-  private static TreeSet<String> read(Reading reading) {
-    return new TreeSet<>(reading.values("t", 0));
-  }
-
   private Reading reading(String name, String group, Map<String, String> settings) {
     return new Reading(world, name, meddler.address, group, settings);
-  }
-
-  private static List<String> names(int count) {
-    return IntStream.range(0, count).mapToObj(i -> "r" + i).toList();
   }
 }

@@ -78,14 +78,14 @@ class ConsumerMemberTest {
   private void twoShareAndOneStays() {
     broker.write(0, 30);
     Reading first = joined("c1", Map.of());
-    assertThat(world.runUntil(() -> read(first).size() == 30, 60_000)).isTrue();
+    assertThat(world.runUntil(() -> first.distinctValues().size() == 30, 60_000)).isTrue();
     Reading second = joined("c2", Map.of());
     assertThat(world.runUntil(() -> shared(first, second), 60_000)).as(world::lastEvents).isTrue();
     first.close();
 
     assertThat(world.runUntil(() -> second.assigned.size() == 3, 60_000)).isTrue();
     broker.write(30, 40);
-    assertThat(world.runUntil(() -> read(second).contains("r39"), 60_000)).isTrue();
+    assertThat(world.runUntil(() -> second.distinctValues().contains("r39"), 60_000)).isTrue();
     assertThat(first.failures).isEmpty();
     assertThat(second.failures).isEmpty();
     assertThat(broker.failure).isNull();
@@ -359,10 +359,6 @@ class ConsumerMemberTest {
   private static boolean shared(Reading first, Reading second) {
     return first.assigned.size() == 2 && second.assigned.size() == 1
         || first.assigned.size() == 1 && second.assigned.size() == 2;
-  }
-
-  private static TreeSet<String> read(Reading reading) {
-    return new TreeSet<>(reading.values("t", 0));
   }
 
   private Reading joined(String name, Map<String, String> own) {

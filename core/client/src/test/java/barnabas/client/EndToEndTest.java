@@ -72,7 +72,7 @@ class EndToEndTest {
     world.runUntil(() -> reading.count() >= 400, 60_000);
 
     assertThat(failed).isEmpty();
-    assertThat(reading.values("t", 0)).isEqualTo(names(0, 400));
+    assertThat(reading.values("t", 0)).isEqualTo(Texts.names(0, 400));
   }
 
   @Test
@@ -91,7 +91,7 @@ class EndToEndTest {
     second.run(c -> c.subscribe(List.of("t")));
     assertThat(world.runUntil(() -> second.count() == 30, 60_000)).isTrue();
 
-    assertThat(second.values("t", 0)).isEqualTo(names(50, 80));
+    assertThat(second.values("t", 0)).isEqualTo(Texts.names(50, 80));
     assertThat(first.failures).isEmpty();
     assertThat(second.failures).isEmpty();
   }
@@ -143,7 +143,7 @@ class EndToEndTest {
 
     assertThat(before).isEqualTo(5);
     assertThat(committed.value.get(new TopicPartition("t", 0)).offset()).isEqualTo(5);
-    assertThat(reading.values("t", 0)).isEqualTo(names(0, 8));
+    assertThat(reading.values("t", 0)).isEqualTo(Texts.names(0, 8));
     assertThat(reading.failures).isEmpty();
   }
 
@@ -184,7 +184,7 @@ class EndToEndTest {
 
     reading.run(c -> c.seek(zero, 7));
     world.runUntil(() -> reading.count() == 3, 10_000);
-    assertThat(reading.values("t", 0)).isEqualTo(names(7, 10));
+    assertThat(reading.values("t", 0)).isEqualTo(Texts.names(7, 10));
 
     reading.run(c -> c.pause(zero));
     reading.run(c -> c.seek(zero, 0));
@@ -202,7 +202,7 @@ class EndToEndTest {
     Reading next = reading("d", "g", byHand);
     next.run(c -> c.assign(List.of(zero)));
     world.runUntil(() -> next.count() == 6, 10_000);
-    assertThat(next.values("t", 0)).isEqualTo(names(4, 10));
+    assertThat(next.values("t", 0)).isEqualTo(Texts.names(4, 10));
   }
 
   @Test
@@ -219,7 +219,7 @@ class EndToEndTest {
         });
 
     assertThat(world.runUntil(() -> reading.count() == 10, 20_000)).isTrue();
-    assertThat(reading.values("t", 0)).isEqualTo(names(0, 10));
+    assertThat(reading.values("t", 0)).isEqualTo(Texts.names(0, 10));
   }
 
   static IntStream seeds() {
@@ -257,9 +257,5 @@ class EndToEndTest {
     return Delivery.of(
         (partition, offset) -> delivered.put(name, offset),
         (code, message) -> failed.put(name, code));
-  }
-
-  private static List<String> names(int from, int to) {
-    return IntStream.range(from, to).mapToObj(i -> "r" + i).toList();
   }
 }

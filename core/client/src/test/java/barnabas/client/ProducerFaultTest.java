@@ -76,7 +76,7 @@ class ProducerFaultTest {
 
     assertThat(failed).isEmpty();
     assertThat(delivered).hasSize(100);
-    assertThat(log()).isEqualTo(names(0, 100));
+    assertThat(log()).isEqualTo(Texts.names(0, 100));
   }
 
   @Test
@@ -115,7 +115,7 @@ class ProducerFaultTest {
     }
     assertThat(failed).isEmpty();
     assertThat(List.copyOf(delivered.values())).isSorted().doesNotHaveDuplicates();
-    assertThat(log()).isEqualTo(names(0, 9));
+    assertThat(log()).isEqualTo(Texts.names(0, 9));
   }
 
   static IntStream seeds() {
@@ -215,7 +215,7 @@ class ProducerFaultTest {
     Clients.flush(node, producer);
 
     assertThat(failed).isEmpty();
-    assertThat(log()).isEqualTo(names(0, 6));
+    assertThat(log()).isEqualTo(Texts.names(0, 6));
   }
 
   @Test
@@ -247,7 +247,7 @@ class ProducerFaultTest {
     Clients.flush(node, producer);
 
     assertThat(delivered.values()).containsOnly(Delivery.UNKNOWN_OFFSET);
-    assertThat(log()).isEqualTo(names(0, 2));
+    assertThat(log()).isEqualTo(Texts.names(0, 2));
   }
 
   @Test
@@ -264,7 +264,7 @@ class ProducerFaultTest {
 
     List<FaultProxy.Seen> seen = meddler.seen(ApiKey.PRODUCE);
     assertThat(seen.get(1).nanos() - seen.get(0).nanos()).isGreaterThan(3_990_000_000L);
-    assertThat(log()).isEqualTo(names(0, 2));
+    assertThat(log()).isEqualTo(Texts.names(0, 2));
   }
 
   @Test
@@ -323,9 +323,5 @@ class ProducerFaultTest {
         world.runFor(2);
       }
     }
-  }
-
-  private static List<String> names(int from, int to) {
-    return IntStream.range(from, to).mapToObj(i -> "r" + i).toList();
   }
 }

@@ -40,7 +40,7 @@ class ProducerTest {
     Clients.flush(node, producer);
 
     assertThat(delivered).hasSize(500);
-    assertThat(broker.values("t", 1)).isEqualTo(names(500));
+    assertThat(broker.values("t", 1)).isEqualTo(Texts.names(0, 500));
     assertThat(List.copyOf(delivered.values())).isSorted();
   }
 
@@ -56,7 +56,7 @@ class ProducerTest {
     Clients.flush(node, producer);
 
     assertThat(delivered).hasSize(200);
-    assertThat(broker.values("t", 1)).isEqualTo(names(200));
+    assertThat(broker.values("t", 1)).isEqualTo(Texts.names(0, 200));
   }
 
   @ParameterizedTest
@@ -76,7 +76,7 @@ class ProducerTest {
     Clients.flush(node, producer);
 
     assertThat(delivered).hasSize(300);
-    assertThat(broker.values("t", 1)).isEqualTo(names(300));
+    assertThat(broker.values("t", 1)).isEqualTo(Texts.names(0, 300));
   }
 
   @Test
@@ -118,7 +118,7 @@ class ProducerTest {
     Clients.flush(node, producer);
 
     assertThat(delivered).hasSize(200);
-    assertThat(broker.values("t", 1)).isEqualTo(names(200));
+    assertThat(broker.values("t", 1)).isEqualTo(Texts.names(0, 200));
   }
 
   @ParameterizedTest
@@ -129,7 +129,7 @@ class ProducerTest {
     sendAll(producer, 0, 100, 10);
     Clients.flush(node, producer);
 
-    assertThat(broker.values("t", 1)).isEqualTo(names(100));
+    assertThat(broker.values("t", 1)).isEqualTo(Texts.names(0, 100));
     assertThat(broker.logs.get(new TopicPartition("t", 1)).batches)
         .allMatch(b -> b.compression() == compression);
   }
@@ -176,7 +176,7 @@ class ProducerTest {
 
     assertThat(sent[0]).isLessThan(100);
     assertThat(world.runUntil(() -> delivered.size() == 300, 60_000)).isTrue();
-    assertThat(broker.values("t", 1)).isEqualTo(names(300));
+    assertThat(broker.values("t", 1)).isEqualTo(Texts.names(0, 300));
   }
 
   @Test
@@ -188,7 +188,7 @@ class ProducerTest {
     world.runFor(1_000);
 
     assertThat(delivered.values()).containsOnly(Delivery.UNKNOWN_OFFSET);
-    assertThat(broker.values("t", 1)).isEqualTo(names(20));
+    assertThat(broker.values("t", 1)).isEqualTo(Texts.names(0, 20));
   }
 
   @Test
@@ -395,9 +395,5 @@ class ProducerTest {
         Delivery.of(
             (partition, offset) -> delivered.put(name, offset),
             (code, message) -> failed.put(name, code)));
-  }
-
-  private static List<String> names(int count) {
-    return IntStream.range(0, count).mapToObj(i -> "r" + i).toList();
   }
 }

@@ -91,6 +91,11 @@ final class Reading implements ConsumerListener {
         .toList();
   }
 
+  /// Those of partition 0 of the topic `t`.
+  TreeSet<String> distinctValues() {
+    return new TreeSet<>(values("t", 0));
+  }
+
   @Override
   public void records(TopicPartition partition, List<Record> read) {
     records.computeIfAbsent(partition, p -> new ArrayList<>()).addAll(read);

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,7 +79,7 @@ class TopicChangesTest {
     assertThat(world.runUntil(() -> reading.count() == 30, 30_000))
         .as(() -> "read " + reading.values("t", 0))
         .isTrue();
-    assertThat(reading.values("t", 0)).isEqualTo(names(30));
+    assertThat(reading.values("t", 0)).isEqualTo(Texts.names(0, 30));
     assertThat(reading.failures).isEmpty();
   }
 
@@ -225,9 +224,5 @@ class TopicChangesTest {
     Map<String, String> all = new TreeMap<>(settings);
     all.put("allow.auto.create.topics", "false");
     return new Reading(world, "c", meddler.address, group, all);
-  }
-
-  private static List<String> names(int count) {
-    return IntStream.range(0, count).mapToObj(i -> "r" + i).toList();
   }
 }

@@ -1,6 +1,5 @@
 package barnabas.log;
 
-import static barnabas.log.LogSettingsBuilder.changing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.directory.LogWorld;
@@ -113,10 +112,8 @@ class PartitionLogTest {
   @Test
   void everyRecordIsFoundInEveryPieceSizeAcrossSegmentsAndRestarts() {
     for (int seed = 0; seed < 6; seed++) {
-      LogWorld w = new LogWorld(seed, seed % 2 == 0 ? SimTuning.CALM : SimTuning.ROUGH);
-      w.settings = changing(LogSettings.DEFAULT).segmentBytes(300_000).build();
-      w.start();
-      w.create(LogWorld.LOG);
+      LogWorld w =
+          new LogWorld(seed, seed % 2 == 0 ? SimTuning.CALM : SimTuning.ROUGH).withLog(300_000);
       List<String> expected = new ArrayList<>();
       for (int i = 0; i < 200; i++) {
         String value = LogWorld.value(i, w.world.random().nextInt(9_000));
@@ -206,10 +203,7 @@ class PartitionLogTest {
   @Test
   void whatStaysIsReadWhileTheRestIsCutOff() {
     for (int steps = 0; steps < 60; steps++) {
-      LogWorld w = new LogWorld(steps, SimTuning.ROUGH);
-      w.settings = changing(w.settings).segmentBytes(60_000).build();
-      w.start();
-      w.create(LogWorld.LOG);
+      LogWorld w = new LogWorld(steps, SimTuning.ROUGH).withLog(60_000);
       for (int i = 0; i < 10; i++) {
         w.appendSynced(LogWorld.value(i, 10_000));
       }
@@ -234,10 +228,7 @@ class PartitionLogTest {
   void aReadUnderWayWhileItsRecordsAreDeletedIsOutOfRange() {
     int outOfRange = 0;
     for (int steps = 0; steps < 60; steps++) {
-      LogWorld w = new LogWorld(steps, SimTuning.ROUGH);
-      w.settings = changing(w.settings).segmentBytes(200_000).build();
-      w.start();
-      w.create(LogWorld.LOG);
+      LogWorld w = new LogWorld(steps, SimTuning.ROUGH).withLog(200_000);
       for (int i = 0; i < 50; i++) {
         w.append(LogWorld.value(i, 10_000));
       }

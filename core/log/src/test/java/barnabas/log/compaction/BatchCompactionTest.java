@@ -1,5 +1,7 @@
 package barnabas.log.compaction;
 
+import static barnabas.log.compaction.CompactionCheck.text;
+import static barnabas.log.compaction.CompactionRig.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.record.BatchBuilder;
@@ -12,7 +14,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -185,13 +186,5 @@ final class BatchCompactionTest {
       builder.append(NOW_MS, bytes(parts[0]), parts.length > 1 ? bytes(parts[1]) : null);
     }
     return builder;
-  }
-
-  private static ByteBuffer bytes(String text) {
-    return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static String text(ByteBuffer bytes) {
-    return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
   }
 }

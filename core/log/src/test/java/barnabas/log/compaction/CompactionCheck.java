@@ -177,7 +177,7 @@ final class CompactionCheck {
     return latest;
   }
 
-  private static @Nullable String text(@Nullable ByteBuffer bytes) {
+  static @Nullable String text(@Nullable ByteBuffer bytes) {
     return bytes == null ? null : StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
   }
 }

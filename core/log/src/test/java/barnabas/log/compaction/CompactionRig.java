@@ -11,6 +11,7 @@ import barnabas.log.PartitionLog;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.directory.LogRegistry;
+import barnabas.log.directory.LogWorld;
 import barnabas.log.directory.ScrubSettings;
 import barnabas.log.directory.UnloadSettings;
 import barnabas.log.file.Checkpoint;
@@ -173,11 +174,11 @@ final class CompactionRig {
                           directory = opened;
                           opened.createRegistry(loop(), made -> registry = made);
                         },
-                        CompactionRig::fail)));
+                        LogWorld::fail)));
     if (!await(incarnation, () -> registry != null)) {
       return false;
     }
-    Outcome<PartitionLog> opened = Outcome.of(there -> log = there, CompactionRig::fail);
+    Outcome<PartitionLog> opened = Outcome.of(there -> log = there, LogWorld::fail);
     boolean found = directory.logs().contains(LOG);
     loop()
         .post(
@@ -202,8 +203,7 @@ final class CompactionRig {
   boolean stop() {
     int incarnation = node.processRuns();
     boolean[] stopped = new boolean[1];
-    journalLoop()
-        .post(() -> directory.stop(Outcome.of(_ -> stopped[0] = true, CompactionRig::fail)));
+    journalLoop().post(() -> directory.stop(Outcome.of(_ -> stopped[0] = true, LogWorld::fail)));
     return await(incarnation, () -> stopped[0]);
   }
 
@@ -271,7 +271,7 @@ final class CompactionRig {
     } else if (kind < 98) {
       log.deleteRecordsBefore(
           Math.min(acknowledged, log.startOffset() + random.nextInt(20)),
-          Outcome.of(_ -> {}, CompactionRig::fail));
+          Outcome.of(_ -> {}, LogWorld::fail));
     } else if (acknowledgedMax == Long.MAX_VALUE) {
       truncate(acknowledged + random.nextInt(4));
     }
@@ -303,7 +303,7 @@ final class CompactionRig {
   void truncate(long offset) {
     truncated = true;
     acknowledgedMax = acknowledged;
-    log.truncate(offset, () -> true, Outcome.of(this::truncatedTo, CompactionRig::fail));
+    log.truncate(offset, () -> true, Outcome.of(this::truncatedTo, LogWorld::fail));
   }
 
   /// Appends a batch with a few keys. On the log's loop.
@@ -414,15 +414,11 @@ final class CompactionRig {
               target.put(bytes);
               then.run();
             },
-            CompactionRig::fail));
+            LogWorld::fail));
   }
 
-  private static @Nullable ByteBuffer bytes(@Nullable String text) {
+  static @Nullable ByteBuffer bytes(@Nullable String text) {
     return text == null ? null : ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  static void fail(IOException cause) {
-    throw new AssertionError(cause);
   }
 
   private LogListener hearing() {

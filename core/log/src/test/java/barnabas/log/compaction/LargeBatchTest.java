@@ -1,5 +1,6 @@
 package barnabas.log.compaction;
 
+import static barnabas.log.compaction.CompactionCheck.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.PartitionLog;
@@ -43,9 +44,10 @@ final class LargeBatchTest {
 
   private int largestRead;
 
+  private final LogWorld w = LogWorld.calm();
+
   @Test
   void afterARestartItIsReadAsItWasWritten() {
-    LogWorld w = LogWorld.calm();
     String value = LogWorld.value(0, 3_000_000);
     w.appendSynced(value);
     watchReads(w);
@@ -61,7 +63,6 @@ final class LargeBatchTest {
   @ParameterizedTest
   @ValueSource(ints = {200_000, 262_144, 300_000, 1_000_000, 1_048_576, 1_100_000})
   void afterARestartItIsThereBehindOthers(int valueBytes) {
-    LogWorld w = LogWorld.calm();
     String value = LogWorld.value(2, valueBytes);
     w.appendSynced("checkpointed");
     w.checkpoint();
@@ -77,7 +78,6 @@ final class LargeBatchTest {
   @ParameterizedTest
   @ValueSource(ints = {200_000, 262_144, 300_000, 1_000_000, 1_048_576, 1_100_000})
   void itIsReadBetweenOthersOfItsBlock(int valueBytes) {
-    LogWorld w = LogWorld.calm();
     String value = LogWorld.value(1, valueBytes);
     w.appendSynced("before");
     w.appendSynced(value);
@@ -91,7 +91,6 @@ final class LargeBatchTest {
   @ParameterizedTest
   @EnumSource
   void aRecordInItIsFoundByItsTimestamp(Compression codec) {
-    LogWorld w = LogWorld.calm();
     w.result(batch(codec));
     w.until(() -> w.log.syncedOffset() == RECORDS);
     watchReads(w);
@@ -107,7 +106,6 @@ final class LargeBatchTest {
   @ParameterizedTest
   @EnumSource
   void theLatestRecordsOfItsKeysStay(Compression codec) {
-    LogWorld w = LogWorld.calm();
     w.result(batch(codec));
     w.appendSynced("a neighbour without a key");
     w.flush();
@@ -189,10 +187,6 @@ final class LargeBatchTest {
   private static String message(long offset, long timestampMs, String key, ByteBuffer value) {
     return "%d@%d %s=%d %x"
         .formatted(offset, timestampMs, key, value.remaining(), value.hashCode());
-  }
-
-  private static String text(ByteBuffer bytes) {
-    return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
   }
 
   private static AbortedBatches noneAborted() {

@@ -1,9 +1,8 @@
 package barnabas.log.compaction;
 
+import static barnabas.log.compaction.CompactionRig.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -74,9 +73,5 @@ final class OffsetMapTest {
     hash.piece(bytes(key.substring(half)));
     hash.end();
     return map.latest(hash.high(), hash.low());
-  }
-
-  private static ByteBuffer bytes(String text) {
-    return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 }

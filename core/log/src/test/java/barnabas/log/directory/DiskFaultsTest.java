@@ -1,10 +1,8 @@
 package barnabas.log.directory;
 
-import static barnabas.log.LogSettingsBuilder.changing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.AppendResult;
-import barnabas.log.LogSettings;
 import barnabas.log.ReadResult;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Fault;
@@ -21,10 +19,8 @@ class DiskFaultsTest {
   @Test
   void anAppendWithoutSpaceIsUndoneAndTheLogGoesOnWhenThereIsSpace() {
     for (int seed = 0; seed < 40; seed++) {
-      LogWorld w = new LogWorld(seed, seed % 2 == 0 ? SimTuning.CALM : SimTuning.ROUGH);
-      w.settings = changing(LogSettings.DEFAULT).segmentBytes(20_000).build();
-      w.start();
-      w.create(LogWorld.LOG);
+      LogWorld w =
+          new LogWorld(seed, seed % 2 == 0 ? SimTuning.CALM : SimTuning.ROUGH).withLog(20_000);
       List<String> expected = new ArrayList<>();
       for (int i = 0; i < 20; i++) {
         expected.add(i + "=" + LogWorld.value(i, 1_500));

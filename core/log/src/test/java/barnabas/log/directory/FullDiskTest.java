@@ -3,7 +3,6 @@ package barnabas.log.directory;
 import static barnabas.log.LogSettingsBuilder.changing;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.log.LogSettings;
 import barnabas.log.file.ChecksummedFile;
 import barnabas.log.file.EpochHistory;
 import barnabas.sim.ports.DiskFaults;
@@ -176,10 +175,8 @@ class FullDiskTest {
   /// A log of 20 records in several segments on a disk that has no room for another. The last one
   /// was written into the reserve.
   private static LogWorld full(int seed) {
-    LogWorld w = new LogWorld(seed, seed % 2 == 0 ? SimTuning.CALM : SimTuning.ROUGH);
-    w.settings = changing(LogSettings.DEFAULT).segmentBytes(5_000).build();
-    w.start();
-    w.create(LogWorld.LOG);
+    LogWorld w =
+        new LogWorld(seed, seed % 2 == 0 ? SimTuning.CALM : SimTuning.ROUGH).withLog(5_000);
     for (int i = 0; i < 20; i++) {
       w.appendSynced(LogWorld.value(i, 1_500));
       if (i == 18 && seed % 4 > 1) {

@@ -1,5 +1,7 @@
 package barnabas.log.directory;
 
+import static barnabas.log.LogSettingsBuilder.changing;
+
 import barnabas.log.AppendResult;
 import barnabas.log.LogListener;
 import barnabas.log.LogSettings;
@@ -74,6 +76,14 @@ public final class LogWorld {
     return calm;
   }
 
+  /// Starts, and opens an empty log with segments of this size.
+  public LogWorld withLog(int segmentBytes) {
+    settings = changing(settings).segmentBytes(segmentBytes).build();
+    start();
+    create(LOG);
+    return this;
+  }
+
   public SimLoop loop() {
     return node.loop("l0");
   }
@@ -139,6 +149,12 @@ public final class LogWorld {
   /// Stops cleanly.
   public void stop() {
     await(node.blockingLoop("journal"), directory::stop);
+  }
+
+  /// Stops cleanly, and ends the process.
+  public void exit() {
+    stop();
+    node.kill();
   }
 
   /// Stops cleanly and starts again with the log open.

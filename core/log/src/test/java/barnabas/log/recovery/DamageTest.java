@@ -34,7 +34,7 @@ class DamageTest {
       LogWorld w = written(seed);
       String path = LogFiles.segment(LogWorld.LOG, 0);
       long position = w.world.random().nextInt((int) w.medium().size(path));
-      stop(w);
+      w.exit();
       w.medium().flipBit(path, position, w.world.random().nextInt(8));
       start(w);
 
@@ -47,7 +47,7 @@ class DamageTest {
   void aFlippedHeaderByteThatNoBatchCoversIsFound() throws IOException {
     for (int covered = 0; covered < 17; covered++) {
       LogWorld w = written(1);
-      stop(w);
+      w.exit();
       w.medium().flipBit(LogFiles.segment(LogWorld.LOG, 0), covered, 0);
       start(w);
 
@@ -59,7 +59,7 @@ class DamageTest {
   void aFlippedBitInTheBlockFileChangesNoAnswer() throws IOException {
     for (int seed = 0; seed < 20; seed++) {
       LogWorld w = written(seed);
-      stop(w);
+      w.exit();
       String path = LogFiles.blocks(LogWorld.LOG, 0);
       int size = (int) w.medium().size(path);
       w.medium().flipBit(path, w.world.random().nextInt(size), w.world.random().nextInt(8));
@@ -73,7 +73,7 @@ class DamageTest {
   void aFlippedBitInAnySmallFileChangesNoAnswer() throws IOException {
     for (int seed = 0; seed < 60; seed++) {
       LogWorld w = written(seed);
-      stop(w);
+      w.exit();
       List<String> small = new ArrayList<>();
       String folder = LogWorld.LOG.folderName();
       small.add("checkpoint");
@@ -93,7 +93,7 @@ class DamageTest {
   @Test
   void aFileThatLostItsEndIsDamageAndNoOffsetIsGivenTwice() throws IOException {
     LogWorld w = written(3);
-    stop(w);
+    w.exit();
     String path = LogFiles.segment(LogWorld.LOG, 0);
     w.medium().cut(path, w.medium().size(path) / 2);
     start(w);
@@ -112,7 +112,7 @@ class DamageTest {
     write(w);
     List<Long> bases = bases(w);
     assertThat(bases).hasSizeGreaterThan(2);
-    stop(w);
+    w.exit();
 
     w.medium().lose(LogFiles.segment(LogWorld.LOG, 0));
     start(w);
@@ -120,7 +120,7 @@ class DamageTest {
     assertThat(w.log.damages()).containsExactly(missing(bases.get(1)));
     assertThat(w.records(bases.get(1), 50_000)).startsWith(expected.get(bases.get(1).intValue()));
 
-    stop(w);
+    w.exit();
     for (long base : bases.subList(1, bases.size())) {
       w.medium().lose(LogFiles.segment(LogWorld.LOG, base));
     }
@@ -137,7 +137,7 @@ class DamageTest {
   @Test
   void aTruncationBehindDamageKeepsWhatLiesBetween() throws IOException {
     LogWorld w = written(4);
-    stop(w);
+    w.exit();
     w.medium().flipBit(LogFiles.segment(LogWorld.LOG, 0), 100_000, 3);
     start(w);
     int before = damaged(w);
@@ -235,11 +235,6 @@ class DamageTest {
       w.append(value);
     }
     w.until(() -> w.log.syncedOffset() == RECORDS);
-  }
-
-  private static void stop(LogWorld w) {
-    w.stop();
-    w.node.kill();
   }
 
   private static void start(LogWorld w) {

@@ -116,10 +116,7 @@ class HeaderDamageTest {
 
   /// The epochs 2, 2, 2, 2, 2, 3.
   private static LogWorld segmented(int perSegment) {
-    LogWorld w = new LogWorld(1, SimTuning.CALM);
-    w.settings = changing(w.settings).segmentBytes(perSegment * 20_500).build();
-    w.start();
-    w.create(LogWorld.LOG);
+    LogWorld w = new LogWorld(1, SimTuning.CALM).withLog(perSegment * 20_500);
     for (int i = 0; i < 6; i++) {
       LogWorld.appended(w.result(LogWorld.batch(i, i < 5 ? 2 : 3, 1_000, LARGE)));
       w.until(() -> w.log.syncedOffset() == w.log.endOffset());

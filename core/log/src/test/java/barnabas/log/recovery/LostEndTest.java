@@ -1,6 +1,5 @@
 package barnabas.log.recovery;
 
-import static barnabas.log.LogSettingsBuilder.changing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.directory.LogWorld;
@@ -43,10 +42,7 @@ class LostEndTest {
 
   @Test
   void aBlockBehindTheEndIsNotTakenForThatOfTheRecordsThatCameInItsPlace() throws IOException {
-    LogWorld w = new LogWorld(1, SimTuning.CALM);
-    w.settings = changing(w.settings).segmentBytes(110_000).build();
-    w.start();
-    w.create(LogWorld.LOG);
+    LogWorld w = new LogWorld(1, SimTuning.CALM).withLog(110_000);
     appendOld(w, 6);
     w.checkpoint();
     w.node.kill();

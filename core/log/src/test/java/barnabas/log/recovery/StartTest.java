@@ -1,6 +1,5 @@
 package barnabas.log.recovery;
 
-import static barnabas.log.LogSettingsBuilder.changing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.directory.LogWorld;
@@ -28,7 +27,7 @@ class StartTest {
   @Test
   void afterACleanStopNoSegmentIsRead() {
     LogWorld w = written();
-    stop(w);
+    w.exit();
 
     List<String> read = readAtStart(w);
 
@@ -110,7 +109,7 @@ class StartTest {
   @Test
   void theMarkOfACleanStopIsGoneOnceItWasSeenWhateverFollows() {
     LogWorld w = written();
-    stop(w);
+    w.exit();
     w.node.kill();
     assertThat(w.onDisk(Checkpoint::takeCleanMark)).isTrue();
 
@@ -143,11 +142,6 @@ class StartTest {
     return touched;
   }
 
-  private static void stop(LogWorld w) {
-    w.stop();
-    w.node.kill();
-  }
-
   private static LogWorld killedBehindACheckpoint() {
     LogWorld w = written();
     w.checkpoint();
@@ -159,10 +153,7 @@ class StartTest {
 
   /// Segments of three batches each, of two epochs, with a producer.
   private static LogWorld written() {
-    LogWorld w = new LogWorld(1, SimTuning.CALM);
-    w.settings = changing(w.settings).segmentBytes(20_000).build();
-    w.start();
-    w.create(LogWorld.LOG);
+    LogWorld w = new LogWorld(1, SimTuning.CALM).withLog(20_000);
     for (int i = 0; i < BATCHES; i++) {
       LogWorld.appended(w.result(batch(i)));
       w.until(() -> w.log.syncedOffset() == w.log.endOffset());

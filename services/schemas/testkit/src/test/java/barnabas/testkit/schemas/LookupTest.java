@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.testkit.Barnabas;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,18 +33,13 @@ class LookupTest {
           .setAll(json("{'references':[{'name':'Size','subject':'size','version':1}]}"));
   private static final ObjectNode INT = schema("AVRO", "'int'");
 
-  private static final Barnabas BROKER = Barnabas.start();
+  @AutoClose private static final Barnabas BROKER = Barnabas.start();
 
   private final Rest rest = new Rest(BROKER.schemaRegistryUrl());
 
   @BeforeEach
   void clear() {
     BROKER.clear();
-  }
-
-  @AfterAll
-  static void stop() {
-    BROKER.close();
   }
 
   @Test

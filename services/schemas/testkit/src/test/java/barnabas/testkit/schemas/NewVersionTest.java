@@ -9,7 +9,7 @@ import barnabas.testkit.Barnabas;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,18 +21,13 @@ class NewVersionTest {
 
   private static final String SIZE = "{'name':'size','type':'int'}";
 
-  private static final Barnabas BROKER = Barnabas.start();
+  @AutoClose private static final Barnabas BROKER = Barnabas.start();
 
   private final Rest rest = new Rest(BROKER.schemaRegistryUrl());
 
   @BeforeEach
   void clear() {
     BROKER.clear();
-  }
-
-  @AfterAll
-  static void stop() {
-    BROKER.close();
   }
 
   @Test

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,18 +19,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The filters of lists, and the requests that clear settings.
 class ParametersTest {
 
-  private static final Barnabas BROKER = Barnabas.start();
+  @AutoClose private static final Barnabas BROKER = Barnabas.start();
 
   private final Rest rest = new Rest(BROKER.schemaRegistryUrl());
 
   @BeforeEach
   void clear() {
     BROKER.clear();
-  }
-
-  @AfterAll
-  static void stop() {
-    BROKER.close();
   }
 
   @Test

@@ -16,11 +16,12 @@ import java.security.cert.CertificateFactory;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class PermissionsTest {
+  @AutoClose
   private static final Barnabas BROKER =
       Barnabas.builder().tls().acls().user("admin", "a-secret").user("app", "b-secret").start();
 
@@ -35,11 +36,6 @@ class PermissionsTest {
     BROKER.clear();
     BROKER.allow("admin", "ALL", "topic:*");
     BROKER.allow("admin", "ALL", "cluster");
-  }
-
-  @AfterAll
-  static void stop() {
-    BROKER.close();
   }
 
   @Test

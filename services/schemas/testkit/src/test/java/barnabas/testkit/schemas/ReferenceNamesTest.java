@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.testkit.Barnabas;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// A root refers to `order` and `invoice`, which each refer to a schema by the name `id.json`.
 class ReferenceNamesTest {
-  private static final Barnabas BROKER = Barnabas.start();
+  @AutoClose private static final Barnabas BROKER = Barnabas.start();
 
   private final Rest rest = new Rest(BROKER.schemaRegistryUrl());
 
@@ -21,11 +21,6 @@ class ReferenceNamesTest {
     rest.register("text", schema("JSON", "{'type':'string','title':'Id'}"));
     rest.register("number", schema("JSON", "{'type':'integer'}"));
     rest.register("order", referring("id.json", "text"));
-  }
-
-  @AfterAll
-  static void stop() {
-    BROKER.close();
   }
 
   @Test

@@ -11,7 +11,7 @@ import barnabas.testkit.Barnabas;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,18 +23,13 @@ class RestApiTest {
   private static final String NOTE = "{'name':'note','type':'string'}";
   private static final String OPTIONAL_NOTE = "{'name':'note','type':'string','default':''}";
 
-  private static final Barnabas BROKER = Barnabas.start();
+  @AutoClose private static final Barnabas BROKER = Barnabas.start();
 
   private final Rest rest = new Rest(BROKER.schemaRegistryUrl());
 
   @BeforeEach
   void clear() {
     BROKER.clear();
-  }
-
-  @AfterAll
-  static void stop() {
-    BROKER.close();
   }
 
   @Test
