@@ -114,7 +114,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
   public long lowWatermark() {
     long least = log.startOffset();
     for (FollowerState follower : all) {
-      if (isComplete(follower) || isDoubtful(follower)) {
+      if (mayBeComplete(follower)) {
         least = Math.min(least, follower.startOffset());
       }
     }
@@ -168,14 +168,14 @@ public final class Followers implements FollowerView, StreamAcceptor {
         && isOfThisEpoch(stream)
         && isOfRegisteredProcess(stream, follower)
         && follower.isNewest(stream.position().stream())
-        && canCompare(stream)
+        && canCompare(follower, stream)
         && !awaitsVerification(follower, stream.position())
         && (!needsProducers(correction(follower, stream.position())) || isLoaded(Need.FILES));
   }
 
   /// Offers the stream again after the repair or the load that the comparison needs.
-  private boolean canCompare(SenderStream stream) {
-    if (endsInDamage(stream.position())) {
+  private boolean canCompare(FollowerState follower, SenderStream stream) {
+    if (endsInDamage(stream.position()) || mayDivergeInDamage(follower, stream.position())) {
       offerLater();
       return false;
     }
@@ -202,6 +202,22 @@ public final class Followers implements FollowerView, StreamAcceptor {
                             < Math.min(each.toOffset(), commits.highWatermark()));
   }
 
+  /// Whether a later epoch may have begun in the unreadable batches that end the follower's last
+  /// one. Its uncommitted records would then replace them, so a complete replica must repair them
+  /// first.
+  private boolean mayDivergeInDamage(FollowerState follower, Poll.Open position) {
+    if (log.damages().isEmpty() || log.producers().missed() == null || mayBeComplete(follower)) {
+      return false;
+    }
+    long end = comparison().match(position).offset();
+    return log.damages().stream().anyMatch(each -> each.toOffset() == end)
+        && all.stream().anyMatch(this::mayBeComplete);
+  }
+
+  private boolean mayBeComplete(FollowerState follower) {
+    return isComplete(follower) || isDoubtful(follower);
+  }
+
   /// Compaction of either log may rest on lost records. Leader epochs don't show that: a replica
   /// can have copied a compacted prefix without the records that superseded the removed ones.
   private boolean mayDifferByCompaction(Poll.Open position) {
@@ -211,10 +227,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   private boolean mustCopyAgain(FollowerState follower, Poll.Open position) {
-    return mayDifferByCompaction(position)
-        && !position.resumes()
-        && !isComplete(follower)
-        && !isDoubtful(follower);
+    return mayDifferByCompaction(position) && !position.resumes() && !mayBeComplete(follower);
   }
 
   /// A log that a follower discards may be the only intact copy, so this log is verified and
