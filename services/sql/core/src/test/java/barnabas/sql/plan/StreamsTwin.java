@@ -34,6 +34,8 @@ final class StreamsTwin implements AutoCloseable {
   StreamsTwin(Function<StreamsBuilder, KStream<?, ?>> topology) {
     var settings = new Properties();
     settings.put("application.id", "twin");
+    // The default folder is shared with the other users of the machine.
+    settings.put("state.dir", "target/kafka-streams");
     settings.put("bootstrap.servers", "unused.invalid:1");
     settings.put("default.key.serde", Serdes.StringSerde.class);
     settings.put("default.value.serde", Serdes.IntegerSerde.class);
