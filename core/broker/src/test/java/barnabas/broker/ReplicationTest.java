@@ -10,6 +10,7 @@ import barnabas.metadata.schema.PartitionSet;
 import barnabas.replica.Partition;
 import barnabas.replica.model.DeletedRecords;
 import barnabas.replica.model.ListedOffset;
+import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.DeleteTopicsRequest;
@@ -167,6 +168,16 @@ class ReplicationTest {
 
     assertThat(three.send(1, -1, idempotent(40)).answer().baseOffset()).isZero();
     assertThat(three.send(1, -1, idempotent(41)).answer().baseOffset()).isOne();
+  }
+
+  @Test
+  void aTestRevealsThatLaterBatchesAreNotRetried() throws Exception {
+    Object mutant =
+        new Mutant(
+                "replica.leader.RefusedProducers", "addRetried", "replica", "coordinator", "broker")
+            .create(getClass());
+
+    assertThat(Mutant.fails(mutant, "theLaterBatchesOfAForgottenProducerAreRetriedToo")).isTrue();
   }
 
   @Test

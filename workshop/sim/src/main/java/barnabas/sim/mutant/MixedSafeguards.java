@@ -27,9 +27,6 @@ final class MixedSafeguards {
                 leavesOut("replica.follower.Follower", "truncate", "mayBeCompacted", 0),
                 gives("replica.leader.Followers", "mustCopyAgain", 0)),
             late(
-                "let a forgotten producer retry all its batches",
-                leavesOut("replica.leader.Appender", "admit", "addRetried", null)),
-            late(
                 "rewind a queue to where the logs diverge",
                 gives(SHARE + "PositionEpochs", "diverged", 0)),
             late(
