@@ -12,6 +12,7 @@ import barnabas.record.BatchBuilder;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.DiskFaults;
+import barnabas.sim.ports.Mutant;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the log operations that leaders and followers use.
 final class ReplicatedLogTest {
@@ -210,8 +213,9 @@ final class ReplicatedLogTest {
     assertThat(w.log.producers().open()).isEmpty();
   }
 
-  @Test
-  void aRepairTakesNoEpochFromAnotherSegmentsCorruptHeader() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRepairTakesNoEpochFromAnotherSegmentsCorruptHeader(boolean interrupted) throws IOException {
     w.onLoop(() -> w.log.settings(changing(LogSettings.DEFAULT).segmentBytes(100).build()));
     copy(batch(0, "a"));
     copy(batch(1, "b"));
@@ -220,6 +224,14 @@ final class ReplicatedLogTest {
     w.medium().flipBit(firstSegment, 65, 1);
     w.medium().flipBit(LogFiles.segment(LogWorld.LOG, 1), 15, 1);
     w.onLoop(() -> w.log.suspect(0));
+    w.medium()
+        .faults(
+            each ->
+                interrupted
+                        && each.kind() == DiskFaults.Kind.DELETE
+                        && each.path().endsWith("rebuild")
+                    ? DiskFaults.Fault.broken()
+                    : DiskFaults.Fault.NONE);
     w.read(0, 1, 3, true);
 
     w.onLoop(
@@ -229,10 +241,22 @@ final class ReplicatedLogTest {
           new LogRepair(w.log, List.of(new Giving(w.loop(), batch(0, "a"))), w.heard::add).start();
         });
     w.world.runFor(1_000);
+    if (interrupted) {
+      w.medium().faults(DiskFaults.NONE);
+      w.restart();
+    }
 
     assertThat(w.read(0, 1, 1, true)).isInstanceOf(ReadResult.Batches.class);
     assertThat(w.log.epochs().epochAt(1)).isZero();
     assertThat(w.log.damages()).extracting(Damage::fromOffset).containsExactly(1L);
+  }
+
+  @Test
+  void theTestRevealsARepairThatDropsItsEpochs() throws Exception {
+    Object mutant = new Mutant("log.file.RepairSwap", "hasCurrentEpochs", "log").create(getClass());
+
+    assertThat(Mutant.fails(mutant, "aRepairTakesNoEpochFromAnotherSegmentsCorruptHeader", true))
+        .isTrue();
   }
 
   private List<Long> truncate(long... offsets) {

@@ -7,7 +7,8 @@ import java.util.List;
 /// Atomically replaces segments with repaired ones of the same names. Creating an empty marker file
 /// is the commit point, as in [SegmentSwap]. For use inside a disk task.
 ///
-/// @param rebuilds whether the producer state and leader epochs must be rebuilt from all batches
+/// @param rebuilds whether the leader epochs change, and the producer state must be rebuilt from
+///   all batches
 public record RepairSwap(LogId log, boolean rebuilds) {
   private static final String SUFFIX = ".repaired";
   private static final String MARK = "repair";
@@ -41,25 +42,45 @@ public record RepairSwap(LogId log, boolean rebuilds) {
 
   /// Commits the swap. The repaired files are already synced, but their folder is not.
   ///
+  /// @param epochs of the repaired log
   /// @return false if the disk was full and nothing changed
-  public boolean decide(Folder folder) throws IOException {
+  public boolean decide(Folder folder, EpochFile.Content epochs) throws IOException {
+    try {
+      if (rebuilds) {
+        ChecksummedFile.write(
+            folder,
+            repaired(path(LogFiles.EPOCHS)),
+            EpochFile.encode(ChecksummedFile.VERSION, epochs));
+      }
+    } catch (IOException cause) {
+      return LogTasks.full(cause);
+    }
     return LogTasks.mark(folder, log, path(rebuilds ? REBUILDING_MARK : MARK));
   }
 
   /// Completes a committed swap. Idempotent.
   public void finish(Folder folder) throws IOException {
     folder.sync(log.folderName());
+    if (rebuilds && !hasCurrentEpochs(folder)) {
+      LogTasks.deleteIfThere(folder, path(LogFiles.EPOCHS));
+    }
     for (String name : folder.list(log.folderName())) {
       if (name.endsWith(SUFFIX)) {
         folder.rename(path(name), path(name.substring(0, name.length() - SUFFIX.length())));
-      } else if (rebuilds
-          && (name.equals(LogFiles.EPOCHS) || LogFiles.producersOffset(name) >= 0)) {
+      } else if (rebuilds && LogFiles.producersOffset(name) >= 0) {
         folder.delete(path(name));
       }
     }
     folder.sync(log.folderName());
     LogTasks.deleteIfThere(folder, path(rebuilds ? REBUILDING_MARK : MARK));
     folder.sync(log.folderName());
+  }
+
+  /// A swap that release 0.3 committed has no repaired epochs, so a scan must find them.
+  private boolean hasCurrentEpochs(Folder folder) throws IOException {
+    return EpochFile.read(folder, log) instanceof EpochFile.Content epochs
+        && LogMetadata.read(folder, log) instanceof LogMetadata.Stored stored
+        && epochs.generation() == stored.facts().generation();
   }
 
   private static void discard(Folder folder, LogId log, List<String> names) throws IOException {

@@ -38,7 +38,7 @@ final class EpochRecovery {
   }
 
   /// Supplies the log's epochs, so that they need not be recovered.
-  void given(@Nullable List<EpochHistory.Entry> epochs) {
+  void given(List<EpochHistory.Entry> epochs) {
     given = epochs;
   }
 

@@ -1,12 +1,14 @@
 package barnabas.log.recovery;
 
 import barnabas.log.file.CompactedFile;
+import barnabas.log.file.EpochFile;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.RepairSwap;
 import barnabas.world.Folder;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +35,16 @@ public final class RepairInstall {
       metadata = cut.cutFiles(folder);
     }
     dropSnapshotsBefore(folder, metadata.startOffset());
-    decided = decided || swap.decide(folder);
+    List<EpochHistory.Entry> epochs =
+        swap.rebuilds()
+            ? repairedEpochs.apply(new EpochHistory(cut.epochs())).entries()
+            : cut.epochs();
+    var stored = new EpochFile.Content(metadata.generation(), metadata.cut().offset(), epochs);
+    decided = decided || swap.decide(folder, stored);
     if (decided) {
       swap.finish(folder);
     }
-    return LogRecovery.of(
-        folder,
-        swap.log(),
-        metadata,
-        decided && swap.rebuilds()
-            ? repairedEpochs.apply(new EpochHistory(cut.epochs())).entries()
-            : cut.epochs());
+    return LogRecovery.of(folder, swap.log(), metadata, decided ? epochs : cut.epochs());
   }
 
   /// Batches before the log's start become a placeholder, so a transaction that is open in such a
