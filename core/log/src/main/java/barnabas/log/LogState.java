@@ -48,7 +48,7 @@ final class LogState {
     this.producers = recovered.producers();
     this.damages = new DamagedRanges(recovered.damages());
     this.offsets = new LogOffsets(metadata.startOffset(), recovered.endOffset());
-    this.purgedOffset = recovered.purgedOffset();
+    purged(recovered.purgedOffset());
     offsets.committed(recovered.checkpoint().committedOffset());
   }
 
@@ -119,6 +119,7 @@ final class LogState {
 
   void purged(long offset) {
     purgedOffset = Math.max(purgedOffset, offset);
+    producers.closePurged(metadata.startOffset(), purgedOffset);
   }
 
   DamagedRanges damages() {
@@ -195,6 +196,7 @@ final class LogState {
     recovered.producers().usedAt(nowNanos);
     recovered.producers().keepAges(producers);
     producers = recovered.producers();
+    purged(recovered.purgedOffset());
     offsets.cut(metadata.startOffset(), recovered.endOffset());
     damages.clear(recovered.endOffset(), Long.MAX_VALUE);
     recovered.damages().forEach(damage -> damages.found(damage, listener));

@@ -13,6 +13,7 @@ import barnabas.record.BatchBuilder;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
+import barnabas.sim.ports.Mutant;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Proves that a log keeps its open transactions and finds its aborted ones, however many there are
@@ -77,6 +79,27 @@ class TransactionLogTest {
     assertThat(w.log.producers().summaries())
         .extracting(ProducerSummary::transactionOffset)
         .containsExactly(2L);
+  }
+
+  @Test
+  void aTransactionWithoutRecordsEndsOnceItsMarkerMayBePurged() {
+    anOpenTransactionOutlivesItsRecordsAndACrash(7);
+
+    w.onLoop(() -> w.log.notePurged(8));
+    assertThat(w.log.producers().open()).isEmpty();
+
+    w.world.runFor(100);
+    w.restart();
+    assertThat(w.log.producers().open()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ProducerEntry, isOpenBefore", "ProducerStates, closePurged"})
+  void aTestRevealsAMissingSafeguard(String type, String method) throws Exception {
+    Object mutant = new Mutant("log.producer." + type, method, "log").create(getClass());
+
+    assertThat(Mutant.fails(mutant, "aTransactionWithoutRecordsEndsOnceItsMarkerMayBePurged"))
+        .isTrue();
   }
 
   @Test

@@ -75,6 +75,10 @@ public final class ProducerEntry {
     return transactionOffset >= 0;
   }
 
+  boolean isOpenBefore(long offset) {
+    return hasOpenTransaction() && transactionOffset < offset;
+  }
+
   /// Whether its last batch was copied from another cluster. Such a batch has no epoch or, if
   /// release 0.3 copied it, only no sequence.
   boolean isImported() {
@@ -152,7 +156,7 @@ public final class ProducerEntry {
     copy.storedSequences =
         Math.max(copy.storedSequences, storedSequences - age(copy.nextSequence()));
     copy.epochRaised = epochRaised;
-    copy.transactionOffset = transactionOffset < offset ? transactionOffset : -1;
+    copy.transactionOffset = isOpenBefore(offset) ? transactionOffset : -1;
     if (markerOffset < offset) {
       copy.markerOffset = markerOffset;
       copy.coordinatorEpoch = coordinatorEpoch;

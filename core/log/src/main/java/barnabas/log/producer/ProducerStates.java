@@ -220,6 +220,16 @@ public final class ProducerStates {
     List.copyOf(open.values()).forEach(this::close);
   }
 
+  /// Closes the transactions without remaining records that began before the purged offset.
+  /// Compaction passes no open transaction, so they have ended, and their markers may be gone.
+  public void closePurged(long startOffset, long purgedOffset) {
+    for (ProducerEntry entry : List.copyOf(open.values())) {
+      if (entry.isOpenBefore(purgedOffset) && entry.endOffset <= startOffset) {
+        close(entry);
+      }
+    }
+  }
+
   /// Notes that these states lack the batches from `from` to before `to`.
   public void missed(long from, long to) {
     missed = new Damage(from, to, "they were unreadable during recovery");
