@@ -75,10 +75,23 @@ final class LogChanges {
     this.environment = environment;
   }
 
-  /// Durably advances the log's start offset, and deletes the segments before it. Needs no free
-  /// space; if it fails anyway, nothing has changed.
+  /// Durably advances the log's start offset, and deletes the segments before it. On a full disk
+  /// this fails if it would lose producer state; the start may then have advanced in part.
   void moveStart(long offset, Outcome<Long> moved) {
-    changes.addLast(() -> moveStartNow(offset, moved));
+    changes.addLast(
+        () ->
+            moveStartNow(
+                offset,
+                true,
+                Outcome.of(
+                    start -> {
+                      changed();
+                      moved.done(start);
+                    },
+                    cause -> {
+                      changed();
+                      moved.failed(cause);
+                    })));
     changeNext();
   }
 
@@ -89,7 +102,9 @@ final class LogChanges {
     }
   }
 
-  private void storeProducers() {
+  /// Stores the [DeletedProducers] for the current start offset, and deletes the segments before
+  /// it.
+  void storeProducers() {
     if (state.metadata().startOffset() > 0) {
       moveStart(
           0,
@@ -98,42 +113,71 @@ final class LogChanges {
     }
   }
 
-  private void moveStartNow(long offset, Outcome<Long> moved) {
-    Refusal closed = state.closed();
-    if (closed != null) {
+  private void moveStartNow(long offset, boolean mayUseReserve, Outcome<Long> moved) {
+    if (state.closed() instanceof Refusal closed) {
       // The folder may belong to a new log by now.
-      changed();
       moved.failed(new IOException(closed.reason()));
       return;
     }
-    long within = Math.min(offset, state.offsets().safe());
-    LogMetadata facts =
-        state.metadata().withStartOffset(Math.max(within, state.metadata().startOffset()));
-    long start = facts.startOffset();
+    long before = state.metadata().startOffset();
+    long start = Math.max(before, Math.min(offset, state.offsets().safe()));
+    LogMetadata facts = state.metadata().withStartOffset(start);
     ByteBuffer producers = DeletedProducers.encode(start, state.producers());
+    boolean needsFile = producers.hasRemaining() && passesSnapshot(start);
     environment.run(
         state.id().lane(),
         folder -> {
           boolean hadSpace = DeletedProducers.write(folder, state.id(), producers);
-          facts.store(folder, state.id());
+          if (hadSpace || !needsFile) {
+            facts.store(folder, state.id());
+          }
           return hadSpace;
         },
         Outcome.of(
             hadSpace -> {
+              if (needsFile && !hadSpace) {
+                makeSpace(start, mayUseReserve ? producers.remaining() : 0, moved);
+                return;
+              }
               producersUnstored = !hadSpace;
               LOG.debug("log {}: start offset advanced to {}", state.id(), start);
               state.metadata(facts);
               closer.deleteBeforeStart();
-              changed();
               moved.done(start);
             },
             cause -> {
               if (!ResourceExhaustion.causedBy(cause)) {
                 environment.failed(state, cause);
               }
-              changed();
               moved.failed(cause);
             }));
+  }
+
+  /// Whether this start offset deletes batches that the checkpoint's producer snapshot lacks.
+  private boolean passesSnapshot(long start) {
+    return segments.holding(start).baseOffset()
+        > Math.max(snapshots.checkpointed().point().offset(), segments.first().baseOffset());
+  }
+
+  /// Frees space for the [DeletedProducers] and tries again: first from the segments before the
+  /// snapshot, then from the write cache's reserve.
+  private void makeSpace(long start, int reserveBytes, Outcome<Long> moved) {
+    long covered = Math.min(start, snapshots.checkpointed().point().segmentBase());
+    if (covered > state.metadata().startOffset()) {
+      moveStartNow(
+          covered,
+          false,
+          Outcome.of(_ -> moveStartNow(start, reserveBytes > 0, moved), moved::failed));
+    } else if (reserveBytes > 0) {
+      environment
+          .cache()
+          .releaseReserve(
+              reserveBytes, Outcome.of(_ -> moveStartNow(start, false, moved), moved::failed));
+    } else {
+      var full = new ResourceExhaustion.DiskFull("the producer state of " + state.name());
+      LOG.warn("cannot delete records. {}", full.getMessage());
+      moved.failed(full);
+    }
   }
 
   /// Durably invalidates the journal and checkpoint entries for segments that start before an

@@ -168,7 +168,7 @@ final class LogMaintenance {
       changes.moveStart(
           removal.toOffset(), Outcome.of(_ -> state.listener().removed(removal), _ -> {}));
     } else if (segments.count() > 1 && isTrimmed(segments.first())) {
-      changes.moveStart(state.offsets().start(), Outcome.of(_ -> {}, _ -> checkSoon()));
+      changes.storeProducers();
     }
   }
 

@@ -8,6 +8,7 @@ import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerDecision;
 import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;
+import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.Mutant;
 import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
@@ -47,8 +48,72 @@ class DeletedProducersTest {
   }
 
   @Test
-  void aFullDiskStoresTheProducersAfterTheDeletion() {
+  void aFullDiskStoresTheProducersInTheReserve() {
     w.flush();
+    w.fillDisk();
+    deleteBefore(4);
+
+    w.medium().capacity(Long.MAX_VALUE);
+    w.restart();
+
+    assertDuplicate(0, 0);
+  }
+
+  @Test
+  void aDeletionIsRefusedIfNoFileCanKeepTheProducers() {
+    w.restart();
+    w.fillDisk();
+
+    w.onLoop(
+        () ->
+            w.log.deleteRecordsBefore(
+                4, Outcome.of(_ -> {}, cause -> w.heard.add(cause.getMessage()))));
+    w.world.runFor(100);
+
+    assertThat(w.heard).last().asString().contains("No space left", "producer state");
+    assertThat(w.log.startOffset()).isZero();
+  }
+
+  @Test
+  void segmentsBeforeTheSnapshotMakeSpaceForTheProducers() {
+    w.checkpoint();
+    IntStream.range(0, 3).forEach(_ -> w.appendSynced("x".repeat(15_000)));
+    w.restart();
+    w.fillDisk();
+    deleteBefore(7);
+
+    w.medium().capacity(Long.MAX_VALUE);
+    w.restart();
+
+    assertDuplicate(0, 0);
+  }
+
+  @Test
+  void aResetReachesItsOffsetOnlyWithTheProducers() {
+    w.medium()
+        .faults(
+            each ->
+                each.path().contains(DeletedProducers.NAME)
+                    ? DiskFaults.Fault.full()
+                    : DiskFaults.Fault.NONE);
+    w.onLoop(
+        () ->
+            w.log.restartAt(
+                9,
+                DeletedProducers.encode(9, w.log.producers()),
+                () -> true,
+                Outcome.of(_ -> {}, LogWorld::fail)));
+    w.world.runFor(1_000);
+
+    w.medium().faults(DiskFaults.NONE);
+    w.restart();
+
+    assertThat(w.log.endOffset()).isZero();
+  }
+
+  @Test
+  void aFullDiskStoresTheProducersAfterTheDeletion() {
+    w.checkpoint();
     w.fillDisk();
     deleteBefore(4);
     assertThat(w.medium().list(LogWorld.LOG.folderName())).doesNotContain(DeletedProducers.NAME);
@@ -56,9 +121,11 @@ class DeletedProducersTest {
     w.world.runFor(1_000);
     w.onLoop(() -> w.log.sweep(0, 0));
     w.world.runFor(100);
-
     w.medium().capacity(Long.MAX_VALUE);
+    w.onLoop(() -> w.log.truncate(4, () -> true, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.until(() -> w.log.endOffset() == 4);
     w.restart();
+
     assertDuplicate(0, 0);
   }
 
@@ -106,6 +173,7 @@ class DeletedProducersTest {
   @CsvSource({
     "producer.DeletedProducers, write, aRetryIsADuplicateAfterACrash",
     "producer.DeletedProducers, write, aRetryIsADuplicateAfterATruncation",
+    "LogChanges, passesSnapshot, aFullDiskStoresTheProducersInTheReserve",
     "LogChanges, storeProducersIfDue, aFullDiskStoresTheProducersAfterTheDeletion",
     "LogChanges, storeProducers, anExpiredProducerIsDroppedBeforeACompaction"
   })

@@ -69,7 +69,7 @@ final class SpaceReserve {
   /// @param write returns false if the disk is full
   /// @param outcome receives false if the whole share was not enough
   void spend(int bytes, Disk.Task<Boolean> write, Outcome<Boolean> outcome) {
-    long stepBytes = bytes + 2L * Folder.BLOCK_BYTES;
+
     if (spentBytes == 0) {
       LOG.warn(
           "log directory {} is full: rejecting appends until there is free space", disk.path());
@@ -82,7 +82,7 @@ final class SpaceReserve {
           long total = 0;
           while (true) {
             boolean written = write.run(folder);
-            long freed = written ? 0 : shrink(folder, Math.min(stepBytes, laneShareBytes));
+            long freed = written ? 0 : shrink(folder, Math.min(stepBytes(bytes), laneShareBytes));
             laneShareBytes -= freed;
             total += freed;
             if (freed == 0) {
@@ -103,6 +103,20 @@ final class SpaceReserve {
               outcome.done(spent.written);
             },
             outcome::failed));
+  }
+
+  /// Frees space for one write in another lane, if `keptBytes` of the share remain.
+  void release(int bytes, long keptBytes, Outcome<Boolean> released) {
+    if (shareBytes == 0 || (keptBytes > 0 && shareBytes - stepBytes(bytes) < keptBytes)) {
+      released.done(false);
+      return;
+    }
+    int[] attempts = {0};
+    spend(bytes, _ -> attempts[0]++ > 0, released);
+  }
+
+  private static long stepBytes(int bytes) {
+    return bytes + 2L * Folder.BLOCK_BYTES;
   }
 
   private long extend(Folder folder, long bytes) throws IOException {

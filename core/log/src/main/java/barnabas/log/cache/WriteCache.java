@@ -117,6 +117,11 @@ public final class WriteCache {
     return false;
   }
 
+  /// Frees reserved space for a file of this size on a full disk, unless flushes need that space.
+  public void releaseReserve(int fileBytes, Outcome<Boolean> released) {
+    reserve.release(fileBytes, dirty.isEmpty() ? 0 : neededBytes(0), released);
+  }
+
   /// Whether appends have waited long without progress. Further ones must be refused: a request
   /// that times out leaves its bytes in the queue, where no limit counts them.
   public boolean isBlocked() {

@@ -53,10 +53,10 @@ public final class ProducerSnapshot {
   }
 
   /// The states in the bytes of a file; null if they are not whole or are those of another offset.
-  public static @Nullable ProducerStates decode(String path, long offset, ByteBuffer bytes)
+  public static @Nullable ProducerStates decode(String path, LongPredicate offset, ByteBuffer bytes)
       throws UnknownFormatException {
     return ChecksummedFile.decode(
-        path, MAGIC, bytes, (version, in) -> in.int64() == offset ? decode(version, in) : null);
+        path, MAGIC, bytes, (version, in) -> offset.test(in.int64()) ? decode(version, in) : null);
   }
 
   /// Prepares a log's snapshots for a compaction pass, which may remove markers: no snapshot may
@@ -91,8 +91,8 @@ public final class ProducerSnapshot {
 
   static @Nullable ProducerStates read(Folder folder, String path, LongPredicate offset)
       throws IOException {
-    return ChecksummedFile.read(
-        folder, path, MAGIC, (version, in) -> offset.test(in.int64()) ? decode(version, in) : null);
+    ByteBuffer bytes = ChecksummedFile.read(folder, path);
+    return bytes == null ? null : decode(path, offset, bytes);
   }
 
   private static ProducerStates decode(int version, Reader in) {

@@ -26,20 +26,25 @@ public record LogRestart(
     // without them.
     LogTasks.deleteIfThere(folder, log.folderName() + "/" + LogFiles.EPOCHS);
     LogTasks.deleteIfThere(folder, LogFiles.producers(log, offset));
-    boolean hadSpace = DeletedProducers.write(folder, log, producers);
-    folder.sync(log.folderName());
-    LogMetadata after =
-        new LogCut(
-                log,
-                facts.withStartOffset(offset),
-                RecoveryPoint.start(offset),
-                Long.MAX_VALUE,
-                journalFloor,
-                List.of())
-            .cutFiles(folder);
-    if (!hadSpace && !DeletedProducers.write(folder, log, producers)) {
-      throw new ResourceExhaustion.DiskFull(log.folderName());
+    if (!DeletedProducers.write(folder, log, producers)) {
+      // Frees space, but does not pass the offset of the stored producers.
+      emptyAt(folder, Math.min(offset, facts.startOffset()));
+      if (!DeletedProducers.write(folder, log, producers)) {
+        throw new ResourceExhaustion.DiskFull(log.folderName());
+      }
     }
-    return LogRecovery.of(folder, log, after, List.of());
+    return LogRecovery.of(folder, log, emptyAt(folder, offset), List.of());
+  }
+
+  private LogMetadata emptyAt(Folder folder, long start) throws IOException {
+    folder.sync(log.folderName());
+    return new LogCut(
+            log,
+            facts.withStartOffset(start),
+            RecoveryPoint.start(start),
+            Long.MAX_VALUE,
+            journalFloor,
+            List.of())
+        .cutFiles(folder);
   }
 }

@@ -8,7 +8,8 @@ public interface Donor {
   /// The replica's display name.
   String name();
 
-  /// Whether its history is known to be the leader's.
+  /// Whether its history is known to be the leader's: it is complete, or its last epoch has
+  /// matched.
   boolean isInSync();
 
   /// The offset up to which its batches may be used although they are not known to be committed.

@@ -131,7 +131,7 @@ class FormatTest {
   private static ProducerStates producers(Folder folder) throws IOException {
     String path = snapshot(folder);
     long offset = LogFiles.producersOffset(path.substring(path.indexOf('/') + 1));
-    return ProducerSnapshot.decode(path, offset, ChecksummedFile.read(folder, path));
+    return ProducerSnapshot.decode(path, at -> at == offset, ChecksummedFile.read(folder, path));
   }
 
   private static String snapshot(Folder folder) throws IOException {

@@ -253,7 +253,7 @@ class ProducerStatesTest {
 
   private static ProducerStates decode(long offset, ByteBuffer bytes) {
     try {
-      return ProducerSnapshot.decode("a file", offset, bytes);
+      return ProducerSnapshot.decode("a file", at -> at == offset, bytes);
     } catch (UnknownFormatException e) {
       throw new AssertionError(e);
     }
