@@ -42,7 +42,7 @@ public final class LostQuorum {
 
   LostQuorum(long seed, int count, Map<String, String> settings) {
     world = new SimWorld(seed, SimTuning.CALM);
-    nodes = new Nodes(world, count, 3, settings);
+    nodes = new Nodes(world, count, Math.min(count, 3), settings);
     random = new Random(world.random().nextLong());
   }
 

@@ -23,8 +23,8 @@ public interface EventLog<E> {
     return false;
   }
 
-  /// Whether all its events are from before the cluster's recovery from a lost quorum (ADR 29).
-  default boolean predatesRecovery() {
+  /// Whether all its events are from before an unclean election or a recovery (ADR 29).
+  default boolean predatesLoss() {
     return false;
   }
 

@@ -2,7 +2,6 @@ package barnabas.coordinator.engine;
 
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
-import barnabas.metadata.image.RecoveredImage;
 import barnabas.record.BatchBuilder;
 import barnabas.record.ControlMarker;
 import barnabas.record.MalformedBatchException;
@@ -79,10 +78,9 @@ public final class PartitionEvents<E> implements EventLog<E> {
   }
 
   @Override
-  public boolean predatesRecovery() {
+  public boolean predatesLoss() {
     return partition.log() instanceof PartitionLog log
-        && RecoveredImage.isRecoveryBetween(
-            log.epochs().latest(), partition.leadership().leaderEpoch());
+        && partition.leadership().mayHaveLostRecordsOf(log.epochs().latest());
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /// @param previous the same client's id and epoch before the last bump, so that it can retry its
 ///   request or recover from a timeout; NONE if another client has fenced it, and once the next
 ///   transaction begins
-/// @param nextProducerId the id to use after the markers, if they take the last epoch; otherwise -1
+/// @param nextProducerId the id to use after the markers, if the id changes; otherwise -1
 /// @param partitions sorted; empty unless the transaction is open
 /// @param startMs when the transaction began, -1 if none has
 /// @param raisesEpoch whether the client uses transaction.version 2
@@ -119,20 +119,12 @@ record Transaction(
   /// With the next epoch, so that the markers fence everything sent with the current one.
   ///
   /// @param client the client that may continue with the new epoch, or NONE
-  /// @param spareId an unused producer id, needed if the epochs are exhausted
+  /// @param spareId the producer id after the markers, or NO_ID to keep the id
   Transaction withRaisedEpoch(ProducerIdentity client, long spareId) {
     Invariant.check(state.isPrepared(), "the outcome must be decided", this);
     Invariant.check(spareId != NO_ID || !isExhausted(), "the last epoch must have a next id", this);
     return new Transaction(
-        raised(),
-        client,
-        isExhausted() ? spareId : NO_ID,
-        timeoutMs,
-        state,
-        partitions,
-        startMs,
-        updatedMs,
-        raisesEpoch);
+        raised(), client, spareId, timeoutMs, state, partitions, startMs, updatedMs, raisesEpoch);
   }
 
   /// Aborted by the coordinator. The parameters are those of [#withRaisedEpoch].

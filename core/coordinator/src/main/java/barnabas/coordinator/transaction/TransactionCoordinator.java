@@ -54,7 +54,7 @@ public final class TransactionCoordinator implements Coordinator {
   private final Map<String, Loop.Timer> timeouts = new LinkedHashMap<>();
 
   /// The loaded producer ids, if their later epochs may be lost. Partitions would take the batches
-  /// of a reused epoch for duplicates, so the next InitProducerId replaces such an id.
+  /// of a reused epoch for duplicates, so the next epoch bump replaces such an id.
   private Set<Long> outdatedProducerIds = Set.of();
 
   private long timedOut;
@@ -124,13 +124,13 @@ public final class TransactionCoordinator implements Coordinator {
         log.mayHaveLostEvents()
             ? all.values().stream().map(each -> each.successor().id()).collect(Collectors.toSet())
             : Set.of();
-    // The lost nodes may have had records of an ongoing transaction, so it must not commit.
-    boolean mayLackRecords = log.predatesRecovery();
+    // An ongoing transaction may have lost records or partitions, so it must not commit.
+    boolean mayLackRecords = log.predatesLoss();
     for (String id : open) {
       if (mayLackRecords
           && find(id) instanceof Transaction known
           && known.state() == TransactionState.ONGOING) {
-        abort(id, known, "the cluster was recovered from a lost quorum");
+        abort(id, known, "an unclean election or a recovery may have lost a part of it");
       } else {
         follow(id);
       }
@@ -209,12 +209,10 @@ public final class TransactionCoordinator implements Coordinator {
     afterCompletion(
         id,
         () -> {
-          boolean renewsId = (claimed.id() < 0 && isRetired(id)) || isOutdated(id);
+          boolean renewsId = (claimed.id() < 0 && isRetired(id)) || needsNewId(id);
           submitWithSpareId(
               id,
-              renewsId
-                  || isExhausted(id)
-                  || (isOpen() && find(id) == null && context.stored().hasSpaceForId()),
+              renewsId || (isOpen() && find(id) == null && context.stored().hasSpaceForId()),
               spareId -> new InitProducer(id, claimed, timeoutMs, spareId, renewsId, loop.wallMs()),
               answer);
         });
@@ -277,7 +275,7 @@ public final class TransactionCoordinator implements Coordinator {
         () ->
             submitWithSpareId(
                 id,
-                raisesEpoch && isExhausted(id),
+                raisesEpoch && needsNewId(id),
                 spareId ->
                     new EndTransaction(id, claimed, committed, raisesEpoch, spareId, loop.wallMs()),
                 decided -> markers.afterMarkers(id, () -> answer.accept(decided))));
@@ -325,14 +323,9 @@ public final class TransactionCoordinator implements Coordinator {
         && shared.producerIds().isRetired(known.producer().id());
   }
 
-  private boolean isOutdated(String id) {
+  private boolean needsNewId(String id) {
     return find(id) instanceof Transaction known
-        && outdatedProducerIds.contains(known.successor().id());
-  }
-
-  private boolean isExhausted(String id) {
-    Transaction known = find(id);
-    return known != null && known.isExhausted();
+        && (known.isExhausted() || outdatedProducerIds.contains(known.successor().id()));
   }
 
   /// Runs a task once the id's last transaction is complete, or when that takes too long.
@@ -440,7 +433,7 @@ public final class TransactionCoordinator implements Coordinator {
     abortUnconfirmed = true;
     submitWithSpareId(
         id,
-        isExhausted(id),
+        needsNewId(id),
         spareId -> new AbortOnTimeout(id, begun, spareId, loop.wallMs()),
         answer -> {
           if (answer.error() == ErrorCode.NONE) {

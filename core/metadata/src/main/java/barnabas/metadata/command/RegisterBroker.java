@@ -1,5 +1,6 @@
 package barnabas.metadata.command;
 
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.Broker.AbsentDirectory;
@@ -15,6 +16,7 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.Topic;
+import barnabas.metadata.schema.Event;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
@@ -118,7 +120,7 @@ public record RegisterBroker(
 
     Answer answer = new Answer(Verdict.NONE, broker.epoch());
     if (isAlone(image)) {
-      return new Decision<>(List.of(ImageEvents.registration(broker, !cleanStart)), answer);
+      return registerAlone(situation, broker, answer);
     }
     Elections elections =
         new Elections(situation, List.of(ImageEvents.registration(broker, false)));
@@ -129,6 +131,28 @@ public record RegisterBroker(
         known == null ? "" : cleanStart ? " after a clean stop" : " after an unclean stop";
     return elections.decision(
         answer, "broker " + brokerId + " is registered with epoch " + broker.epoch() + after);
+  }
+
+  /// A transaction coordinator must learn of a loss, or it would hand out producer epochs again.
+  private Decision<Answer> registerAlone(Situation situation, Broker broker, Answer answer) {
+    List<Event> registration = List.of(ImageEvents.registration(broker, !cleanStart));
+    Elections elections = null;
+    for (List<PartitionId> damaged : List.of(shortened, lost)) {
+      for (PartitionId id : damaged) {
+        if (isTransactionState(situation.image(), id)) {
+          elections = elections != null ? elections : new Elections(situation, registration);
+          elections.change(id, replicas -> replicas.doubtLog(brokerId));
+        }
+      }
+    }
+    return elections == null
+        ? new Decision<>(registration, answer)
+        : elections.decision(answer, "broker " + brokerId + " may have lost transaction state");
+  }
+
+  private static boolean isTransactionState(ClusterImage image, PartitionId id) {
+    return image.topic(id.topicId()) instanceof Topic topic
+        && InternalTopic.named(topic.name()) == InternalTopic.TRANSACTION_STATE;
   }
 
   @Override
