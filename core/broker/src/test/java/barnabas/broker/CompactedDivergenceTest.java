@@ -234,7 +234,7 @@ final class CompactedDivergenceTest {
   @ParameterizedTest
   @CsvSource({
     "leader.Followers, mustCopyAgain, aFollowerThatHasCopiedOnlyACompactedPrefixGetsBackItsRecords",
-    "leader.Followers, isDamagedIn, aFollowerThatReturnsAfterManyFailedRepairsKeepsTheOnlyIntactCopy",
+    "leader.LeaderDamage, overlaps, aFollowerThatReturnsAfterManyFailedRepairsKeepsTheOnlyIntactCopy",
     "repair.RemoteDonor, isInSync, aWaitingFollowerRepairsTheFirstBatchOfAForgottenEpoch",
     "follower.Follower, isOvertakenByPurge, aFollowerStartsOverIfARepairPurgesATombstoneThatItHasYetToCopy"
   })

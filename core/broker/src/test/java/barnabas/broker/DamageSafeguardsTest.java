@@ -44,7 +44,7 @@ final class DamageSafeguardsTest {
   @ParameterizedTest
   @CsvSource({
     "replica.ReplicaHealth, yieldToDoubtful, aLongerLogWhoseUncommittedEndIsDamagedYieldsToTheShorterOne",
-    "replica.leader.Followers, endsInDamage, aFollowerKeepsAnEpochThatTheLeaderCannotRead",
+    "replica.leader.LeaderDamage, hidesEndOf, aFollowerKeepsAnEpochThatTheLeaderCannotRead",
     "broker.LogReports, isInDoubt, theDoubtSurvivesRestartsBeforeAndAfterTheRegistration"
   })
   void aScriptRevealsAMissingSafeguard(String type, String method, String script) throws Exception {

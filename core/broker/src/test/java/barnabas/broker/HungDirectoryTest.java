@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.replica.Partition;
 import barnabas.replica.model.Placement;
+import barnabas.sim.ports.Mutant;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
 import java.util.List;
@@ -51,6 +52,14 @@ class HungDirectoryTest {
     cluster.world.runFor(500);
 
     assertThat(cluster.nodes.state("t", 0).leader()).isIn(1, 2);
+  }
+
+  @Test
+  void theTestRevealsHeartbeatsDuringAShutdown() throws Exception {
+    Object mutant = new Mutant("metadata.Metadata", "endHeartbeats").create(getClass());
+
+    assertThat(Mutant.fails(mutant, "aBrokerWhoseUncontrolledShutdownHangsLosesItsLeaderships"))
+        .isTrue();
   }
 
   private String onFirstLoopIn(String directory) {

@@ -175,7 +175,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   /// Offers the stream again after the repair or the load that the comparison needs.
   private boolean canCompare(FollowerState follower, SenderStream stream) {
-    if (endsInDamage(stream.position()) || mayDivergeInDamage(follower, stream.position())) {
+    if (!log.damages().isEmpty() && awaitsRepair(follower, stream.position())) {
       offerLater();
       return false;
     }
@@ -190,28 +190,12 @@ public final class Followers implements FollowerView, StreamAcceptor {
     return false;
   }
 
-  /// Whether the follower's last epoch may have begun or ended in records that this log can't read.
-  /// Such a follower could copy nothing anyway.
-  private boolean endsInDamage(Poll.Open follower) {
-    return follower.lastEpoch() < log.epochs().latest()
-        && log.damages().stream()
-            .anyMatch(
-                each ->
-                    each.fromOffset() < follower.endOffset()
-                        && follower.endOffset()
-                            < Math.min(each.toOffset(), commits.highWatermark()));
-  }
-
-  /// Whether a later epoch may have begun in the unreadable batches that end the follower's last
-  /// one. Its uncommitted records would then replace them, so a complete replica must repair them
-  /// first.
-  private boolean mayDivergeInDamage(FollowerState follower, Poll.Open position) {
-    if (log.damages().isEmpty() || log.producers().missed() == null || mayBeComplete(follower)) {
-      return false;
-    }
-    long end = comparison().match(position).offset();
-    return log.damages().stream().anyMatch(each -> each.toOffset() == end)
-        && all.stream().anyMatch(this::mayBeComplete);
+  private boolean awaitsRepair(FollowerState follower, Poll.Open position) {
+    var damage = new LeaderDamage(log);
+    return damage.hidesEndOf(position, commits.highWatermark())
+        || (!mayBeComplete(follower)
+            && damage.hidesDivergence(
+                comparison().match(position), all.stream().anyMatch(this::mayBeComplete)));
   }
 
   private boolean mayBeComplete(FollowerState follower) {
@@ -244,16 +228,12 @@ public final class Followers implements FollowerView, StreamAcceptor {
       verification.start();
     }
     follower.match(mustCopyAgain(follower, position) ? comparison().match(position) : Match.NONE);
-    if (replica.expectsRepair() || isDamagedIn(position.startOffset(), follower.match().offset())) {
+    if (replica.expectsRepair()
+        || new LeaderDamage(log).overlaps(position.startOffset(), follower.match().offset())) {
       offerLater();
       return true;
     }
     return !verification.isDone();
-  }
-
-  private boolean isDamagedIn(long from, long to) {
-    return log.damages().stream()
-        .anyMatch(each -> Math.max(from, each.fromOffset()) < Math.min(to, each.toOffset()));
   }
 
   /// For a follower whose reset waits for a repair, the offset up to which its log agrees with this

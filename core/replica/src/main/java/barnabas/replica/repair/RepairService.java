@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Serves committed batches, from a leader or a follower, to a replica that is repairing its log.
-/// One request runs at a time. Owned by the link's loop.
+/// Serves committed or matched batches, from a leader or a follower, to a replica that is repairing
+/// its log. One request runs at a time. Owned by the link's loop.
 public final class RepairService implements Callee {
   private static final int BYTES_MAX = 1 << 20;
 
