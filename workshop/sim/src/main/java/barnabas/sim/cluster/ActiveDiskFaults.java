@@ -1,7 +1,9 @@
 package barnabas.sim.cluster;
 
+import barnabas.sim.check.Violation;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimRandomness;
+import barnabas.sim.scenario.Operation;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -25,6 +27,7 @@ public final class ActiveDiskFaults implements DiskFaults {
   private Runnable onAwaited = () -> {};
   private @Nullable Kind failing;
   private int failuresLeft;
+  private @Nullable Operation failedSync;
   private long slowNanosMax;
   private long stallEndNanos;
   private LongSupplier clock = () -> 0;
@@ -45,6 +48,7 @@ public final class ActiveDiskFaults implements DiskFaults {
 
   @Override
   public Fault at(Operation operation) {
+    checkNotRepeated(operation);
     if (awaited != null
         && (operation.kind() == Kind.OPEN || CHANGES.contains(operation.kind()))
         && awaited.matcher(operation.path()).matches()) {
@@ -73,6 +77,7 @@ public final class ActiveDiskFaults implements DiskFaults {
     }
     if (operation.kind() == failing && failuresLeft > 0) {
       failuresLeft--;
+      failedSync = failing == Kind.SYNC ? operation : null;
       failed = true;
       return Fault.broken();
     }
@@ -85,6 +90,14 @@ public final class ActiveDiskFaults implements DiskFaults {
     return slowNanosMax > 0 && random.chance(SLOW_PERCENT)
         ? new Slow(random.upTo(slowNanosMax))
         : Fault.NONE;
+  }
+
+  /// The pages of a failed sync count as clean, so a retry would report lost bytes as durable.
+  private void checkNotRepeated(Operation operation) {
+    if (operation.equals(failedSync)) {
+      throw new Violation("a failed sync is not retried", operation.path());
+    }
+    failedSync = null;
   }
 
   /// Calls the listener once, when a matching file is next opened or changed.
@@ -146,6 +159,7 @@ public final class ActiveDiskFaults implements DiskFaults {
   /// Ends the faults that do not outlive a process.
   void restarted() {
     failing = null;
+    failedSync = null;
     failed = false;
     hanging = false;
   }

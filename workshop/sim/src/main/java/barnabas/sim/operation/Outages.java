@@ -1,6 +1,7 @@
 package barnabas.sim.operation;
 
 import barnabas.metadata.image.PartitionState;
+import barnabas.quorum.QuorumStatus;
 import barnabas.sim.check.Violation;
 import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.cluster.ClusterObserver;
@@ -31,6 +32,9 @@ public final class Outages {
   /// For a process whose machine refuses connections.
   static final long DEAD_MS_MAX = 1_500;
 
+  /// For the successor of a dead controller; less than the election timeout.
+  private static final long ELECTION_MS_MAX = 700;
+
   /// For a node that is unreachable. Includes the client's own timeouts.
   private static final long SILENT_MS_MAX = 7_000;
 
@@ -57,6 +61,7 @@ public final class Outages {
     ProbeClient probe = new ProbeClient(stage);
     write(probe, DEAD_MS_MAX, "before any outage");
     Set<Integer> out = new TreeSet<>();
+    QuorumStatus quorum = insight.quorum();
     long boundMs = 0;
     for (Event.Aimed outage : outages) {
       BrokerMachine victim =
@@ -77,13 +82,27 @@ public final class Outages {
     String during =
         "during %s of nodes %s".formatted(outages.stream().map(Event.Aimed::fault).toList(), out);
     long endNanos = stage.world().nanos() + OUTAGE_MS * 1_000_000;
-    write(probe, boundMs, during);
+    boolean controllerDied =
+        outages.size() == 1
+            && outages.getFirst().fault() instanceof Event.Kill
+            && quorum.leaderId() == first.id();
+    probe.write(topic, partitions().size());
+    awaitWrites(probe, boundMs - (controllerDied ? awaitElection(quorum.term()) : 0), during);
     stage.world().runFor(SILENT_MS_MAX);
     write(probe, boundMs, "again " + during);
     stage.world().count(CoveragePoint.OUTAGE_BORNE.description());
     probe.kill();
     stage.world().runFor(Math.max(0, endNanos - stage.world().nanos()) / 1_000_000 + DEAD_MS_MAX);
     stage.cluster().heal();
+  }
+
+  /// Returns how long the election took.
+  private long awaitElection(long term) {
+    long beganNanos = stage.world().nanos();
+    if (!stage.world().runUntil(() -> insight.quorum().term() > term, ELECTION_MS_MAX)) {
+      throw new Violation(PROMISE, "the voters wait for the timeout of a dead controller");
+    }
+    return (stage.world().nanos() - beganNanos) / 1_000_000;
   }
 
   /// Restarts one node after the other, each when all are in sync again, while records are written.
