@@ -88,6 +88,7 @@
                     <exclude>barnabas/metadata/image/StoredImage*.class</exclude>
                     <exclude>barnabas/security/pki/AuthorityFolder*.class</exclude>
                     <exclude>**/module-info.class</exclude>
+                    <exclude>%regex[barnabas/(?!testkit|client).*/package-info.class]</exclude>
                   </excludes>
                 </filter>
               </filters>
