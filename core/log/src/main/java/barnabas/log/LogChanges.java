@@ -123,23 +123,29 @@ final class LogChanges {
     long start = Math.max(before, Math.min(offset, state.offsets().safe()));
     LogMetadata facts = state.metadata().withStartOffset(start);
     ByteBuffer producers = DeletedProducers.encode(start, state.producers());
-    boolean needsFile = producers.hasRemaining() && passesSnapshot(start);
+    long firstBase = segments.holding(start).baseOffset();
+    boolean deletes = deletesProducers(producers, firstBase);
     environment.run(
         state.id().lane(),
         folder -> {
           boolean hadSpace = DeletedProducers.write(folder, state.id(), producers);
-          if (hadSpace || !needsFile) {
+          long covered =
+              hadSpace || !deletes
+                  ? firstBase
+                  : LogTasks.checkpointedSegment(folder, state.id(), facts);
+          if (covered >= firstBase) {
             facts.store(folder, state.id());
           }
-          return hadSpace;
+          return new StoredProducers(hadSpace, covered);
         },
         Outcome.of(
-            hadSpace -> {
-              if (needsFile && !hadSpace) {
-                makeSpace(start, mayUseReserve ? producers.remaining() : 0, moved);
+            stored -> {
+              if (stored.coveredOffset < firstBase) {
+                makeSpace(
+                    start, stored.coveredOffset, mayUseReserve ? producers.remaining() : 0, moved);
                 return;
               }
-              producersUnstored = !hadSpace;
+              producersUnstored = !stored.hadSpace;
               LOG.debug("log {}: start offset advanced to {}", state.id(), start);
               state.metadata(facts);
               closer.deleteBeforeStart();
@@ -153,16 +159,17 @@ final class LogChanges {
             }));
   }
 
-  /// Whether this start offset deletes batches that the checkpoint's producer snapshot lacks.
-  private boolean passesSnapshot(long start) {
-    return segments.holding(start).baseOffset()
-        > Math.max(snapshots.checkpointed().point().offset(), segments.first().baseOffset());
+  private boolean deletesProducers(ByteBuffer producers, long firstBase) {
+    return producers.hasRemaining() && firstBase > segments.first().baseOffset();
   }
+
+  /// @param coveredOffset the producer state does not depend on the segments before this offset
+  private record StoredProducers(boolean hadSpace, long coveredOffset) {}
 
   /// Frees space for the [DeletedProducers] and tries again: first from the segments before the
   /// snapshot, then from the write cache's reserve.
-  private void makeSpace(long start, int reserveBytes, Outcome<Long> moved) {
-    long covered = Math.min(start, snapshots.checkpointed().point().segmentBase());
+  private void makeSpace(long start, long covered, int reserveBytes, Outcome<Long> moved) {
+
     if (covered > state.metadata().startOffset()) {
       moveStartNow(
           covered,

@@ -75,6 +75,24 @@ class DeletedProducersTest {
   }
 
   @Test
+  void aSnapshotThatATruncationCouldNotStoreCoversNothing() {
+    w.medium()
+        .faults(
+            each ->
+                each.kind() == DiskFaults.Kind.WRITE && each.path().contains("producers")
+                    ? DiskFaults.Fault.full()
+                    : DiskFaults.Fault.NONE);
+    w.onLoop(() -> w.log.truncate(4, () -> true, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.until(() -> w.log.endOffset() == 4);
+    w.onLoop(() -> w.log.deleteRecordsBefore(3, Outcome.of(_ -> {}, _ -> {})));
+    w.world.runFor(100);
+
+    w.restart();
+
+    assertDuplicate(0, 0);
+  }
+
+  @Test
   void segmentsBeforeTheSnapshotMakeSpaceForTheProducers() {
     w.checkpoint();
     IntStream.range(0, 3).forEach(_ -> w.appendSynced("x".repeat(15_000)));
@@ -173,7 +191,7 @@ class DeletedProducersTest {
   @CsvSource({
     "producer.DeletedProducers, write, aRetryIsADuplicateAfterACrash",
     "producer.DeletedProducers, write, aRetryIsADuplicateAfterATruncation",
-    "LogChanges, passesSnapshot, aFullDiskStoresTheProducersInTheReserve",
+    "LogChanges, deletesProducers, aFullDiskStoresTheProducersInTheReserve",
     "LogChanges, storeProducersIfDue, aFullDiskStoresTheProducersAfterTheDeletion",
     "LogChanges, storeProducers, anExpiredProducerIsDroppedBeforeACompaction"
   })
