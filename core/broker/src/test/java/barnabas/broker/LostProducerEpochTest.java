@@ -61,6 +61,7 @@ final class LostProducerEpochTest {
     InitProducerIdResponse first = initAndLoseTheNextEpoch(this::addPartition);
 
     assertThat(ErrorCode.firstIn(end(first, true))).isEqualTo(ErrorCode.PRODUCER_FENCED);
+    assertThat(ErrorCode.firstIn(end(first, false))).isEqualTo(ErrorCode.PRODUCER_FENCED);
   }
 
   @Test

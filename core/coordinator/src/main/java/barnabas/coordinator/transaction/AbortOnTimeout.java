@@ -2,15 +2,17 @@ package barnabas.coordinator.transaction;
 
 import barnabas.coordinator.engine.Decision;
 import barnabas.coordinator.engine.MachineCommand;
+import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 
-/// The command that aborts a timed-out transaction, unless it has ended meanwhile. Its producer may
-/// recover with a new epoch.
+/// The command that aborts a timed-out transaction, unless it has ended meanwhile.
 ///
 /// @param begun the transaction as it was when its timer was set
-/// @param spareId an unused producer id, needed if the epochs are exhausted
-record AbortOnTimeout(String transactionalId, Transaction begun, long spareId, long nowMs)
+/// @param fences false if its producer may recover with a new epoch
+/// @param spareId the next producer id, or NO_ID to keep the id
+record AbortOnTimeout(
+    String transactionalId, Transaction begun, boolean fences, long spareId, long nowMs)
     implements MachineCommand<StoredTransactions, TransactionEvent, ProducerResult> {
   @Override
   public Decision<TransactionEvent, ProducerResult> decide(StoredTransactions stored) {
@@ -21,7 +23,8 @@ record AbortOnTimeout(String transactionalId, Transaction begun, long spareId, l
         || known.startMs() != begun.startMs()) {
       return Decision.answer(ProducerResult.refused(ErrorCode.INVALID_TXN_STATE));
     }
-    Transaction next = known.fenced(known.producer(), spareId, nowMs);
+    Transaction next =
+        known.fenced(fences ? ProducerIdentity.NONE : known.producer(), spareId, nowMs);
     return Decision.of(
         List.of(new TransactionEvent(transactionalId, next)), ProducerResult.of(next.successor()));
   }

@@ -10,7 +10,7 @@ import java.util.List;
 /// response.
 ///
 /// @param raisesEpoch whether the client uses transaction.version 2
-/// @param spareId an unused producer id, needed if the epochs are exhausted
+/// @param spareId the next producer id, or NO_ID to keep the id
 record EndTransaction(
     String transactionalId,
     ProducerIdentity claimed,

@@ -130,7 +130,7 @@ public final class TransactionCoordinator implements Coordinator {
       if (mayLackRecords
           && find(id) instanceof Transaction known
           && known.state() == TransactionState.ONGOING) {
-        abort(id, known, "an unclean election or a recovery may have lost a part of it");
+        abort(id, known, true, "an unclean election or a recovery may have lost a part of it");
       } else {
         follow(id);
       }
@@ -425,16 +425,18 @@ public final class TransactionCoordinator implements Coordinator {
   }
 
   private void timeOut(String id, Transaction begun) {
-    abort(id, begun, "it exceeded its transaction.timeout.ms of " + begun.timeoutMs());
+    abort(id, begun, false, "it exceeded its transaction.timeout.ms of " + begun.timeoutMs());
   }
 
-  private void abort(String id, Transaction begun, String reason) {
+  /// @param fences whether the producer may not continue. The abort then waits for no new id, so
+  ///   that no commit overtakes it
+  private void abort(String id, Transaction begun, boolean fences, String reason) {
     abortAfter(ABORT_AGAIN_MS, id, begun);
     abortUnconfirmed = true;
     submitWithSpareId(
         id,
-        needsNewId(id),
-        spareId -> new AbortOnTimeout(id, begun, spareId, loop.wallMs()),
+        fences ? begun.isExhausted() : needsNewId(id),
+        spareId -> new AbortOnTimeout(id, begun, fences, spareId, loop.wallMs()),
         answer -> {
           if (answer.error() == ErrorCode.NONE) {
             abortUnconfirmed = false;
