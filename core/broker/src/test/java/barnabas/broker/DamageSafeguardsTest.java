@@ -44,7 +44,7 @@ final class DamageSafeguardsTest {
   @ParameterizedTest
   @CsvSource({
     "replica.ReplicaHealth, yieldToDoubtful, aLongerLogWhoseUncommittedEndIsDamagedYieldsToTheShorterOne",
-    "replica.leader.LeaderDamage, hidesEndOf, aFollowerKeepsAnEpochThatTheLeaderCannotRead",
+    "replica.leader.LeaderDamage, hidesDivergence, aFollowerKeepsAnEpochThatTheLeaderCannotRead",
     "broker.LogReports, isInDoubt, theDoubtSurvivesRestartsBeforeAndAfterTheRegistration"
   })
   void aScriptRevealsAMissingSafeguard(String type, String method, String script) throws Exception {

@@ -51,10 +51,32 @@ final class ForgottenEpochTest {
     assertThat(three.<Long>poll(3, each -> each.log().sizeBytes())).isGreaterThan(100_000);
   }
 
+  @Test
+  void aWaitingFollowerRepairsTheBatchesOfACommonEpoch() throws IOException {
+    three = new ThreeReplicas(7, Map.of());
+    nodes = three.nodes;
+    three.commit("a".repeat(100_000));
+    nodes.stop(2);
+    nodes.stop(1);
+    nodes.start(1);
+    three.awaitIsr(1, 3);
+    three.commit("lost");
+    nodes.kill(1);
+    nodes.kill(3);
+    damage(1_000);
+    nodes.start(2);
+    three.world.runFor(15_000);
+    nodes.submit(new ElectLeaders(true, null));
+
+    nodes.start(3);
+
+    three.awaitIsr(2, 3);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "hidesDivergence, aFormerLeadersUncommittedRecordDoesNotReplaceTheBatch",
-    "hidesDivergence, anUncleanElectionDoesNotTruncateTheOnlyIntactCopy"
+    "lacksEpochOf, anUncleanElectionDoesNotTruncateTheOnlyIntactCopy"
   })
   void aTestRevealsAMissingSafeguard(String method, String test) throws Exception {
     Object mutant =
@@ -78,6 +100,10 @@ final class ForgottenEpochTest {
   private void stopAndDamage(int... positions) throws IOException {
     nodes.stop(3);
     nodes.stop(2);
+    damage(positions);
+  }
+
+  private void damage(int... positions) throws IOException {
     String folder = nodes.image().topic(TOPIC).id() + ".0/";
     three.disk(2).revert(folder + "epochs", SimMedium.Image.EMPTY);
     for (int position : positions) {

@@ -192,10 +192,18 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   private boolean awaitsRepair(FollowerState follower, Poll.Open position) {
     var damage = new LeaderDamage(log);
-    return damage.hidesEndOf(position, commits.highWatermark())
-        || (!mayBeComplete(follower)
-            && damage.hidesDivergence(
-                comparison().match(position), all.stream().anyMatch(this::mayBeComplete)));
+    Match match = comparison().match(position);
+    boolean hasOtherDonor = all.stream().anyMatch(each -> each != follower && mayBeComplete(each));
+    if (mayLead(follower, position) || !damage.hidesDivergence(match, hasOtherDonor)) {
+      return false;
+    }
+    follower.match(!hasOtherDonor && damage.lacksEpochOf(match) ? match : Match.NONE);
+    return true;
+  }
+
+  private boolean mayLead(FollowerState follower, Poll.Open position) {
+    return isComplete(follower)
+        || (isDoubtful(follower) && position.endOffset() >= commits.highWatermark());
   }
 
   private boolean mayBeComplete(FollowerState follower) {
@@ -236,17 +244,15 @@ public final class Followers implements FollowerView, StreamAcceptor {
     return !verification.isDone();
   }
 
-  /// For a follower whose reset waits for a repair, the offset up to which its log agrees with this
-  /// one. Both may have forgotten the high watermark.
+  /// For a follower that waits for a repair, the offset up to which its log agrees with this one.
+  /// Both may have forgotten the high watermark.
   public Match match(int brokerId) {
     return find(brokerId) instanceof FollowerState follower ? follower.match() : Match.NONE;
   }
 
   private Delivery.@Nullable Correction correction(FollowerState follower, Poll.Open position) {
-    boolean mayLead =
-        isComplete(follower)
-            || (isDoubtful(follower) && position.endOffset() >= commits.highWatermark());
-    Delivery.Correction byEpochs = comparison().correction(position, mayLead);
+
+    Delivery.Correction byEpochs = comparison().correction(position, mayLead(follower, position));
     return byEpochs == null && mustCopyAgain(follower, position)
         ? comparison().restart()
         : byEpochs;

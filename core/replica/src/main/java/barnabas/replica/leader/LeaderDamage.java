@@ -1,19 +1,11 @@
 package barnabas.replica.leader;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.file.EpochHistory;
 import barnabas.replica.common.LogComparison.Match;
-import barnabas.replica.schema.Poll;
 
 /// Decides whether a leader's unreadable batches prevent the comparison with a follower's log.
 record LeaderDamage(PartitionLog log) {
-  /// Whether the follower's last epoch may have begun or ended in records that this log can't read.
-  /// Such a follower could copy nothing anyway.
-  boolean hidesEndOf(Poll.Open follower, long highWatermark) {
-    return follower.lastEpoch() < log.epochs().latest()
-        && follower.endOffset() < highWatermark
-        && surrounds(follower.endOffset());
-  }
-
   /// Whether a later epoch may have begun in unreadable batches before the offset up to which a
   /// follower seems to agree. Its uncommitted records would then stay, or even replace those
   /// batches. A follower with that epoch would truncate its intact copy.
@@ -22,7 +14,12 @@ record LeaderDamage(PartitionLog log) {
   boolean hidesDivergence(Match match, boolean hasOtherDonor) {
     long end = match.offset();
     return log.producers().missed() != null
-        && (surrounds(end) || ((hasOtherDonor || !match.certain()) && overlaps(end - 1, end)));
+        && (surrounds(end) || ((hasOtherDonor || lacksEpochOf(match)) && overlaps(end - 1, end)));
+  }
+
+  /// Whether the follower's last epoch is unknown here.
+  boolean lacksEpochOf(Match match) {
+    return !match.certain() || log.epochs().epochAt(match.offset() - 1) == EpochHistory.NONE;
   }
 
   boolean overlaps(long from, long to) {
