@@ -194,7 +194,8 @@ final class TopicQueryReader implements QueryReader {
   private @Nullable Position resume(
       Position position, Topics.Topic topic, RestoredTopics restored) {
     TopicPartition partition = position.partition();
-    long readOffset = Objects.requireNonNullElse(position.tableOffset(), position.offset());
+    long readOffset =
+        Math.max(position.offset(), Objects.requireNonNullElse(position.tableOffset(), 0L));
     if (!position.topicId().equals(topic.id())
         && !restored.continues(partition, position.topicId(), readOffset)) {
       unreported.add(
