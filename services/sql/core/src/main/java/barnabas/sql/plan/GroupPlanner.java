@@ -66,7 +66,7 @@ final class GroupPlanner {
   }
 
   Relation plan() {
-    if (select.window() == null && !keepsKey()) {
+    if ((select.window() == null || groups.changes()) && !keepsKey()) {
       flow.markMergesPartitions();
     }
     if (input.table()) {

@@ -172,7 +172,7 @@ class JoinOrderTest extends BrokerFixture {
       SELECT id, COUNT(*) FROM s GROUP BY id                               | true
       SELECT * FROM s PARTITION BY id                                      | true
       SELECT k, COUNT(*) FROM s GROUP BY k                                 | false
-      SELECT id, COUNT(*) FROM s WINDOW TUMBLING (SIZE 1 HOUR) GROUP BY id | false
+      SELECT id, COUNT(*) FROM s WINDOW TUMBLING (SIZE 1 HOUR) GROUP BY id | true
       SELECT * FROM s WHERE id > 0                                         | false
       """)
   void oneReaderOrdersTheRowsOfAKeyFromSeveralPartitions(String query, boolean oneReader) {
