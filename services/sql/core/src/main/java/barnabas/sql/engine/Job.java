@@ -14,8 +14,8 @@ import java.util.UUID;
 /// @param persistent whether it writes to a topic, or else returns rows to its client
 /// @param starts the start positions if it has no checkpoint, in the form of
 ///   [QueryReader#positions]
-/// @param upstream for a join: the id and topic of each query that writes its inputs, in dependency
-///   order
+/// @param upstream the id and topic of each query that writes its inputs, in dependency order. With
+///   a topic alone, the job waits for the topic's open transactions, but not for the query
 public record Job(
     String id,
     List<String> statements,

@@ -171,14 +171,6 @@ final class Flow {
     mergesPartitions = true;
   }
 
-  boolean mergesPartitions() {
-    return mergesPartitions;
-  }
-
-  boolean needsOneReader() {
-    return mergesPartitions || inputs.stream().anyMatch(Input::lookedUp);
-  }
-
   void warn(String warning) {
     warnings.add(warning);
   }
@@ -242,7 +234,7 @@ final class Flow {
 
       @Override
       public boolean needsOneReader() {
-        return Flow.this.needsOneReader();
+        return mergesPartitions || !tables.isEmpty();
       }
 
       @Override
@@ -276,10 +268,13 @@ final class Flow {
     };
   }
 
-  /// A join with views waits only for the tables that queries write.
+  /// A query that keeps the partitions apart waits only for transactions. A join with views waits
+  /// only for the tables that queries write.
   private Upstream upstream(List<String> queries, Set<String> tables) {
     Upstream all = Upstream.of(queries);
-    if (lookups.isEmpty()) {
+    if (inputs.size() + lookups.size() == 1 && !mergesPartitions) {
+      return new Upstream(List.of(), all.merged(), Set.of());
+    } else if (lookups.isEmpty()) {
       return tables.isEmpty() ? all : all.withTables(tables);
     }
     return all.withTables(

@@ -119,24 +119,6 @@ public final class Planner {
     return !flow.stages().isEmpty();
   }
 
-  /// Whether the results of one key come from several partitions.
-  public boolean mergesPartitions() {
-    return flow.mergesPartitions();
-  }
-
-  /// See [Dataflow#needsOneReader].
-  public boolean needsOneReader() {
-    return flow.needsOneReader();
-  }
-
-  /// @param lookedUp true for the tables that are joined as of ROWTIME, false for the other inputs
-  public List<Source> inputs(boolean lookedUp) {
-    return flow.inputs().stream()
-        .filter(input -> input.lookedUp() == lookedUp)
-        .map(input -> input.records().source())
-        .toList();
-  }
-
   public List<String> warnings() {
     return flow.warnings();
   }

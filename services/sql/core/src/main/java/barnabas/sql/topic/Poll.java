@@ -77,6 +77,8 @@ final class Poll {
             _ -> {
               Map<TopicPartition, Long> positions = new HashMap<>();
               asked.forEach((partition, position) -> positions.put(partition, position.join()));
+              // A position is unknown during an offset reset.
+              positions.values().removeIf(position -> position < 0);
               return new Result(records, positions);
             });
   }

@@ -67,6 +67,9 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   /// The number of lanes that are empty but have not reached their end.
   private int starving;
 
+  /// The number of lanes that have reached their [#limit].
+  private int limited;
+
   private long heldBytes;
 
   /// The size of the returned records that still count. The last one counts until the owner asks
@@ -169,10 +172,18 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
           if (lane.fetched >= lane.end && lane.fetched < end && lane.wantsRecords()) {
             grown.add(partition);
           }
+          boolean obeysEnd = ending == Ending.WAITS || requiresOrder || lane.limit < Long.MAX_VALUE;
+          lane.truncated = obeysEnd && end < lane.fetched && (lane.truncated || end < lane.end);
           lane.end = end;
         });
     // Otherwise they would wait for the timeout of the poll in flight.
     consumer.resume(grown);
+    offerAll();
+  }
+
+  /// Pauses once all records before these offsets are given. Until then, later records take part.
+  void limit(Map<TopicPartition, Long> offsets) {
+    offsets.forEach((partition, offset) -> lane(partition).limit = offset);
     offerAll();
   }
 
@@ -248,11 +259,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   /// The number of offsets before the known ends that have not been fetched.
   public long lag() {
-    long lag = 0;
-    for (Lane lane : lanes.values()) {
-      lag += Math.max(0, lane.end - lane.fetched);
-    }
-    return lag;
+    return lanes.values().stream().mapToLong(lane -> Math.max(0, lane.end - lane.fetched)).sum();
   }
 
   /// Whether it has given all up to these offsets.
@@ -262,7 +269,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   /// Whether it has given all that is known to be there.
   public boolean isAtEnd() {
-    return starving == 0 && heads.isEmpty();
+    return (starving == 0 && heads.isEmpty()) || limited == lanes.size();
   }
 
   /// Whether it has nothing to give but records beyond the known ends.
@@ -294,7 +301,9 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   }
 
   private boolean canGive() {
-    return !heads.isEmpty() && (starving == 0 || (!requiresOrder && isFull()));
+    return !heads.isEmpty()
+        && limited < lanes.size()
+        && (starving == 0 || (!requiresOrder && isFull()));
   }
 
   private boolean isFull() {
@@ -312,6 +321,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       }
       skipTo(lane, record.offset());
       lane.fetched++;
+      lane.truncated = false;
       if (ending != Ending.STOPS || record.offset() < lane.end) {
         lane.records.add(record);
         hold(lane, bytes(record));
@@ -319,7 +329,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
         memory.addPolled(-bytes(record));
       }
     }
-    polled.positions().forEach(this::passMarkers);
+    polled.positions().forEach((partition, position) -> skipTo(lane(partition), position));
     offerAll();
   }
 
@@ -344,11 +354,6 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     }
   }
 
-  private void passMarkers(TopicPartition partition, long position) {
-    Lane lane = lane(partition);
-    skipTo(lane, Math.max(lane.fetched, position));
-  }
-
   private void skipTo(Lane lane, long offset) {
     if (offset > lane.fetched) {
       gaps.merge(
@@ -356,6 +361,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
           new Gap(lane.fetched, offset),
           (one, other) -> one.end - one.start >= other.end - other.start ? one : other);
     }
+    lane.truncated &= offset >= lane.fetched;
     lane.fetched = offset;
   }
 
@@ -370,9 +376,9 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     List<TopicPartition> resting = new ArrayList<>();
     List<TopicPartition> behind = new ArrayList<>();
     for (Lane lane : lanes.values()) {
-      boolean done = lane.fetched >= lane.end && !tails;
+      boolean done = !lane.isBehind() && !tails;
       (done || !lane.wantsRecords() ? resting : wanted).add(lane.partition);
-      if (lane.fetched < lane.end) {
+      if (lane.isBehind()) {
         behind.add(lane.partition);
       }
     }
@@ -389,11 +395,15 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   private void offer(Lane lane) {
     Received first = lane.records.peek();
+    if (lane.atLimit != lane.isAtLimit(first)) {
+      lane.atLimit = !lane.atLimit;
+      limited += lane.atLimit ? 1 : -1;
+    }
     if (lane.offered) {
       return;
     } else if (first == null) {
       lane.evicted = false;
-      starving += lane.fetched < lane.end ? 1 : 0;
+      starving += lane.isBehind() ? 1 : 0;
     } else if ((ending != Ending.WAITS && !requiresOrder) || lane.isBeforeEnd(first)) {
       lane.offered = true;
       heads.add(ahead == null ? lane.decode(first) : lane.decoder.first(lane.records));
@@ -419,6 +429,11 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     private long bytes;
     private long fetched;
     private long end;
+    private long limit = Long.MAX_VALUE;
+    private boolean atLimit;
+
+    /// Whether the end has fallen below [#fetched], and the consumer has yet to go back.
+    private boolean truncated;
 
     /// Whether its first record is among the heads.
     private boolean offered;
@@ -438,8 +453,17 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
           && bytes < (ahead == null || budget.isHalfUsed() ? 1L : FETCHES_AHEAD) * fetchBytes;
     }
 
+    boolean isBehind() {
+      return fetched < end || truncated;
+    }
+
+    boolean isAtLimit(@Nullable Received first) {
+      return fetched >= limit
+          && (first == null || (!truncated && fetched > limit && first.offset() >= limit));
+    }
+
     boolean isBeforeEnd(Received record) {
-      return fetched <= end || record.offset() < end;
+      return truncated || fetched <= end || record.offset() < end;
     }
 
     Head<T> decode(Received record) {

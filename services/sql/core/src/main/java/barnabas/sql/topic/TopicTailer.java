@@ -44,6 +44,9 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
   /// The last snapshot, until the tables are read up to it.
   private Upstream.@Nullable Ends pending;
 
+  /// The tables' offsets when the interval last passed during the wait for [#pending].
+  private Map<TopicPartition, Long> surveyedOffsets = Map.of();
+
   private List<TopicPartition> partitions;
 
   /// Whether the interval has passed, and whether the pending snapshot was taken for that reason.
@@ -86,7 +89,8 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
     partitions = partitions(known.values());
     this.streams = new Group(streams, streamStarts);
     this.tables = tables == null ? null : new Group(tables, tableStarts);
-    snapshot = upstream.limitsReads() ? upstream.ends(topics, partitions, () -> !closed) : null;
+    snapshot = upstream.isEmpty() ? null : upstream.ends(topics, partitions, () -> !closed);
+    limit(streamStarts);
   }
 
   public TimestampMerge<T> merge() {
@@ -161,6 +165,11 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
       requireSame(now);
       partitions = partitions(now.values());
       due = true;
+      if (pending != null) {
+        // A truncated table never reaches the snapshot.
+        pending = tableOffsets().equals(surveyedOffsets) ? null : pending;
+        surveyedOffsets = tableOffsets();
+      }
     }
     if (needsSnapshot()) {
       snapshot = upstream.ends(topics, partitions, () -> !closed);
@@ -170,6 +179,7 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
     if (snapshot != null && snapshot.isDone()) {
       pending = Topics.await(snapshot);
       snapshot = null;
+      surveyedOffsets = Map.of();
       if (tables != null) {
         streams.addNew(pending.written());
         tables.learn(pending.written());
@@ -180,6 +190,7 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
       return false;
     }
     streams.learn(pending.readable());
+    limit(pending.stable());
     pending = null;
     return periodic;
   }
@@ -211,6 +222,13 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
     return snapshot == null
         && pending == null
         && (due || (upstream.queries().isEmpty() && merge().holdsRecordsBack()));
+  }
+
+  /// Only for the results that were committed before a wait are all older ones known to be there.
+  private void limit(Map<TopicPartition, Long> stable) {
+    if (!upstream.merged().isEmpty()) {
+      merge().limit(stable);
+    }
   }
 
   private boolean hasReadTables() {

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 
 /// The persistent queries that write a join's input topics. The join reads a record only after they
 /// have processed all of their own earlier input; otherwise it would miss matches that are still in
-/// flight.
+/// flight. Other readers of results wait likewise, to merge the partitions in timestamp order.
 ///
 /// @param queries their ids, in dependency order
-/// @param merged those of their output topics that the join then reads to the end
+/// @param merged those of their output topics whose later records take part in the merge
 /// @param tables the topics in which the join looks rows up
 public record Upstream(List<String> queries, Set<String> merged, Set<String> tables) {
   public static final Upstream NONE = new Upstream(List.of(), Set.of(), Set.of());
@@ -29,16 +29,20 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
 
   /// A snapshot of end offsets.
   ///
+  /// @param stable the last stable offsets before the wait
   /// @param readable the offsets up to which streams may be read
   /// @param written the high watermarks after the wait. No table has an open transaction before
   ///   them
-  record Ends(Map<TopicPartition, Long> readable, Map<TopicPartition, Long> written) {}
+  record Ends(
+      Map<TopicPartition, Long> stable,
+      Map<TopicPartition, Long> readable,
+      Map<TopicPartition, Long> written) {}
 
   /// @param words as [Job#upstream] has them
   public static Upstream of(List<String> words) {
     List<List<String>> pairs = words.stream().map(each -> List.of(each.split(" ", -1))).toList();
     return new Upstream(
-        pairs.stream().map(List::getFirst).toList(),
+        pairs.stream().filter(each -> each.size() > 1).map(List::getFirst).toList(),
         pairs.stream().map(List::getLast).collect(Collectors.toSet()),
         Set.of());
   }
@@ -54,6 +58,10 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
     return !queries.isEmpty() || !tables.isEmpty();
   }
 
+  boolean isEmpty() {
+    return !limitsReads() && merged.isEmpty();
+  }
+
   /// The offsets up to which these partitions may be read.
   ///
   /// @param wanted whether the caller is still waiting for the result
@@ -64,7 +72,7 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
         .thenCompose(
             before ->
                 awaitQueries(topics, wanted)
-                    .thenCompose(_ -> withViews(topics, limitsReads() ? partitions : List.of()))
+                    .thenCompose(_ -> withViews(topics, isEmpty() ? List.of() : partitions))
                     .thenCompose(topics::highWatermarks)
                     .thenCompose(written -> awaitTransactions(topics, before, written, wanted)));
   }
@@ -78,7 +86,7 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
           settled
               .thenCompose(_ -> topics.committed(group))
               .thenCompose(offsets -> endsOfExisting(topics, List.copyOf(offsets.keySet())))
-              .thenCompose(ends -> reached(() -> topics.committed(group), ends, wanted));
+              .thenCompose(ends -> reached(topics, () -> topics.committed(group), ends, wanted));
     }
     return settled;
   }
@@ -116,8 +124,8 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
             .filter(each -> merged.contains(each.topic()) || tables.contains(each.topic()))
             .filter(each -> !Objects.equals(written.get(each), stable.get(each)))
             .toList();
-    return reached(() -> topics.ends(unstable), written, wanted)
-        .thenApply(_ -> new Ends(readable, written));
+    return reached(topics, () -> topics.ends(unstable), written, wanted)
+        .thenApply(_ -> new Ends(stable, readable, written));
   }
 
   /// Leaves out the partitions of deleted topics, and fails for any other reason.
@@ -142,8 +150,9 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
                         }));
   }
 
-  /// Repeats a lookup until none of its offsets is before its end.
+  /// Repeats a lookup until none of its offsets is before its end. A truncation lowers an end.
   private static CompletableFuture<Boolean> reached(
+      Topics topics,
       Supplier<CompletableFuture<? extends Map<TopicPartition, Long>>> lookup,
       Map<TopicPartition, Long> ends,
       BooleanSupplier wanted) {
@@ -154,15 +163,15 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
         var _ =
             lookup
                 .get()
+                .thenCompose(
+                    offsets ->
+                        endsOfExisting(topics, behind(offsets, ends))
+                            .thenApply(now -> behind(offsets, now)))
                 .whenComplete(
-                    (offsets, failure) -> {
+                    (behind, failure) -> {
                       if (failure != null) {
                         reached.completeExceptionally(failure);
-                      } else if (!wanted.getAsBoolean()
-                          || offsets.entrySet().stream()
-                              .allMatch(
-                                  each ->
-                                      each.getValue() >= ends.getOrDefault(each.getKey(), 0L))) {
+                      } else if (!wanted.getAsBoolean() || behind.isEmpty()) {
                         reached.complete(true);
                       } else {
                         CompletableFuture.delayedExecutor(
@@ -173,5 +182,13 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
       }
     }.run();
     return reached;
+  }
+
+  private static List<TopicPartition> behind(
+      Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> ends) {
+    return offsets.entrySet().stream()
+        .filter(each -> each.getValue() < ends.getOrDefault(each.getKey(), 0L))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

@@ -22,7 +22,6 @@ import barnabas.sql.type.SqlType;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.SqlNames;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -234,25 +233,6 @@ final class Catalog implements AutoCloseable {
 
   @Nullable TypeEntry type(String name) {
     return (TypeEntry) state.entries.get("type/" + name);
-  }
-
-  /// The upstream queries of a query on these sources; see [Job#upstream].
-  List<String> upstream(List<Source> sources) {
-    List<String> ids = new ArrayList<>();
-    if (sources.size() > 1) {
-      addWriters(sources, new HashSet<>(), ids);
-    }
-    return ids;
-  }
-
-  private void addWriters(List<Source> sources, Set<String> seen, List<String> ids) {
-    for (QueryEntry query : all(QueryEntry.class)) {
-      if (sources.stream().anyMatch(each -> each.topic().equals(query.sink().topic()))
-          && seen.add(query.job.id())) {
-        addWriters(query.parsed.sources(), seen, ids);
-        ids.add(query.job.id() + " " + query.sink().topic());
-      }
-    }
   }
 
   Map<String, SqlType> types() {

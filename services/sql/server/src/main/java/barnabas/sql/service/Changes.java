@@ -37,12 +37,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param text the statement, with its variables substituted
 record Changes(
-    Catalog catalog,
-    Access access,
-    Topics topics,
-    VersionOrder versionOrder,
-    Session session,
-    String text) {
+    Catalog catalog, Access access, Topics topics, boolean parallel, Session session, String text) {
 
   private static final String HIDDEN = "one that you may not describe";
 
@@ -105,7 +100,7 @@ record Changes(
       forget.accept(id);
     }
     return storeQuery(command("stream", sink.name(), "create"), query, List.of(query))
-        .with(checked.warnings());
+        .with(warnings(checked, query));
   }
 
   Answer.Done alter(Statement.Alter alter) {
@@ -332,7 +327,14 @@ record Changes(
             topics.require(sources.getFirst().topic()),
             select.window() == null ? -1 : select.window().retentionMs());
     query = withSink(query, registration.get());
-    return storeQuery(command, query, List.of(entry(sink, before), query)).with(checked.warnings());
+    return storeQuery(command, query, List.of(entry(sink, before), query))
+        .with(warnings(checked, query));
+  }
+
+  private List<String> warnings(Definitions.Checked checked, QueryEntry query) {
+    List<String> order =
+        parallel ? new QueryGraph(catalog).orderWarnings(query.parsed().sources()) : List.of();
+    return Stream.concat(checked.warnings().stream(), order.stream()).toList();
   }
 
   private List<Field> inferredColumns(String topic, boolean key, Format format) {
@@ -383,16 +385,12 @@ record Changes(
                 statements,
                 true,
                 Settings.starts(topics, sources, session, true),
-                catalog.upstream(sources));
-    Jobs.Parsed parsed = Jobs.parse(job);
-    if (replaced == null) {
-      versionOrder.require(parsed.planner());
-    }
+                new QueryGraph(catalog).upstream(sources));
     Caller caller = session.caller();
     String owner = replaced != null ? replaced.owner() : caller.principal();
     return new QueryEntry(
         job,
-        parsed,
+        Jobs.parse(job),
         replaced != null && replaced.paused(),
         owner,
         replaced == null || owner.equals(caller.principal()) ? caller.host() : replaced.host());

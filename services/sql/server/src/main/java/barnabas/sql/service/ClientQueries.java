@@ -102,9 +102,8 @@ final class ClientQueries {
     List<Source> sources = sources(given, session.caller());
     Select select = inAcceptingVersion(given, text, sources);
     var planner = new Planner(select, sources, false);
-    new VersionOrder(catalog, topics, engine).require(planner);
     List<String> starts = Settings.starts(topics, sources, session, false);
-    List<String> upstream = catalog.upstream(sources);
+    List<String> upstream = new QueryGraph(catalog).upstream(sources);
     String id = "transient_" + idPrefix + numbers.incrementAndGet();
     Cursor cursor =
         reading(

@@ -6,6 +6,7 @@ import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.sql.engine.Engine;
+import barnabas.sql.engine.Job;
 import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.engine.Result;
 import barnabas.sql.expression.Source;
@@ -109,6 +110,8 @@ final class PersistentQueries implements AutoCloseable {
       QueryEntry wanted = catalog.query(watch.entry.job().id());
       if (wanted == null
           || !wanted.job().equals(watch.entry.job())
+          || (watch.started != null
+              && !watch.started.upstream().containsAll(job(wanted).upstream()))
           || wanted.paused() != watch.entry.paused()
           || isDenied(wanted) != watch.denied) {
         watches.remove(watch.entry.job().id());
@@ -321,10 +324,15 @@ final class PersistentQueries implements AutoCloseable {
         watches.put(entry.job().id(), watch);
         counterView();
         if (leads() && !entry.paused() && !watch.denied) {
-          engine.start(entry.job(), watch);
+          watch.started = job(entry);
+          engine.start(watch.started, watch);
         }
       }
     }
+  }
+
+  private Job job(QueryEntry entry) {
+    return new QueryGraph(catalog).job(entry, engine.isParallel());
   }
 
   private QueryCounters counters(String id) {
@@ -379,6 +387,7 @@ final class PersistentQueries implements AutoCloseable {
     private final String plan;
     private final boolean denied;
     private volatile Status status;
+    private @Nullable Job started;
 
     Watch(QueryEntry entry, boolean denied) {
       this.entry = entry;

@@ -54,7 +54,7 @@ public final class SqlService implements Sql, AutoCloseable {
   private final Producer producer;
   private final Views views;
   private final Throttle throttle;
-  private final VersionOrder versionOrder;
+  private final boolean parallel;
   private final PersistentQueries persistent;
   private final ClientQueries clients;
   private final ReentrantLock changing = new ReentrantLock();
@@ -79,7 +79,7 @@ public final class SqlService implements Sql, AutoCloseable {
             Map.of("linger.ms", "0", "max.block.ms", "15000", "allow.auto.create.topics", "false"));
     views = new Views(topics, new TableFolders(tables, release));
     throttle = new Throttle(new Users(topics));
-    versionOrder = new VersionOrder(catalog, topics, engine);
+    parallel = engine.isParallel();
     persistent = new PersistentQueries(topics, catalog, engine, producer, peers);
     clients =
         new ClientQueries(
@@ -172,7 +172,7 @@ public final class SqlService implements Sql, AutoCloseable {
   public Answer execute(String statement, Session session) {
     String text = Settings.substitute(statement, session);
     var listings = new Listings(catalog, topics, persistent, clients, views, session);
-    var changes = new Changes(catalog, access, topics, versionOrder, session, text);
+    var changes = new Changes(catalog, access, topics, parallel, session, text);
     return switch (parse(text)) {
       case Select select ->
           throttle.query(

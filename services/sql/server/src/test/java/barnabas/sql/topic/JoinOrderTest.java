@@ -3,9 +3,13 @@ package barnabas.sql.topic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
 import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Packet;
@@ -14,12 +18,14 @@ import barnabas.sql.plan.Jobs;
 import barnabas.sql.plan.Position;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.Packed;
+import barnabas.testkit.Barnabas;
 import barnabas.wire.ApiKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -106,15 +112,7 @@ class JoinOrderTest extends BrokerFixture {
       write("t", IntStream.of(1), 0);
       write("s", IntStream.of(1), 0);
 
-      try (Dataflow flow = join("t");
-          QueryReader reader = flow.intake(0, 1, List.of())) {
-        for (int step = 0; reads.size() < 2; step++) {
-          if (step == 6) {
-            other.abort().join();
-          }
-          advance(reader);
-        }
-      }
+      readAround(join("t"), () -> other.abort().join(), 2);
     }
 
     assertRowsFindTheirVersions();
@@ -145,11 +143,12 @@ class JoinOrderTest extends BrokerFixture {
 
   /// As when another query commits the results of its backlog. One partition needs more fetches.
   @ParameterizedTest
-  @CsvSource({"0", "40"})
-  void aBacklogThatArrivesAfterTheStartIsGroupedInTimestampOrder(long othersMebibytes) {
+  @CsvSource({"0,''", "40,''", "0,WINDOW TUMBLING (SIZE 1 HOUR)"})
+  void aBacklogThatArrivesAfterTheStartIsGroupedInTimestampOrder(
+      long othersMebibytes, String window) {
     var usedBytes = new AtomicLong(othersMebibytes << 20);
     topics = topics.with(new ReaderMemory.Budget(64 << 20, 4 << 20, null, usedBytes));
-    String query = "SELECT LEN(k), COUNT(*) FROM s GROUP BY LEN(k) EMIT CHANGES";
+    String query = "SELECT LEN(k), COUNT(*) FROM s " + window + " GROUP BY LEN(k) EMIT CHANGES";
 
     try (Dataflow flow = plan(List.of(), S, query);
         QueryReader reader = flow.intake(0, 1, List.of())) {
@@ -178,6 +177,133 @@ class JoinOrderTest extends BrokerFixture {
   void oneReaderOrdersTheRowsOfAKeyFromSeveralPartitions(String query, boolean oneReader) {
     try (Dataflow flow = plan(List.of(), S, query + " EMIT CHANGES")) {
       assertThat(flow.needsOneReader()).isEqualTo(oneReader);
+    }
+  }
+
+  /// As when the markers of one transaction arrive apart.
+  @ParameterizedTest
+  @CsvSource({"k", "LEN(k)"})
+  void resultsStayInOrderIfTheirPartitionsAreCommittedApart(String key) {
+    try (Producer writer = cluster.producer(Map.of("transactional.id", "writer"))) {
+      writer.initTransactions().join();
+      writer.begin().join();
+      writer.send(record("s", 1, 0)).join();
+      write("s", IntStream.of(2), 0);
+
+      readAround(plan(List.of("s"), S, count(key)), () -> writer.commit().join(), 2);
+    }
+
+    assertThat(reads).extracting(Read::timeMs).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void aRegroupingWaitsForTheSlowerSubtaskOfItsWriter() {
+    var input = new TopicPartition("t", 1);
+    write("t", IntStream.of(1), 0);
+    topics.commit(Job.group("Q"), Map.of(input, 0L));
+    write("s", IntStream.of(2), 0);
+    var waiting = broker.on(ApiKey.OFFSET_FETCH).nth(2).delay(Duration.ofMillis(1));
+
+    try (Dataflow flow = plan(List.of("Q s"), S, count("LEN(k)"));
+        QueryReader reader = flow.intake(0, 1, List.of())) {
+      while (waiting.met() == 0) {
+        advance(reader);
+      }
+      // The faster subtask is ahead again, with input that came during the wait.
+      write("t", IntStream.of(3), 0);
+      write("s", IntStream.of(1, 4), 0);
+      topics.commit(Job.group("Q"), Map.of(input, 1L));
+      while (reads.size() < 2) {
+        advance(reader);
+      }
+    }
+
+    assertThat(reads).extracting(Read::timeMs).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void aTableThatEndsBeforeItsPositionIsReadAgain() {
+    write("t", IntStream.of(1), 0);
+    write("s", IntStream.of(1), 0);
+    var position = new Position(new TopicPartition("t", 1), topics.require("t").id(), 9, 0);
+
+    read(join("t"), List.of(position.toString()), 1);
+
+    assertThat(reads.getFirst().right).isTrue();
+  }
+
+  @Test
+  void aJoinGoesOnAfterAnUncleanElectionHasTruncatedItsTable() {
+    try (Barnabas nodes = Barnabas.cluster(3);
+        Cluster three = Cluster.at(nodes.bootstrapServers());
+        Producer producer = three.producer(Map.of("batch.size", "200000"))) {
+      topics = new Topics(three);
+      var unclean = Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1");
+      topics.create("s", 1, 3, unclean);
+      topics.create("t", 1, 2, unclean);
+      producer.sendAll(List.of(record("s", 2, 0), record("t", 2, 0))).join();
+      List<Integer> replicas =
+          three
+              .admin()
+              .<Topology>ask((one, reply) -> one.describe(List.of("t"), reply))
+              .join()
+              .topics()
+              .values()
+              .iterator()
+              .next()
+              .partitions()
+              .getFirst()
+              .replicas();
+      nodes.kill(replicas.getLast());
+      producer
+          .sendAll(IntStream.range(2, 40).mapToObj(id -> record("t", 2 * id, 200_000)).toList())
+          .join();
+      topics.commit(Job.group("Q"), Map.of(new TopicPartition("t", 0), 1L));
+      var waitForQuery =
+          new Upstream(List.of("Q"), Set.of(), Set.of()).ends(topics, List.of(), () -> true);
+
+      try (Dataflow flow = join("t");
+          QueryReader reader = flow.intake(0, 1, List.of())) {
+        while (reads.isEmpty()) {
+          advance(reader);
+        }
+        nodes.kill(replicas.getFirst());
+        nodes.revive(replicas.getLast());
+        while (reads.getLast().right) {
+          advance(reader);
+        }
+      }
+
+      assertRowsFindTheirVersions();
+      assertThat(waitForQuery).succeedsWithin(Duration.ofSeconds(30));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5,1", "1,5"})
+  void aRestoredTopicMustHaveWhatWasReadAsStreamAndAsTable(long offset, long tableOffset) {
+    topics.delete("s");
+    topics.create("s", 1, 1, Map.of("import.former.ids", "earlier:3"));
+    var position = new Position(new TopicPartition("s", 0), "earlier", offset, 0, tableOffset);
+
+    assertThatThrownBy(() -> read(join("s"), List.of(position.toString()), 0))
+        .hasMessageContaining("has read up to 5");
+  }
+
+  private static String count(String key) {
+    return "SELECT %1$s, COUNT(*) FROM s GROUP BY %1$s EMIT CHANGES".formatted(key);
+  }
+
+  /// Gives the reader some steps before an event that it has to wait for.
+  private void readAround(Dataflow flow, Runnable event, int total) {
+    try (flow;
+        QueryReader reader = flow.intake(0, 1, List.of())) {
+      for (int step = 0; reads.size() < total; step++) {
+        if (step == 6) {
+          event.run();
+        }
+        advance(reader);
+      }
     }
   }
 
