@@ -10,6 +10,7 @@ import barnabas.world.Network;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.List;
@@ -159,7 +160,7 @@ final class HostConnection implements Connection, WaitStrategy.Ready, Runnable {
     socket.open(transport, next);
   }
 
-  static void release(SocketChannel channel) {
+  static void release(Channel channel) {
     try {
       channel.close();
     } catch (IOException _) {

@@ -70,7 +70,8 @@ final class HostListener implements Network.Listener, WaitStrategy.Ready {
   /// Starts accepting, then runs `started`.
   void start(Runnable started) {
     owner()
-        .post(
+        .handOver(
+            channel,
             () -> {
               try {
                 key = owner().register(channel, SelectionKey.OP_ACCEPT, this);
@@ -162,8 +163,8 @@ final class HostListener implements Network.Listener, WaitStrategy.Ready {
       SocketChannel socket, Network.Address remote, Network.Acceptor taker, Runnable whenGone) {
     HostLoop loop = loops.get(nextLoop);
     nextLoop = (nextLoop + 1) % loops.size();
-    // A loop that ends with this turn closes only the sockets that it watches.
-    loop.runOrPost(() -> opening.begin(new NewSocket(loop, socket, remote, whenGone), taker));
+    loop.handOver(
+        socket, () -> opening.begin(new NewSocket(loop, socket, remote, whenGone), taker));
   }
 
   private void warnOfLimit(InetAddress from) {

@@ -8,6 +8,8 @@ import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +50,10 @@ public final class HostLoop implements Loop {
   /// Hands the loop to a thread that was held up before.
   private final SynchronousQueue<HostLoop> standby = new SynchronousQueue<>();
 
+  /// The sockets of [#handOver] whose tasks have not run.
+  private final Set<SelectableChannel> arriving = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean socketsClosed;
   private boolean running = true;
 
   /// The first message that was taken from the mailbox and has not run yet.
@@ -224,6 +230,22 @@ public final class HostLoop implements Loop {
     return waiting instanceof WaitStrategy.Parked;
   }
 
+  /// Runs a task on this loop that takes over a socket, or closes the socket if the loop ends
+  /// first. Callable on any thread.
+  void handOver(SelectableChannel channel, Runnable task) {
+    arriving.add(channel);
+    if (socketsClosed) {
+      HostConnection.release(channel);
+      arriving.remove(channel);
+      return;
+    }
+    runOrPost(
+        () -> {
+          arriving.remove(channel);
+          task.run();
+        });
+  }
+
   /// Watches a socket. Only on this loop, which must not be a blocking one.
   SelectionKey register(SelectableChannel channel, int operations, WaitStrategy.Ready handler)
       throws IOException {
@@ -274,6 +296,8 @@ public final class HostLoop implements Loop {
       failure.escaped(this, escaped);
     }
     blockingWork.stop();
+    socketsClosed = true;
+    arriving.forEach(HostConnection::release);
     waiting.close();
     ended.countDown();
 

@@ -112,6 +112,29 @@ class HostNetworkTest {
   }
 
   @Test
+  void aSocketForAStoppedLoopIsClosed() throws IOException {
+    second.stop();
+
+    try (var served = new Socket("127.0.0.1", port);
+        var orphaned = new Socket("127.0.0.1", port)) {
+      orphaned.setSoTimeout(10_000);
+
+      assertThat(echoed(served, 1)).isEqualTo(1);
+      assertThat(orphaned.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void aListenerOfAStoppedLoopReleasesItsPort() {
+    var address = new Network.Address("127.0.0.1", port);
+    loop.stop();
+
+    network.listen(second, address, List.of(loop), _ -> new Echo(), Outcome.of(_ -> {}, _ -> {}));
+
+    assertThatCode(() -> HostNetwork.checkFree(address)).doesNotThrowAnyException();
+  }
+
+  @Test
   void aCheckedPortTakesNoConnections() throws Exception {
     int free;
     try (var socket = new ServerSocket(0)) {
