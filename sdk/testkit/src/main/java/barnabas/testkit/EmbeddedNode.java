@@ -109,6 +109,7 @@ final class EmbeddedNode {
       HostLoop journalLoop =
           kept(HostLoop.blocking(name + "-journal", meter, clock, this::escaped));
       disk = openDisk(folder, journalLoop);
+      disk.trackOpenFiles();
       directory = new Ports.Directory(disk, journalLoop);
     }
 

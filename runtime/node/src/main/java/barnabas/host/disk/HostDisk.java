@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +87,9 @@ public final class HostDisk implements Disk {
 
   /// Whether the last task of [#runSoon] took longer than [#SLOW_NANOS].
   private volatile boolean slow;
+
+  /// The open channels with their paths; null without [#trackOpenFiles].
+  private volatile @Nullable Map<FileChannel, String> openFiles;
 
   private HostDisk(Path directory, Closeable lock, HostLoop journal, FileOptimizations means) {
     this.directory = directory;
@@ -150,6 +155,12 @@ public final class HostDisk implements Disk {
     return new HostDisk(absolute, lock, journal, means);
   }
 
+  /// Makes [#close(long)] close the files that are opened from now on and left open. For a node
+  /// that may be killed while its process continues.
+  public void trackOpenFiles() {
+    openFiles = new ConcurrentHashMap<>();
+  }
+
   /// Stops the threads once their work is done, and releases the lock.
   ///
   /// @return whether all work finished in time; if not, the lock is held until the process exits
@@ -162,6 +173,9 @@ public final class HostDisk implements Disk {
         if (!pool.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS)) {
           return false;
         }
+      }
+      if (openFiles != null) {
+        openFiles.forEach(this::close);
       }
       lock.close();
       return true;
@@ -289,6 +303,9 @@ public final class HostDisk implements Disk {
   }
 
   HostFile file(String path, FileChannel channel, boolean durable) {
+    if (openFiles != null) {
+      openFiles.put(channel, path);
+    }
     return new HostFile(this, path, channel, durable, new PageCacheEstimate(clock));
   }
 
@@ -336,6 +353,9 @@ public final class HostDisk implements Disk {
   /// Closes a channel: inline within a task, which may block, otherwise on the I/O threads. If
   /// queued tasks deferred their closes, they would keep all their files open.
   void close(FileChannel channel, String path) {
+    if (openFiles != null) {
+      openFiles.remove(channel);
+    }
     Runnable closing =
         () -> {
           try {
