@@ -158,6 +158,7 @@ class HttpContractTest {
   void aBodyBeyondTheLimitIsRefused(Api api, int mebibytesMax) {
     assertThat(send(api, post(api.postPath, " ".repeat((mebibytesMax << 20) + 1))))
         .startsWith("HTTP/1.1 413");
+    assertThat(send(api, post(api.postPath, " ".repeat(16 << 20)))).startsWith("HTTP/1.1 413");
   }
 
   @Test

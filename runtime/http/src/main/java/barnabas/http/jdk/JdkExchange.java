@@ -58,6 +58,7 @@ public record JdkExchange(HttpExchange jdk) implements Exchange {
     jdk.sendResponseHeaders(status, head ? -1 : body.length);
     if (!head) {
       jdk.getResponseBody().write(body);
+      jdk.getResponseBody().flush();
     }
   }
 }

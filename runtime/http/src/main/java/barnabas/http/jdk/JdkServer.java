@@ -22,11 +22,14 @@ public final class JdkServer {
   private static final int BACKLOG = 50;
 
   /// Limits of the JDK's server, which it reads only from system properties; the user's values are
-  /// kept. In seconds: the timeouts for a request, a response and an idle connection.
+  /// kept. In seconds: the timeouts for a request, a response and an idle connection. Until its
+  /// timeout, the rest of a refused request is discarded: closing the connection would hide the
+  /// response from a client that is still sending.
   private static final Map<String, String> BOUNDS =
       Map.of(
           "jdk.httpserver.maxConnections", "50",
           "sun.net.httpserver.maxReqTime", "10",
+          "sun.net.httpserver.drainAmount", Long.toString(Long.MAX_VALUE),
           "sun.net.httpserver.maxRspTime", "120",
           "sun.net.httpserver.idleInterval", "60",
           "sun.net.httpserver.maxIdleConnections", "10",

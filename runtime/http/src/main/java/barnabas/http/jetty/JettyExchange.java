@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An exchange of Jetty. One thread may read while another writes.
 public record JettyExchange(Request request, Response response) implements Exchange {
-  private static final long DISCARD_MS_MAX = 1_000;
-  private static final long DISCARD_BYTES_MAX = 8 << 20;
+  private static final long DISCARD_MS_MAX = 10_000;
 
   /// Whether the authentication on a connection of HTTP/2 has failed.
   private static final Map<Connection, AtomicBoolean> LOGINS_REFUSED =
@@ -99,11 +98,17 @@ public record JettyExchange(Request request, Response response) implements Excha
 
   @Override
   public void send(int status, byte[] body) throws IOException {
-    if (status >= 400 && !discardBody() && !isHttp2()) {
-      setHeader("Connection", "close");
-    }
     response.setStatus(status);
-    Content.Sink.write(response, true, ByteBuffer.wrap(body));
+    var unsent = ByteBuffer.wrap(body);
+    if (status >= 400 && isSendingBody()) {
+      // Clients of HTTP/2 stop sending at an error, and would then wait for the response's end.
+      if (!isHttp2()) {
+        setHeader("Content-Length", Integer.toString(body.length));
+        Content.Sink.write(response, false, unsent);
+      }
+      discardBody();
+    }
+    Content.Sink.write(response, true, unsent);
     if (status == 401 && isHttp2() && loginRefused().get()) {
       connection().close();
     }
@@ -136,21 +141,18 @@ public record JettyExchange(Request request, Response response) implements Excha
     return request.getConnectionMetaData().getConnection();
   }
 
+  /// False if the client waits for `100 Continue`, and for an open-ended stream of HTTP/2.
+  private boolean isSendingBody() {
+    return (request.getLength() > 0 || header("Transfer-Encoding") != null)
+        && (header("Expect") == null || Request.getContentBytesRead(request) > 0);
+  }
+
   /// A response that ends before its request does resets the stream or the connection, and a client
   /// that is still sending then reports the reset instead of the response.
-  ///
-  /// @return whether the request is known to have ended
-  private boolean discardBody() {
-    long length = request.getLength();
-    if (length <= 0 || length > DISCARD_BYTES_MAX || header("Expect") != null) {
-      return !isHttp2() && request.consumeAvailable();
-    }
+  private void discardBody() {
     var discarded = new Callback.Completable();
     Content.Source.consumeAll(request, discarded);
-    return discarded
-        .handle((_, failure) -> failure == null)
-        .completeOnTimeout(false, DISCARD_MS_MAX, MILLISECONDS)
-        .join();
+    discarded.exceptionally(_ -> null).completeOnTimeout(null, DISCARD_MS_MAX, MILLISECONDS).join();
   }
 
   private AtomicBoolean loginRefused() {
