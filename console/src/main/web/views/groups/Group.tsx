@@ -64,6 +64,12 @@ function Content({ group }: { group: GroupDetails }) {
   return (
     <>
       <Danger total={total} />
+      {total.beyondEnd && (
+        <Notice tone="warning">
+          <b>A committed offset is beyond the end of its partition.</b> A consumer skips records or reads them again, as
+          its auto.offset.reset says. Reset the group's offsets.
+        </Notice>
+      )}
       <SilentBrokers ids={silentBrokers} />
       {incomplete && (
         <Notice tone="warning">

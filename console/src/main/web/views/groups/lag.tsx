@@ -5,6 +5,7 @@ import { Badge } from "../../ui/content";
 import type { Column } from "../../ui/Table";
 
 export type Lag = Pick<PartitionLag, "lagRecords" | "lagSeconds" | "deletedAtMs" | "endangered" | "lostRecords"> & {
+  beyondEnd: boolean;
   reason?: string;
   incomplete?: boolean;
 };
@@ -18,14 +19,15 @@ export function totalOf(lags: PartitionLag[]): Lag {
     lagSeconds: max(lags, (lag) => lag.lagSeconds),
     lostRecords: sum(lags, (lag) => lag.lostRecords),
     endangered: lags.some((lag) => lag.endangered),
+    beyondEnd: lags.some((lag) => lag.beyondEnd),
     deletedAtMs: first?.deletedAtMs,
     reason: first?.reason,
   };
 }
 
-/** A lag is a lower bound if that of some partitions could not be measured, or is hidden. */
+/** A lag is a lower bound if that of some partitions could not be measured, is hidden, or has no valid offset. */
 export function lagText(lag: Lag, text: string): string {
-  if (!lag.incomplete) return text;
+  if (!lag.incomplete && !lag.beyondEnd) return text;
   return lag.lagRecords ? `≥ ${text}` : "Unknown";
 }
 
@@ -35,7 +37,7 @@ export function lagColumns(): Column<Lag>[] {
       title: "Lag",
       kind: "number",
       sort: (lag) => lag.lagRecords,
-      cell: (lag) => <span class={lag.lagRecords ? "" : "faint"}>{lagText(lag, count(lag.lagRecords))}</span>,
+      cell: (lag) => <Unread lag={lag} />,
     },
     {
       title: "Behind",
@@ -51,6 +53,16 @@ export function lagColumns(): Column<Lag>[] {
       cell: (lag) => <Loss lag={lag} />,
     },
   ];
+}
+
+function Unread({ lag }: { lag: Lag }) {
+  const text = lagText(lag, count(lag.lagRecords));
+  if (!lag.beyondEnd) return <span class={lag.lagRecords ? "" : "faint"}>{text}</span>;
+  return (
+    <>
+      <Badge tone="warning">Beyond the end</Badge> {lag.lagRecords > 0 && text}
+    </>
+  );
 }
 
 /** When retention deletes a record that the group has not read. */

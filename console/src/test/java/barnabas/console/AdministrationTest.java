@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.application.Cluster;
 import barnabas.application.Consumer;
 import barnabas.application.Producer;
+import barnabas.client.TopicPartition;
 import barnabas.console.http.Binding;
 import barnabas.host.config.StartRefused;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -136,6 +137,26 @@ class AdministrationTest {
     assertThat(api.get("groups/half").path("uncommitted").toString())
         .isEqualTo("[{\"topic\":\"half\",\"partition\":1,\"end\":1}]");
     api.send("DELETE groups/half?confirm=half", "").done();
+  }
+
+  @Test
+  void anOffsetBeyondTheEndIsMarkedInEveryViewOfItsGroup() {
+    api.send("POST topics", "{'name':'short','partitions':2}").done();
+    try (Cluster cluster = node.cluster();
+        Consumer consumer = cluster.consumer(Map.of("group.id", "ahead"))) {
+      consumer
+          .commit(Map.of(new TopicPartition("short", 0), 0L, new TopicPartition("short", 1), 7L))
+          .join();
+    }
+
+    for (String view : List.of("groups", "overview", "groups/ahead", "topics/short")) {
+      assertThat(
+              api.once(view, answer -> answer.text().contains("\"beyondEnd\":true"))
+                  .done()
+                  .findValuesAsText("beyondEnd"))
+          .containsOnlyOnce("true");
+    }
+    api.send("DELETE groups/ahead?confirm=ahead", "").done();
   }
 
   @Test

@@ -142,7 +142,7 @@ final class OverviewRoutes {
         (int) user.topics().filter(topic -> !TopicRoutes.isInternal(topic.name())).count(),
         groups.size(),
         groups.stream()
-            .filter(group -> group.lagRecords() > 0 || group.incomplete())
+            .filter(group -> group.lagRecords() > 0 || group.incomplete() || group.beyondEnd())
             .sorted(Comparator.comparingDouble(Activity.GroupSummary::lagSeconds).reversed())
             .limit(LAGGING_GROUPS)
             .toList(),

@@ -80,7 +80,8 @@ record GroupLag(GroupSnapshot group, List<Lag> lags, long nowMs, ClusterImage im
 
   /// Only what ListGroups shows.
   GroupRow listedRow() {
-    return new GroupRow(group.groupId(), group.state(), -1, List.of(), 0, 0, -1, false, 0, true);
+    return new GroupRow(
+        group.groupId(), group.state(), -1, List.of(), 0, 0, -1, false, 0, true, false);
   }
 
   /// The topics in which it has offsets, in order.
@@ -99,6 +100,7 @@ record GroupLag(GroupSnapshot group, List<Lag> lags, long nowMs, ClusterImage im
     long deletedAtMs = -1;
     boolean endangered = false;
     long lost = 0;
+    boolean beyondEnd = false;
     for (Lag lag : lags) {
       if (visible.test(lag.place().topic())) {
         records += records(lag);
@@ -108,6 +110,7 @@ record GroupLag(GroupSnapshot group, List<Lag> lags, long nowMs, ClusterImage im
         }
         endangered |= lag.endangered();
         lost += lag.lost();
+        beyondEnd |= lag.beyondEnd();
       }
     }
     return new GroupRow(
@@ -120,6 +123,7 @@ record GroupLag(GroupSnapshot group, List<Lag> lags, long nowMs, ClusterImage im
         deletedAtMs,
         endangered,
         lost,
-        isIncomplete(visible));
+        isIncomplete(visible),
+        beyondEnd);
   }
 }

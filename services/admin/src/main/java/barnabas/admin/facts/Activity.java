@@ -186,7 +186,8 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
         row.deletedAtMs() < 0 ? null : row.deletedAtMs(),
         row.endangered(),
         row.lostRecords(),
-        row.incomplete());
+        row.incomplete(),
+        row.beyondEnd());
   }
 
   /// Sorted, and each once.
@@ -212,7 +213,8 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
         row.deletedAtMs() < 0 ? null : row.deletedAtMs(),
         row.reason(),
         row.endangered(),
-        row.lostRecords());
+        row.lostRecords(),
+        row.committed() > row.end());
   }
 
   /// The activity of all nodes.
@@ -279,6 +281,7 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
   /// @param endangered whether that is soon
   /// @param lostRecords those that retention has deleted unread
   /// @param incomplete whether the lag lacks partitions that could not be measured or are hidden
+  /// @param beyondEnd whether a committed offset is beyond its partition's end, which adds no lag
   public record GroupSummary(
       String id,
       String state,
@@ -289,7 +292,8 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
       @Nullable Long deletedAtMs,
       boolean endangered,
       long lostRecords,
-      boolean incomplete) {}
+      boolean incomplete,
+      boolean beyondEnd) {}
 
   /// One topic's activity.
   ///
@@ -349,7 +353,8 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
       @Nullable Long deletedAtMs,
       String reason,
       boolean endangered,
-      long lostRecords) {}
+      long lostRecords,
+      boolean beyondEnd) {}
 
   /// A group's lag at one time.
   public record GroupSample(long atMs, double lagRecords, double lagSeconds) {}
