@@ -31,6 +31,22 @@ NAME = re.compile(r"record-\d{2}-\d{6}")
 LINE = re.compile(r"^(\d+) +([\d.]+) (.*)$")
 
 
+@contextlib.contextmanager
+def tracing(broker, trace):
+    """Yields a list, which has strace's lines once the block has ended."""
+    strace = subprocess.Popen(["strace", "-f", "-ttt", "-yy", "-s", "200000", "-e", f"trace={CALLS}",
+                               "-e", "signal=none", "-o", str(trace), "-p", str(broker.pid)],
+                              stderr=subprocess.DEVNULL)
+    lines = []
+    try:
+        time.sleep(2)
+        yield lines
+    finally:
+        strace.send_signal(signal.SIGINT)
+        strace.wait(20)
+    lines += trace.read_text(errors="replace").split("\n")
+
+
 def traced(lines):
     """(thread, call's text, line it began on, line it ended on) of each call, in order of their ends."""
     begun = {}
@@ -126,23 +142,22 @@ def main():
         broker.connect().create_topic("sync", 4)
         dsync = open_with_dsync(broker.pid)
         say(f"open with O_DSYNC: {sorted(os.path.relpath(path, data) for path in dsync)}")
-        strace = subprocess.Popen(["strace", "-f", "-ttt", "-yy", "-s", "200000", "-e", f"trace={CALLS}",
-                                   "-e", "signal=none", "-o", str(trace), "-p", str(broker.pid)],
-                                  stderr=subprocess.DEVNULL)
-        time.sleep(2)
         ports, failures = {}, []
         threads = [threading.Thread(target=writer, args=(broker, number, count, ports, failures))
                    for number in range(connections)]
-        for thread in threads:
-            thread.start()
-        for thread in threads:
-            thread.join()
-        reader = broker.connect()
-        pieces = [len(whole) for partition in range(4) for _, whole in reader.read_all("sync", partition)]
-        strace.send_signal(signal.SIGINT)
-        strace.wait(20)
-        lines = trace.read_text(errors="replace").split("\n")
-        answered, early, sync_calls, file_syncs, by_file = judge(lines, dsync, ports)
+        with tracing(broker, trace) as lines:
+            for thread in threads:
+                thread.start()
+            for thread in threads:
+                thread.join()
+        answered, early, sync_calls, file_syncs, _ = judge(lines, dsync, ports)
+        # The newest records are sent from the write cache, which a restart empties.
+        broker.stop()
+        broker.start()
+        with tracing(broker, trace) as lines:
+            reader = broker.connect()
+            pieces = [len(whole) for partition in range(4) for _, whole in reader.read_all("sync", partition)]
+        by_file = judge(lines, dsync, {})[-1]
         checked = sum(map(len, answered.values()))
         expected = (connections - 1) * count + large_count(count)
         large = sum(size for size in pieces if size > 64 << 10)
