@@ -4,10 +4,10 @@ takes.
 
 Fills the partitions of one topic with batches of 1 MiB, kills the broker during the writes, and restarts it. Reads
 the process's I/O counters (/proc/PID/io: rchar is all that was read, read_bytes what came from the disk) at its first
-Metadata response and again at the first fetched records. The settings bound what a restart may read: 64 MiB appended
-since the last checkpoint for each loop, the appends in flight when it was due, and the journal's ring (16 to 256 MiB,
-the size of its file). Every acknowledged batch must be present afterwards: the trial checks the end of each
-partition, and the last batches themselves. Then the same for a clean stop and start.
+Metadata response and again at the first fetched records. The settings bound what a restart may read: 256 MiB appended
+since the last checkpoint for each loop, up to three times (ADR 12), the appends in flight when it was due, and the
+journal's ring (the size of its file). Every acknowledged batch must be present afterwards: the trial checks the end of
+each partition, and the last batches themselves. Then the same for a clean stop and start, which scans no log.
 
   usage: kill_with_a_long_log.py [GB, 10] [partitions, 4]     (TRIALS_DIR: a folder with that much room)
 """
@@ -97,7 +97,7 @@ def main():
         for thread in threads:
             thread.join()
         ring = sum(path.stat().st_size for path in data.glob("journal*"))
-        bound = ring + 64 * MIB * max(1, os.cpu_count() - 1) + 128 * MIB
+        bound = ring + 3 * 256 * MIB * max(1, os.cpu_count() - 1) + 128 * MIB
         say(f"killed under load; the ring has {ring / MIB:.0f} MiB; bound: {bound / MIB:.0f} MiB")
         dropped = drop_page_cache()
         say("page cache dropped" if dropped else "page cache not dropped (no right to)")
@@ -106,7 +106,7 @@ def main():
         drop_page_cache()
         lost_clean, read_clean = restart(broker, "after a clean stop", acked, value)
         broker.stop()
-        good = lost == lost_clean == 0 and max(read, read_clean) <= bound
+        good = lost == lost_clean == 0 and read <= bound and read_clean <= ring + 64 * MIB
         say("HOLDS" if good else "DOES NOT HOLD")
         return 0 if good else 1
     finally:
