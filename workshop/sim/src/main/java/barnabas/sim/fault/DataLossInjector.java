@@ -131,6 +131,9 @@ final class DataLossInjector {
 
   private void damageJournals(Event.DamageJournal fault, BrokerMachine node) {
     if (Features.reached(insight.image(), Features.LOG_ENDS_LEVEL)
+        && damages.entrySet().stream()
+            .filter(each -> each.getValue().hasCorruption())
+            .allMatch(each -> hasCompleteCopy(idOf(each.getKey()), node))
         && killForLoss(node, fault.downMs())) {
       for (SimMedium medium : node.media()) {
         if (new BitFlipper(medium, world.random()).damageJournal(fault.damage())) {
@@ -251,19 +254,23 @@ final class DataLossInjector {
   }
 
   private long fullyReplicatedOffset(String folder) {
+    PartitionId id = idOf(folder);
+    return hasCompleteCopy(id, loser) ? insight.replicas().fullyReplicatedOffset(id) : 0;
+  }
+
+  private static PartitionId idOf(String folder) {
     LogId log = LogId.ofFolder(folder);
-    var id = new PartitionId(log.topicId(), log.partition());
-    return hasCompleteCopy(id) ? insight.replicas().fullyReplicatedOffset(id) : 0;
+    return new PartitionId(log.topicId(), log.partition());
   }
 
   /// Damage beside another node's loss exceeds the guarantees. It is survived if a third replica is
   /// eligible; the leader may reset any other.
-  private boolean hasCompleteCopy(PartitionId id) {
-    return loser == null
-        || loser == damaged
+  private boolean hasCompleteCopy(PartitionId id, @Nullable BrokerMachine losing) {
+    return losing == null
+        || losing == damaged
         || (insight.image().partition(id) instanceof PartitionState state
             && RecoveredImage.complete(state).stream()
                 .map(insight::node)
-                .anyMatch(node -> node != loser && node != damaged));
+                .anyMatch(node -> node != losing && node != damaged));
   }
 }
