@@ -15,6 +15,7 @@ import barnabas.record.RecordBatch;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
+import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
@@ -40,6 +41,21 @@ class ProduceTest {
   private static final long NOW_MS = SimNode.WALL_START_MS;
 
   private final OneNode node = new OneNode(new SimWorld(1));
+
+  @Test
+  void theLogAppendTimeDoesNotFollowAClockThatJumpsBack() {
+    node.createTopic("flights", 1, "message.timestamp.type", "LogAppendTime");
+    node.machine.jumpWall(-30 * 86_400_000L);
+
+    assertThat(send(node.caller(), at(NOW_MS)).logAppendTimeMs()).isGreaterThanOrEqualTo(NOW_MS);
+  }
+
+  @Test
+  void theTestRevealsATimestampOfAWrongClock() throws Exception {
+    Object mutant = new Mutant("log.retention.TrustedClock", "timestampMs").create(getClass());
+
+    assertThat(Mutant.fails(mutant, "theLogAppendTimeDoesNotFollowAClockThatJumpsBack")).isTrue();
+  }
 
   @Test
   void aTopicOfLogAppendTimeStampsTheBatchAndSaysSo() {

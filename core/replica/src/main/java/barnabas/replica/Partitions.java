@@ -3,6 +3,7 @@ package barnabas.replica;
 import barnabas.link.LinkHandler;
 import barnabas.link.Service;
 import barnabas.log.PartitionLog;
+import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.command.Handover;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterDelta;
@@ -105,6 +106,7 @@ public final class Partitions {
             brokerId,
             new LeaderContext(
                 loop,
+                new TrustedClock(loop.wallMs(), loop.nanos()),
                 new BatchWork(loop, work, batchHeap),
                 bugs,
                 () -> image.brokers().size() > 1,

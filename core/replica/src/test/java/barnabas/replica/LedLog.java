@@ -7,6 +7,7 @@ import barnabas.log.directory.LogDirectory;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
+import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.image.PartitionId;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.leader.BatchWork;
@@ -79,6 +80,7 @@ public final class LedLog {
   public LeaderContext leaderContext(BatchWork work) {
     return new LeaderContext(
         loop,
+        new TrustedClock(loop.wallMs(), loop.nanos()),
         work,
         (message, bug) -> {
           throw new AssertionError(message, bug);

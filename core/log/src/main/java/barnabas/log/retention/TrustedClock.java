@@ -25,7 +25,7 @@ public final class TrustedClock {
 
   /// Returns the trusted time.
   public long wallMs(long wallMs, long nanos) {
-    long expectedMs = trustedMs + (nanos - atNanos) / 1_000_000;
+    long expectedMs = expectedMs(nanos);
     long aheadMs = wallMs - expectedMs;
     if (Math.abs(aheadMs) <= JUMP_MS) {
       jumpMs = 0;
@@ -39,6 +39,17 @@ public final class TrustedClock {
     }
     boolean believed = (nanos - jumpedAtNanos) / 1_000_000 >= BELIEVED_AFTER_MS;
     return believed ? trust(wallMs, nanos) : Math.min(wallMs, expectedMs);
+  }
+
+  /// The time for a record's timestamp. After a jump it is the later time, so that the record does
+  /// not expire when the clock is corrected.
+  public long timestampMs(long wallMs, long nanos) {
+    wallMs(wallMs, nanos);
+    return Math.max(wallMs, expectedMs(nanos));
+  }
+
+  private long expectedMs(long nanos) {
+    return trustedMs + (nanos - atNanos) / 1_000_000;
   }
 
   private long trust(long wallMs, long nanos) {

@@ -67,7 +67,11 @@ final class BatchChecks {
   void check(AppendRequest request) {
     boolean cheap = isCheap(request.records());
     long lookedAt = cheap ? INLINE_DECOMPRESSED_BYTES_MAX : BatchRules.DECOMPRESSED_BYTES_MAX;
-    BatchRules rules = settings.get().rules(context.loop().wallMs(), lookedAt);
+    long nowMs = context.loop().wallMs();
+    if (settings.get().logAppendTime()) {
+      nowMs = context.clock().timestampMs(nowMs, context.loop().nanos());
+    }
+    BatchRules rules = settings.get().rules(nowMs, lookedAt);
     boolean recompressed = needsRecompression(request.records());
     if (cheap && !recompressed && queue.isEmpty() && settings.get().schemas() == null) {
       ValidationResult validation = ValidationResult.of(request, rules, 0);

@@ -1,5 +1,6 @@
 package barnabas.replica.leader;
 
+import barnabas.log.retention.TrustedClock;
 import barnabas.world.Loop;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -11,6 +12,7 @@ import java.util.function.BooleanSupplier;
 /// @param leaving whether the broker is handing over its leaderships for a shutdown
 public record LeaderContext(
     Loop loop,
+    TrustedClock clock,
     BatchWork work,
     BiConsumer<String, RuntimeException> bugs,
     BooleanSupplier clustered,
