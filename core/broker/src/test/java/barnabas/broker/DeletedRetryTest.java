@@ -32,14 +32,7 @@ final class DeletedRetryTest {
     nodes.stop(2);
     assertThat(send(1)).isZero();
     cluster.commit(TOPIC, "deleted", "kept in the same batch");
-    var topic =
-        new DeleteRecordsTopic(
-            TOPIC, List.of(new DeleteRecordsPartition(0, 2, List.of())), List.of());
-    nodes
-        .caller(1)
-        .call(
-            DeleteRecordsRequest.DEFAULT.withTimeoutMs(2_000).withTopics(List.of(topic)),
-            DeleteRecordsResponse.class);
+    deleteTwoRecords(1);
 
     nodes.start(2);
     cluster.awaitInSync(TOPIC, 3);
@@ -73,9 +66,30 @@ final class DeletedRetryTest {
     assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
   }
 
+  @Test
+  void aLeaderSkipsDamageThatAllFollowersHaveDeleted() throws IOException {
+    cluster.create(TOPIC, 5, 4); cluster.commit(TOPIC, "a", "b");
+    cluster.commit(TOPIC, "x".repeat(20_000));
+    nodes.stop(5);
+    deleteTwoRecords(4);
+    nodes.stop(4);
+    String folder = nodes.image().topic(TOPIC).id() + ".0/";
+    cluster.disk(5).flipBit(folder + "00000000000000000000.log", 65, 0);
+    nodes.start(5);
+    nodes.submit(new ElectLeaders(true, null));
+
+    nodes.start(4);
+    cluster.awaitInSync(TOPIC, 2);
+    cluster.commit(TOPIC, "c");
+    cluster.world.runFor(10_000);
+
+    assertThat(nodes.<Long>poll(5, TOPIC, 0, each -> each.log().startOffset())).isEqualTo(2);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "Followers, needsProducers, aFollowerLearnsTheProducersOfDeletedBatches",
+    "LeaderDamage, trimDeleted, aLeaderSkipsDamageThatAllFollowersHaveDeleted",
     "Appender, awaitsProducerState, aRetryWaitsForTheRepairOfItsFirstCopy"
   })
   void aTestRevealsAMissingSafeguard(String type, String method, String test) throws Exception {
@@ -84,6 +98,17 @@ final class DeletedRetryTest {
             .create(getClass());
 
     assertThat(Mutant.fails(mutant, test)).isTrue();
+  }
+
+  private void deleteTwoRecords(int leader) {
+    var topic =
+        new DeleteRecordsTopic(
+            TOPIC, List.of(new DeleteRecordsPartition(0, 2, List.of())), List.of());
+    nodes
+        .caller(leader)
+        .call(
+            DeleteRecordsRequest.DEFAULT.withTimeoutMs(2_000).withTopics(List.of(topic)),
+            DeleteRecordsResponse.class);
   }
 
   /// Returns the batch's offset.

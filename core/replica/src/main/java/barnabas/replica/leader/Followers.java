@@ -335,6 +335,10 @@ public final class Followers implements FollowerView, StreamAcceptor {
     }
     isr.tick();
     commits.advance();
+    if (!log.damages().isEmpty()) {
+      long start = all.stream().mapToLong(FollowerState::startOffset).min().orElse(0);
+      new LeaderDamage(log).trimDeleted(Math.min(start, commits.highWatermark()), replica);
+    }
   }
 
   void stop() {

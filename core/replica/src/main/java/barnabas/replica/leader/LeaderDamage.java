@@ -1,11 +1,18 @@
 package barnabas.replica.leader;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
+import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.LogComparison.Match;
+import barnabas.world.Outcome;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Decides whether a leader's unreadable batches prevent the comparison with a follower's log.
+/// Relates a leader's unreadable batches to its followers' logs.
 record LeaderDamage(PartitionLog log) {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderDamage.class);
+
   /// Whether a later epoch may have begun in unreadable batches before the offset up to which a
   /// follower seems to agree. Its uncommitted records would then stay, or even replace those
   /// batches. A follower with that epoch would truncate its intact copy.
@@ -15,6 +22,25 @@ record LeaderDamage(PartitionLog log) {
     long end = match.offset();
     return log.producers().missed() != null
         && (surrounds(end) || ((hasOtherDonor || lacksEpochOf(match)) && overlaps(end - 1, end)));
+  }
+
+  /// Advances the start over damage that all followers have deleted, as when this replica has
+  /// missed a DeleteRecords. Nothing could repair it, and consumers would stop there.
+  void trimDeleted(long followersStart, LocalReplica replica) {
+    Damage first = log.damages().getFirst();
+    long offset = Math.min(followersStart, first.toOffset());
+    if (offset > Math.max(first.fromOffset(), log.startOffset())) {
+      LOG.warn(
+          "{}: {}; deleting the records before offset {}, as all followers have",
+          log.name(),
+          first,
+          offset);
+      log.deleteRecordsBefore(
+          offset,
+          Outcome.of(
+              _ -> replica.startMoved(),
+              cause -> LOG.warn("{}: cannot delete records", log.name(), cause)));
+    }
   }
 
   /// Whether the follower's last epoch is unknown here.

@@ -126,6 +126,7 @@ public final class Repairs {
       enqueue(new Job(job.replica));
       return;
     }
+    job.replica.requestHealthCheck();
     job.backoffMs = Math.clamp(2 * job.backoffMs, PAUSE_MS_MIN, PAUSE_MS_MAX);
     if (job.backoffMs >= LOGGED_FROM_MS
         && (job.loggedNanos == null || loop.nanos() - job.loggedNanos >= LOG_PAUSE_NANOS)) {
