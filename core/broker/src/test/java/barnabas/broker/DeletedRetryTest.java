@@ -68,7 +68,8 @@ final class DeletedRetryTest {
 
   @Test
   void aLeaderSkipsDamageThatAllFollowersHaveDeleted() throws IOException {
-    cluster.create(TOPIC, 5, 4); cluster.commit(TOPIC, "a", "b");
+    cluster.create(TOPIC, 5, 4);
+    cluster.commit(TOPIC, "a", "b");
     cluster.commit(TOPIC, "x".repeat(20_000));
     nodes.stop(5);
     deleteTwoRecords(4);

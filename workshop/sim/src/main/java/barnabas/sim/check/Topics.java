@@ -53,6 +53,10 @@ public final class Topics {
     facts.values().forEach(TopicModel::expire);
   }
 
+  public boolean hadWrongClock() {
+    return clockWrong;
+  }
+
   /// A producer resends batches in a way that no broker can detect: it sent them with an epoch that
   /// it abandoned, or retention removed the broker's producer state.
   public void mayRepeat(String session) {

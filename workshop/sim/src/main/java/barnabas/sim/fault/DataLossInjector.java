@@ -149,6 +149,8 @@ final class DataLossInjector {
     // After an unclean election or a recovery, one node may have the only copy.
     boolean copied = !history.losses().hadElection() || isWhole();
     node.end(node.machine()::kill, downMs);
+    // Beside a damaged node, the third copy may have expired by a wrong clock.
+    copied &= damaged == null || damaged == node || !history.topics().hadWrongClock();
     if (loser != null || !copied || !isRedundant(node) || node.refusesToStart()) {
       chronicle.log(() -> node.machine().name() + " keeps its disks");
       return false;
