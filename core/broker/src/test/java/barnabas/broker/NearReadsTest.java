@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.file.LogFiles;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.replica.Partition;
+import barnabas.sim.ports.DiskFaults;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
@@ -154,16 +155,27 @@ class NearReadsTest {
   }
 
   @Test
-  void aFollowerWithADamagedLogLeavesItsConsumersToTheLeader() throws IOException {
+  void aFollowerWithADamagedLogLeavesItsConsumersToTheLeaderUntilItsRepair() throws IOException {
     String segment = LogFiles.segment(three.poll(3, Partition::id), 0);
     three.nodes.stop(3);
     three.nodes.start(3);
     three.awaitIsr(1, 2, 3);
 
     three.disk(3).flipBit(segment, three.disk(3).size(segment) - 2, 1);
+    three
+        .disk(3)
+        .faults(
+            each ->
+                each.path().endsWith(".repaired")
+                    ? DiskFaults.Fault.full()
+                    : DiskFaults.Fault.NONE);
 
     assertSentBack(fetch(3, from(0)));
     assertServed(fetch(1, from(0)), 1);
+
+    three.disk(3).faults(DiskFaults.NONE);
+    three.world.runFor(2_000);
+    assertServed(fetch(3, from(0)), 1);
   }
 
   private static FetchRequest from(long offset) {

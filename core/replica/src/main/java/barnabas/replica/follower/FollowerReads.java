@@ -23,7 +23,7 @@ final class FollowerReads {
   /// A consumer is expected to fetch again within this time.
   private static final long EXPECTED_NANOS = 10_000_000_000L;
 
-  /// After a failed read, consumers are sent to the leader for this long.
+  /// After a failed read, consumers are sent to the leader for this long, or until a repair.
   private static final long FAILED_NANOS = 60_000_000_000L;
 
   private final LocalReplica replica;
@@ -38,6 +38,7 @@ final class FollowerReads {
 
   private long expectedUntilNanos;
   private long failedUntilNanos;
+  private boolean awaitsRepair;
   private boolean serving;
   private boolean watched;
 
@@ -78,6 +79,10 @@ final class FollowerReads {
     long nowNanos = context.loop().nanos();
     boolean moved = highWatermark != leadersHighWatermark;
     highWatermark = leadersHighWatermark;
+    if (awaitsRepair && log.damages().isEmpty()) {
+      awaitsRepair = false;
+      failedUntilNanos = nowNanos;
+    }
     boolean serves = isInSync() && !hasDeletedTransaction() && nowNanos - failedUntilNanos >= 0;
     boolean expects = serves && (!watches.isEmpty() || nowNanos - expectedUntilNanos < 0);
     if (serves != serving || expects != watched) {
@@ -147,6 +152,7 @@ final class FollowerReads {
     if (serving && !movesPosition(read)) {
       context.events().add("sending consumers to the leader after " + read.error(), replica);
       failedUntilNanos = context.loop().nanos() + FAILED_NANOS;
+      awaitsRepair = !log.damages().isEmpty();
       review(highWatermark);
     }
     return ASK_LEADER;
