@@ -147,6 +147,7 @@ class SingleNode(KubernetesCase):
 
 class Secured(KubernetesCase):
     PASSWORD = "of,the=admin+1/"
+    LOGIN = {"Authorization": "Basic " + base64.b64encode(f"admin:{PASSWORD}".encode()).decode()}
 
     def create_secrets(self):
         self.ca = self.certificate("ca", "DNS:ca")
@@ -167,9 +168,11 @@ class Secured(KubernetesCase):
 
     def test_all_parts_run_with_tls_passwords_and_racks(self):
         self.create_secrets()
-        self.outside_hosts.set({f"kafka-{n}.example.test": f"127.0.1.{n + 1}" for n in range(3)})
         self.helm(EVERYTHING)
         self.await_rollout()
+        for each in self.pods.values():
+            self.await_connect(each)
+        self.outside_hosts.set({f"kafka-{n}.example.test": f"127.0.1.{n + 1}" for n in range(3)})
         pod = self.pods["barnabas-0"]
 
         self.from_outside(self.PASSWORD, "produce", "people", stdin='{"name": "Ada"}\n')
@@ -188,13 +191,18 @@ class Secured(KubernetesCase):
         self.assert_memory_fits(pod)
         pod.container.exec(*pod.main["lifecycle"]["preStop"]["exec"]["command"])
 
+    def await_connect(self, pod):
+        """A pod is ready before its workers have started. On few cores, their starts make a command's login time out."""
+        self.outside_hosts.set({SERVICE: pod.host.ip})
+        trust = ssl.create_default_context(cafile=f"{self.ca}.crt")
+        until("Kafka Connect", lambda: request(f"https://{SERVICE}:8083/health", trust, headers=self.LOGIN)[0] == 200, 240)
+
     def assert_ports_need_a_password(self, pod):
         self.outside_hosts.set({SERVICE: pod.host.ip})
         trust = ssl.create_default_context(cafile=f"{self.ca}.crt")
-        login = {"Authorization": "Basic " + base64.b64encode(f"admin:{self.PASSWORD}".encode()).decode()}
         for path in ("9404/metrics", "9481/subjects", "9481/console/api/v1/topics", "8083/connectors", "8088/info"):
             url = f"https://{SERVICE}:{path}"
-            self.assertEqual((request(url, trust)[0], request(url, trust, headers=login)[0]), (401, 200), path)
+            self.assertEqual((request(url, trust)[0], request(url, trust, headers=self.LOGIN)[0]), (401, 200), path)
 
     def assert_memory_fits(self, pod):
         """The limit has room for what the four JVMs use now, and for all their heaps on top of that."""
