@@ -131,6 +131,7 @@ public final class TopicCoordinators<T extends Coordinator> {
       BiConsumer<T, Consumer<A>> question,
       Function<ErrorCode, A> refused,
       Consumer<List<A>> answers) {
+    refreshPartitions();
     ArrayDeque<Runnable> unasked = new ArrayDeque<>();
     ResultCollector.<CoordinatorHost<T>, A>all(
         hosts.values().stream().filter(CoordinatorHost::isElected).toList(),
@@ -138,6 +139,15 @@ public final class TopicCoordinators<T extends Coordinator> {
             unasked.add(() -> host.onceLoaded(() -> host.ask(question, refused, answer))),
         answers);
     askInTurns(unasked);
+  }
+
+  /// A large metadata change, as at a start, is applied in slices. A look-up applies a partition's
+  /// part at once; without it, a listing would silently lack that partition's keys.
+  private void refreshPartitions() {
+    Topic known = shard.image().topic(topic);
+    for (int index = 0; known != null && index < known.partitions().size(); index++) {
+      var _ = shard.partitions().find(known.id(), index);
+    }
   }
 
   /// Asks one coordinator in each turn of the loop, since each may copy thousands of entries.
