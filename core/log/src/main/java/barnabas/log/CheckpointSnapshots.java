@@ -124,10 +124,7 @@ public final class CheckpointSnapshots {
       return;
     }
     PendingSnapshot pending = inProgress;
-    if (pending == null
-        || pending.started
-        || !state.acceptsAppends()
-        || queue.fileSyncedOffset() < pending.snapshot.entry().point().offset()) {
+    if (pending == null || pending.started || !state.acceptsAppends() || awaitsSync(pending)) {
       return;
     }
     pending.started = true;
@@ -141,6 +138,10 @@ public final class CheckpointSnapshots {
                 pending.outcome.failed(cause);
               }
             }));
+  }
+
+  private boolean awaitsSync(PendingSnapshot pending) {
+    return queue.fileSyncedOffset() < pending.snapshot.entry().point().offset();
   }
 
   private void completed(PendingSnapshot pending, boolean stored) {

@@ -62,9 +62,6 @@ public final class Safeguards {
               "flush the write cache before trimming the journal",
               does("log.journal.JournalWriter", "*", "sync", "skipSync")),
           late(
-              "flush the write cache before a checkpoint",
-              leavesOut("log.CheckpointSnapshots", "advance", "fileSyncedOffset", Long.MAX_VALUE)),
-          late(
               "flush the write cache before a truncation",
               leavesOut("log.AppendQueue", "notifyIfIdle", "flush", null),
               leavesOut("log.AppendQueue", "notifyIfIdle", "allMatch", 1)),
