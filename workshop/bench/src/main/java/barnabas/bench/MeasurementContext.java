@@ -1,5 +1,6 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Timing;
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
 import barnabas.bench.load.Turns;

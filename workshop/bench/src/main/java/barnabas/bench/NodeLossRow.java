@@ -1,5 +1,6 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Timing;
 import barnabas.bench.load.LeanConsumer;
 import barnabas.bench.load.LeanProducer;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 /// The durations of one measurement.
 ///
@@ -6,4 +6,4 @@ package barnabas.bench;
 /// @param isSustained whether the row has its full size: a topic that is filled up to its
 ///   retention, or a backlog of many GB. Trials and the warm-up round save that time
 /// @param isWarmUp whether this is the warm-up round, whose figures are not counted
-record Timing(double warmSeconds, double seconds, boolean isSustained, boolean isWarmUp) {}
+public record Timing(double warmSeconds, double seconds, boolean isSustained, boolean isWarmUp) {}
