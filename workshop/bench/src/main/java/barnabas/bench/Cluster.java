@@ -1,8 +1,9 @@
 package barnabas.bench;
 
-import barnabas.bench.load.Timing;
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
+import barnabas.bench.load.Timing;
+import barnabas.harness.CloudVolume;
 import barnabas.harness.LocalCluster;
 import barnabas.harness.Wait;
 import java.io.IOException;
@@ -44,6 +45,7 @@ final class Cluster implements AutoCloseable {
   private final List<String> moreSettings;
   private final LocalCluster nodes;
   private final List<BrokerProcess> processes = new ArrayList<>();
+  private final List<CloudVolume> volumes = new ArrayList<>();
   private final Admin admin;
 
   /// @param name of the contender, as on the command line
@@ -64,6 +66,10 @@ final class Cluster implements AutoCloseable {
 
   private void launch(int id) throws IOException, InterruptedException {
     Path log = Files.createDirectory(folder(id)).resolve("broker.log");
+    CloudVolume volume = options.mountVolume(dataFolder(id));
+    if (volume != null) {
+      volumes.add(volume);
+    }
     List<String> settings = Stream.concat(settings(id).stream(), moreSettings.stream()).toList();
     Contender own = Contender.node(contender, options, settings);
     processes.add(new BrokerProcess(nodes.add(own.distribution(), log, "", own.settings())));
@@ -78,7 +84,7 @@ final class Cluster implements AutoCloseable {
   /// The same for all contenders. No timeout that bears on a fail-over is among them.
   private List<String> settings(int id) {
     return List.of(
-        "log.dirs=" + folder(id).resolve("data"),
+        "log.dirs=" + dataFolder(id),
         "log.segment.delete.delay.ms=1000",
         "group.initial.rebalance.delay.ms=0",
         "auto.create.topics.enable=false",
@@ -93,6 +99,10 @@ final class Cluster implements AutoCloseable {
 
   Path folder(int id) {
     return folder.resolve("node" + id);
+  }
+
+  Path dataFolder(int id) {
+    return folder(id).resolve("data");
   }
 
   InetSocketAddress address(int id) {
@@ -121,7 +131,9 @@ final class Cluster implements AutoCloseable {
   }
 
   Meter meter() {
-    return new Meter(processes(), List.of(), folder);
+    List<Path> folders =
+        IntStream.rangeClosed(1, processes.size()).mapToObj(this::dataFolder).toList();
+    return new Meter(processes(), List.of(), folders, options.volume());
   }
 
   int controller() throws InterruptedException, ExecutionException {
@@ -235,9 +247,12 @@ final class Cluster implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     admin.close(Duration.ZERO);
     nodes.close();
+    for (CloudVolume volume : volumes) {
+      volume.close();
+    }
   }
 
   /// A condition to wait for.

@@ -1,6 +1,5 @@
 package barnabas.bench;
 
-import barnabas.bench.load.MachineBaseline;
 import barnabas.harness.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +51,7 @@ record ClusterRounds(Options options, Path scratch, Results results) {
       throws IOException, InterruptedException, ExecutionException {
     cluster.makeWhole();
     if (row.isLoad() && round > 0) {
-      results.machine(MachineBaseline.measure(scratch));
+      results.machine(Rounds.baseline(options, scratch));
     }
     Map<String, Double> figures = row.measure(cluster, options, round);
     if (round > 0) {

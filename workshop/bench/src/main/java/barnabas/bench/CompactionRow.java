@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 final class CompactionRow implements Row {
   static final String P99_BESIDE = "p99 ms of a concurrent producer";
 
-  private static final int REQUESTS = 100;
+  private static final int KEYS = 90_000;
   private static final int KEYS_EACH = 900;
   private static final int VALUE_BYTES = 1_000;
   private static final int TIMES_WRITTEN = 11;
@@ -46,8 +46,7 @@ final class CompactionRow implements Row {
       throws IOException, InterruptedException {
     String beside = topic + "-beside";
     stage.create(beside, 1, Map.of());
-    stage.create(topic, 1, Map.of("segment.bytes", SEGMENT_BYTES + ""));
-    write(stage, topic);
+    createFilled(stage, topic, KEYS);
     MeasurementContext.settle();
     try (var producer = new SteadyProducer(stage.bootstrapServers(), beside, PRODUCED_PER_SECOND)) {
       MeasurementContext.pause(stage.warmSeconds());
@@ -55,12 +54,11 @@ final class CompactionRow implements Row {
       MeasurementContext.pause(stage.seconds());
       double quietMicros = producer.takeAcknowledged().micros(0.99);
       long before = stage.sizeBytes(topic);
-      stage.once(Requests.configure(topic, "cleanup.policy", "compact"), Responses::altered);
-      awaitReading(stage);
+      start(stage, topic);
       producer.takeAcknowledged();
       Meter.Reading reading = stage.meter().begin();
       long began = System.nanoTime();
-      long left = awaitCleaned(stage, topic, (long) (before * SHARE_LEFT));
+      long left = awaitCleaned(stage, topic, before);
       double seconds = (System.nanoTime() - began) / 1e9;
       double cpuSeconds = stage.meter().end(reading).cpuSeconds();
       double besideMicros = producer.takeAcknowledged().micros(0.99);
@@ -74,9 +72,10 @@ final class CompactionRow implements Row {
     }
   }
 
-  private static void write(MeasurementContext stage, String topic) throws IOException {
+  static void createFilled(MeasurementContext stage, String topic, int keys) throws IOException {
+    stage.create(topic, 1, Map.of("segment.bytes", SEGMENT_BYTES + ""));
     var requests = new ArrayList<ByteBuffer>();
-    for (int i = 0; i < REQUESTS; i++) {
+    for (int i = 0; i < keys / KEYS_EACH; i++) {
       var batch = Requests.keyedBatch(i * KEYS_EACH, KEYS_EACH, VALUE_BYTES);
       requests.add(Requests.produce(topic, 0, 1, batch));
     }
@@ -87,8 +86,10 @@ final class CompactionRow implements Row {
     }
   }
 
-  private static void awaitReading(MeasurementContext stage)
+  /// Turns compaction on, and waits until the broker reads the log.
+  static void start(MeasurementContext stage, String topic)
       throws IOException, InterruptedException {
+    stage.once(Requests.configure(topic, "cleanup.policy", "compact"), Responses::altered);
     long last = stage.broker().readBytes();
     long end = System.nanoTime() + (long) (SECONDS_MAX * 1e9);
     while (true) {
@@ -101,11 +102,12 @@ final class CompactionRow implements Row {
     }
   }
 
-  private static long awaitCleaned(MeasurementContext stage, String topic, long bytesLeft)
+  /// @return the remaining bytes
+  static long awaitCleaned(MeasurementContext stage, String topic, long bytesBefore)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + (long) (SECONDS_MAX * 1e9);
     long size = stage.sizeBytes(topic);
-    while (size > bytesLeft) {
+    while (size > bytesBefore * SHARE_LEFT) {
       pause(end);
       size = stage.sizeBytes(topic);
     }

@@ -25,7 +25,7 @@ record ConsumerRow(Position position) implements Row {
   private static final double LAG_BYTES_PER_SECOND = 100e6;
   private static final long EVICTED_BYTES = 10_000_000_000L;
 
-  /// A trial, or the warm-up round, has a backlog that is this many times smaller.
+  /// A trial, a warm-up round or a volume has a backlog that is this many times smaller.
   private static final int TRIAL_DIVISOR = 10;
 
   /// Where the consumer reads.
@@ -105,7 +105,7 @@ record ConsumerRow(Position position) implements Row {
       ends = awaitTail(producer);
     }
     MeasurementContext.settle();
-    evict(stage.meter().folder().resolve("data"));
+    evict(stage.dataFolder());
     Meter.Reading before = stage.meter().begin();
     try (var consumer = new LeanConsumer(List.of(stage.address()), topic, new long[PARTITIONS])) {
       consumer.await(ends);
@@ -132,7 +132,7 @@ record ConsumerRow(Position position) implements Row {
   }
 
   /// Drops the broker's segments from the page cache. The rest of the machine's cache stays.
-  private static void evict(Path data) throws IOException, InterruptedException {
+  static void evict(Path data) throws IOException, InterruptedException {
     var segments = new ArrayList<Path>();
     try (Stream<Path> folders = Files.list(data)) {
       for (Path folder : folders.filter(Files::isDirectory).toList()) {
@@ -157,12 +157,7 @@ record ConsumerRow(Position position) implements Row {
     if (writtenBytes > 0) {
       figures.put("MB/s of the producer", writtenBytes / 1e6 / usage.seconds());
     }
-    usage
-        .device()
-        .ifPresent(
-            bytes ->
-                figures.put("bytes from the device per byte", (double) bytes.read() / readBytes));
-    usage.addCpuShares(figures);
+    usage.addReadFigures(figures, readBytes);
     return figures;
   }
 }

@@ -44,9 +44,11 @@ record KafkaProducerRow(int valueBytes, int partitions, String compression) impl
     try (var producer =
         new SaturatingProducer(stage.bootstrapServers(), topic, valueBytes, compression)) {
       producer.send(stage.warmSeconds());
+      stage.meter().flushVolumes();
       Meter.Reading before = stage.meter().begin();
       producer.takeLatencies();
       long records = producer.send(stage.seconds());
+      stage.meter().flushVolumes();
       Meter.Usage usage = stage.meter().end(before);
       var figures = new LinkedHashMap<String, Double>();
       figures.put(RECORDS_PER_SECOND, records / usage.seconds());

@@ -160,18 +160,27 @@ final class Load implements AutoCloseable {
   Measured measure(Meter meter, double warmSeconds, double wantedSeconds, Turns turns)
       throws IOException, InterruptedException {
     run(warmSeconds, turns);
+    flush(meter);
     long requestsBefore = answered();
     long bytesBefore = links.stream().mapToLong(Link::answeredBytes).sum();
     Meter.Reading before = meter.begin();
     double seconds = run(wantedSeconds, turns);
+    flush(meter);
     Meter.Usage usage = meter.end(before);
     return new Measured(
         answered() - requestsBefore,
         links.stream().mapToLong(Link::answeredBytes).sum() - bytesBefore,
-        seconds,
+        meter.volume() == null ? seconds : usage.seconds(),
         turns.alternate() ? usage.ofBrokersAlone() : usage,
         latencies.micros(0.5),
         latencies.micros(0.99));
+  }
+
+  private void flush(Meter meter) throws IOException, InterruptedException {
+    if (meter.volume() != null) {
+      drain();
+      meter.flushVolumes();
+    }
   }
 
   private long answered() {

@@ -10,11 +10,13 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /// The benchmark's command line. Measures each broker under comparison for several rounds, and
 /// prints the tables.
 public final class Main {
   private static final int WIPES_MAX = 100;
+  private static final long WIPE_PAUSE_NANOS = 100_000_000;
 
   public static void main(String[] args) throws IOException, InterruptedException {
     if (List.of(args).containsAll(List.of("--rows", "list"))) {
@@ -37,10 +39,18 @@ public final class Main {
     }
     Path scratch = Files.createTempDirectory("barnabas-bench");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> leaveNothing(scratch)));
+    try (var _ = options.mountVolume(scratch.resolve("probe"))) {
+      // A machine that can't mount a volume is refused before any broker starts.
+    } catch (IOException unavailable) {
+      System.err.println("bench: " + unavailable.getMessage());
+      System.exit(2);
+    }
     new Rounds(options, scratch, results).run();
     new ClusterRounds(options, scratch, results).run();
     results.print(System.out);
-    Targets.print(Targets.all(), results, System.out);
+    if (options.volume() == null) {
+      Targets.print(Targets.all(), results, System.out);
+    }
     Path chart = options.chart();
     if (chart != null) {
       Files.writeString(chart, HeadlineChart.of(results));
@@ -74,6 +84,8 @@ public final class Main {
         Folders.delete(scratch);
       } catch (IOException | UncheckedIOException changing) {
         reason = changing.toString();
+        // A volume may still be mounted.
+        LockSupport.parkNanos(WIPE_PAUSE_NANOS);
       }
     }
     if (Files.exists(scratch)) {

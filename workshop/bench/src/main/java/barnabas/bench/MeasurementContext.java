@@ -1,13 +1,14 @@
 package barnabas.bench;
 
-import barnabas.bench.load.Timing;
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
+import barnabas.bench.load.Timing;
 import barnabas.bench.load.Turns;
 import barnabas.harness.Program;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,10 +30,18 @@ record MeasurementContext(
     Meter meter,
     Retention retention,
     Timing timing,
-    Turns turns) {
+    Options options) {
 
   private static final double UP_SECONDS_MAX = 180;
   private static final long RETRY_NANOS = 2_000_000;
+
+  Turns turns() {
+    return options.turns();
+  }
+
+  Path dataFolder() {
+    return meter.dataFolders().getFirst();
+  }
 
   double warmSeconds() {
     return timing.warmSeconds();

@@ -4,6 +4,7 @@ import barnabas.bench.load.Latencies;
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
 import barnabas.bench.load.SteadyProducer;
+import barnabas.harness.CloudVolume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -20,10 +21,12 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 
 /// Measures a reassignment in which a fourth node takes over one of the three replicas of every
 /// partition of a large topic, all at once. A producer writes to the topic at a steady rate
-/// meanwhile. Leaders do not change.
+/// meanwhile. Leaders do not change. On volumes, the topic is read from the disk, and the producer
+/// is that of [InterferenceRow].
 ///
 /// @param gigabytes of all replicas together, of which a third moves
 /// @param throttleBytesPerSecond of the fourth node; 0 for none
@@ -50,10 +53,14 @@ record MoveRow(double gigabytes, long throttleBytesPerSecond) implements Cluster
   @Override
   public Map<String, Double> measure(Cluster cluster, Options options, int round)
       throws IOException, InterruptedException, ExecutionException {
+    CloudVolume.Type volume = options.volume();
     // The old replicas go only when the new ones are whole.
     double neededBytes = 1.5e9 * gigabytes;
     if (Files.getFileStore(cluster.folder(1)).getUsableSpace() < neededBytes) {
       throw new IOException("the disk needs %.0f GB of free space".formatted(neededBytes / 1e9));
+    }
+    if (Files.getFileStore(cluster.dataFolder(1)).getUsableSpace() < neededBytes / Cluster.NODES) {
+      throw new IOException("a volume is too small for a third of %.0f GB".formatted(gigabytes));
     }
     cluster.create(TOPIC, PARTITIONS_EACH);
     fill(cluster);
@@ -71,16 +78,25 @@ record MoveRow(double gigabytes, long throttleBytesPerSecond) implements Cluster
           "" + throttleBytesPerSecond);
     }
     MeasurementContext.settle();
+    for (int id = 1; id <= Cluster.NODES && volume != null; id++) {
+      ConsumerRow.evict(cluster.dataFolder(id));
+    }
+    int periods = volume == null ? PERIODS : 1;
     try (var producer =
-        new SteadyProducer(cluster.bootstrapServers(), TOPIC, RECORDS_PER_SECOND, KEYS)) {
-      MeasurementContext.pause(PERIODS * options.warmSeconds());
+        volume != null
+            ? SteadyProducer.ofOneMegabyte(cluster.bootstrapServers(), TOPIC, KEYS)
+            : new SteadyProducer(cluster.bootstrapServers(), TOPIC, RECORDS_PER_SECOND, KEYS)) {
+      MeasurementContext.pause(periods * options.warmSeconds());
       producer.takeAcknowledged();
-      return underLoad(cluster, producer, PERIODS * options.seconds());
+      return underLoad(cluster, producer, periods * options.seconds(), volume);
     }
   }
 
   private static Map<String, Double> underLoad(
-      Cluster cluster, SteadyProducer producer, double calmSeconds)
+      Cluster cluster,
+      SteadyProducer producer,
+      double calmSeconds,
+      CloudVolume.@Nullable Type volume)
       throws IOException, InterruptedException, ExecutionException {
     MeasurementContext.pause(calmSeconds);
     Latencies before = producer.takeAcknowledged();
@@ -93,6 +109,9 @@ record MoveRow(double gigabytes, long throttleBytesPerSecond) implements Cluster
 
     var figures = new LinkedHashMap<String, Double>();
     figures.put("moved MB/s", bytes / 1e6 / seconds);
+    if (volume != null) {
+      figures.put(Meter.BANDWIDTH_SHARE, bytes / seconds / volume.bytesPerSecond());
+    }
     figures.put("the move, s", seconds);
     figures.put("p50 before, µs", before.micros(0.5));
     figures.put("p50 during, µs", during.micros(0.5));

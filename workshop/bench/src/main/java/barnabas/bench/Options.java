@@ -1,9 +1,11 @@
 package barnabas.bench;
 
-import barnabas.bench.load.Timing;
 import barnabas.bench.load.Profile;
+import barnabas.bench.load.Timing;
 import barnabas.bench.load.Turns;
 import barnabas.bench.output.ResultsFile;
+import barnabas.harness.CloudVolume;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param curves file for the picture of the curves, which are measured in place of the table
 /// @param chart file for the picture of the headline figures
 /// @param stored the results of earlier runs, to which this run adds
+/// @param volume the emulated volume that each broker gets; null for the local disk
 record Options(
     String launcher,
     Path jdk,
@@ -50,7 +53,8 @@ record Options(
     @Nullable Path profile,
     @Nullable Path curves,
     @Nullable Path chart,
-    @Nullable ResultsFile stored) {
+    @Nullable ResultsFile stored,
+    CloudVolume.@Nullable Type volume) {
 
   /// For clients, for Apache Kafka's controller, and for clients with TLS.
   static final int PORTS_OF_LONE_BROKER = 3;
@@ -90,6 +94,7 @@ record Options(
           "nodes",
           "kills",
           "move",
+          "volume",
           "throttle");
 
   /// @throws IllegalArgumentException with a line for the user
@@ -133,6 +138,8 @@ record Options(
     if (profile != null && rows.size() != 1) {
       throw new IllegalArgumentException("--profile needs exactly one row, not " + rows.size());
     }
+    CloudVolume.Type volume = volume(given);
+    String throughputSeconds = volume == null ? "30" : "10";
     return new Options(
         launcher,
         Path.of(given.getOrDefault("jdk", "")),
@@ -142,7 +149,7 @@ record Options(
         given.containsKey("quick"),
         decimal("warm", given.getOrDefault("warm", "5")),
         decimal("seconds", given.getOrDefault("seconds", profile == null ? "5" : "20")),
-        decimal("seconds", given.getOrDefault("seconds", curves == null ? "30" : "5")),
+        decimal("seconds", given.getOrDefault("seconds", curves == null ? throughputSeconds : "5")),
         turns(given),
         rows,
         clusterRows,
@@ -152,7 +159,30 @@ record Options(
         profile == null ? null : output(profile),
         curves == null ? null : output(curves),
         given.containsKey("chart") ? output(given.get("chart")) : null,
-        given.containsKey("results") ? new ResultsFile(output(given.get("results"))) : null);
+        given.containsKey("results") ? new ResultsFile(output(given.get("results"))) : null,
+        volume);
+  }
+
+  private static CloudVolume.@Nullable Type volume(Map<String, String> given) {
+    String type = given.get("volume");
+    if (type == null) {
+      return null;
+    }
+    if (Stream.of("turn", "results", "chart").anyMatch(given::containsKey)) {
+      throw new IllegalArgumentException(
+          "--volume can't be used with --turn, --results or --chart");
+    }
+    return CloudVolume.Type.parse(type);
+  }
+
+  /// @return null if the run uses the local disk
+  @Nullable CloudVolume mountVolume(Path folder) throws IOException {
+    return volume == null ? null : CloudVolume.mount(volume, folder);
+  }
+
+  /// The folder that keeps data sets between runs.
+  Path downloads() {
+    return kafka.resolveSibling("downloads");
   }
 
   private static List<String> only(String text) {
@@ -191,7 +221,8 @@ record Options(
     double wanted = isThroughput ? throughputSeconds : seconds;
     boolean isSustained =
         isThroughput && round > 0 && wanted >= SUSTAINED_SECONDS_MIN && !turns.alternate();
-    return new Timing(warmSeconds, wanted, isSustained, round == 0);
+    // A volume allows few dirty pages, so write-back runs without a long fill.
+    return new Timing(warmSeconds, wanted, isSustained && volume == null, round == 0);
   }
 
   private static Turns turns(Map<String, String> given) {

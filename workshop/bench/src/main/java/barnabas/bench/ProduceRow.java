@@ -3,12 +3,15 @@ package barnabas.bench;
 import barnabas.bench.load.MachineBaseline;
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
+import barnabas.bench.load.Values;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// Measures closed-loop producers, which wait for responses before they send more.
@@ -24,13 +27,32 @@ record ProduceRow(
     int partitions,
     int turns,
     int records,
-    int valueBytes)
+    Values values)
     implements Row {
 
   static final String CPU_PER_REQUEST = "CPU µs/request";
   static final String REQUESTS_PER_SECOND = "requests/s";
   static final String ABOVE_SYNC = "p50 above the disk's own sync, µs";
   static final String RESIDENT = "resident MiB";
+
+  /// With random values.
+  ProduceRow(
+      String name,
+      int connections,
+      int underWay,
+      int partitions,
+      int turns,
+      int records,
+      int valueBytes) {
+    this(
+        name,
+        connections,
+        underWay,
+        partitions,
+        turns,
+        records,
+        new Values.RandomBytes(valueBytes));
+  }
 
   /// All requests write to the same partitions.
   ProduceRow(
@@ -52,10 +74,13 @@ record ProduceRow(
   public Map<String, Double> measure(MeasurementContext stage, String topic)
       throws IOException, InterruptedException {
     stage.createFilled(topic, partitions * turns);
-    MemoryRecords batch = Requests.batch(records, valueBytes);
+    List<MemoryRecords> batches =
+        values.batches(partitions * turns, records, stage.options().downloads());
+    long bytes = batches.stream().mapToLong(MemoryRecords::sizeInBytes).sum();
     var requests = new ArrayList<ByteBuffer>();
     for (int turn = 0; turn < turns; turn++) {
-      requests.add(Requests.produce(topic, turn * partitions, partitions, batch));
+      var written = IntStream.range(turn * partitions, (turn + 1) * partitions).boxed().toList();
+      requests.add(Requests.produce(topic, written, batches::get));
     }
     try (var load = new Load()) {
       for (int i = 0; i < connections; i++) {
@@ -63,7 +88,7 @@ record ProduceRow(
         load.connect(stage, requests, underWay, Responses.producedTo(topic, partitions));
       }
       Load.Measured shown = load.measure(stage);
-      Map<String, Double> figures = figures(shown, records, partitions * batch.sizeInBytes());
+      Map<String, Double> figures = figures(shown, records, (int) (bytes / turns));
       figures.put(RESIDENT, stage.broker().residentMiB());
       if (!isThroughput() && stage.contender().isSynced()) {
         double syncMicros = stage.machine().getOrDefault(MachineBaseline.SYNCED_4_KIB, Double.NaN);

@@ -5,6 +5,7 @@ import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
 import barnabas.bench.load.Turns;
 import barnabas.harness.Certificates;
+import barnabas.harness.CloudVolume;
 import barnabas.harness.Folders;
 import barnabas.harness.Node;
 import java.io.IOException;
@@ -129,25 +130,37 @@ final class Rounds {
 
   private Map<String, Double> measureMachine() throws IOException, InterruptedException {
     MeasurementContext.settle();
-    Map<String, Double> machine = MachineBaseline.measure(scratch);
+    Map<String, Double> machine = baseline(options, scratch);
     results.machine(machine);
     MeasurementContext.settle();
     return machine;
   }
 
+  /// Measures the machine with the kind of disk that the brokers have.
+  static Map<String, Double> baseline(Options options, Path scratch) throws IOException {
+    Path folder = Files.createDirectories(scratch.resolve("baseline"));
+    try (var _ = options.mountVolume(folder)) {
+      return MachineBaseline.measure(folder);
+    }
+  }
+
   private Running start(String name, @Nullable Tls tls, List<String> moreSettings)
       throws IOException, InterruptedException {
     Path folder = Files.createDirectory(scratch.resolve(name));
+    CloudVolume volume = options.mountVolume(folder.resolve("data"));
     Contender contender = Contender.named(name, options, folder, tls, moreSettings);
     var node =
         new Node(contender.distribution(), folder.resolve("broker.log"), contender.settings());
-    running.add(new Running(name, contender, new BrokerProcess(node), folder, tls));
+    running.add(new Running(name, contender, new BrokerProcess(node), folder, tls, volume));
     return running.getLast();
   }
 
   private void endAll() throws IOException, InterruptedException {
     for (Running each : running) {
       each.broker.close();
+      if (each.volume != null) {
+        each.volume.close();
+      }
       Folders.delete(each.folder);
       MeasurementContext.settle();
     }
@@ -163,10 +176,10 @@ final class Rounds {
         new InetSocketAddress("127.0.0.1", options.portOf(own.name)),
         own.tls,
         machine,
-        new Meter(List.of(own.broker), idle, own.folder),
+        new Meter(List.of(own.broker), idle, List.of(own.folder.resolve("data")), options.volume()),
         retention,
         options.timing(row.isThroughput(), round),
-        options.turns());
+        options);
   }
 
   private void measure(Row row, int round, Running own, Map<String, Double> machine)
@@ -215,5 +228,10 @@ final class Rounds {
   ///
   /// @param name as on the command line
   private record Running(
-      String name, Contender contender, BrokerProcess broker, Path folder, @Nullable Tls tls) {}
+      String name,
+      Contender contender,
+      BrokerProcess broker,
+      Path folder,
+      @Nullable Tls tls,
+      @Nullable CloudVolume volume) {}
 }

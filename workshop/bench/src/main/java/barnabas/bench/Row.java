@@ -1,8 +1,10 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Values;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// One benchmark of a single broker: a load, or a phase such as startup. It is a row of the results
 /// table.
@@ -44,8 +46,13 @@ interface Row {
 
   /// All rows, in the order of the table.
   static List<Row> all() {
+    return Stream.of(List.<Row>of(new StartRow()), produceRows(), otherRows())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static List<Row> produceRows() {
     return List.of(
-        new StartRow(),
         new ProduceRow("one connection, 100 B", 1, 1, 1, 1, 100),
         new ProduceRow("50 connections, 100 B", 50, 1, 1, 1, 100),
         new ProduceRow("50 connections, 100 partitions, 100 B", 50, 1, 1, 100, 1, 100),
@@ -53,6 +60,20 @@ interface Row {
         new ProduceRow("four connections, 15 KiB to each of six partitions", 4, 1, 6, 15, 1015),
         new ProduceRow("four connections, 900 KiB", 4, 1, 1, 900, 1015),
         new ProduceRow("15 KiB to each of 100 partitions, four connections", 4, 1, 100, 15, 1015),
+        new ProduceRow("15 KiB to 6 partitions, 4 x 5 in flight", 4, 5, 6, 15, 1015),
+        new ProduceRow("15 KiB to 20 of 100 partitions, 4 x 5 in flight", 4, 5, 20, 5, 15, 1015),
+        new ProduceRow(
+            "2 KiB of flights to 50 of 1,000 partitions, 20 connections",
+            20,
+            1,
+            50,
+            20,
+            20,
+            new Values.Flights()));
+  }
+
+  private static List<Row> otherRows() {
+    return List.of(
         new ConsumerRow(ConsumerRow.Position.TAIL),
         new ConsumerRow(ConsumerRow.Position.BEHIND),
         new ConsumerRow(ConsumerRow.Position.DISK),
@@ -87,6 +108,9 @@ interface Row {
         new ScheduledRow(1_000_000, 10_000, false),
         new ScheduledRow(10_000_000, 0, false),
         new CompactionRow(),
+        new InterferenceRow(InterferenceRow.Task.REPLAY),
+        new InterferenceRow(InterferenceRow.Task.COMPACTION),
+        new InterferenceRow(InterferenceRow.Task.BACKUP),
         new TlsRow(new ProduceRow("produce 100 B, 50 clients", 50, 1, 1, 1, 100)),
         new TlsRow(new ProduceRow("produce 6 x 15 KiB, four clients", 4, 1, 6, 15, 1015)),
         new TlsRow(new ProduceRow("produce 0.9 MiB, four clients", 4, 1, 1, 900, 1015)),

@@ -96,7 +96,7 @@ public final class Requests {
   }
 
   /// The same for any partitions, each with its own batch.
-  static ByteBuffer produce(
+  public static ByteBuffer produce(
       String topic, List<Integer> partitions, IntFunction<MemoryRecords> batch) {
     var data = new ArrayList<ProduceRequestData.PartitionProduceData>();
     for (int partition : partitions) {

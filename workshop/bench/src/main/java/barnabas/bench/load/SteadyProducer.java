@@ -49,6 +49,12 @@ public final class SteadyProducer implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("steady producer").start(this::send);
   }
 
+  /// A producer of 1 MB/s with `linger.ms=0`, because the default of 5 ms would hide the disk.
+  public static SteadyProducer ofOneMegabyte(String bootstrapServers, String topic, int keys) {
+    return new SteadyProducer(
+        Map.of("bootstrap.servers", bootstrapServers, "linger.ms", "0"), topic, 1_000, keys);
+  }
+
   /// When a record was due, by the monotonic clock.
   public static long dueNanos(byte[] value) {
     return ByteBuffer.wrap(value).getLong();
