@@ -129,6 +129,7 @@ public final class SimDisk implements Disk {
 
   private void later(Runnable action) {
     long delay = OPERATION_NANOS + world.random().upTo(world.tuning().diskNanosMax());
+    delay += medium.volume == null ? 0 : medium.volume.latencyNanos;
     world.schedule(life, Math.max(world.nanos(), medium.frozenUntilNanos()) + delay, name, action);
   }
 
@@ -157,7 +158,8 @@ public final class SimDisk implements Disk {
   }
 
   private boolean inline() {
-    return medium.frozenUntilNanos() <= world.nanos()
+    return medium.volume == null
+        && medium.frozenUntilNanos() <= world.nanos()
         && world.random().chance(world.tuning().inlinePercent());
   }
 
@@ -172,6 +174,9 @@ public final class SimDisk implements Disk {
     world.trace().mix(position);
     if (life.node().step()) {
       throw new ProcessAbort();
+    }
+    if (medium.volume != null && (kind == Kind.WRITE || kind == Kind.DURABLE_WRITE)) {
+      slowNanos = Math.max(slowNanos, medium.volume.charge(length, world.nanos()));
     }
     Fault fault = medium.faults().at(new DiskFaults.Operation(kind, file, position, length));
     switch (fault) {

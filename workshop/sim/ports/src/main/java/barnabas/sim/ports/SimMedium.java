@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The simulated storage device of a log directory. Its names and files each have a visible layer
 /// and a durable layer that survives a power cut. Owned by its node, and kept across process runs.
@@ -13,6 +14,8 @@ import java.util.Objects;
 public final class SimMedium {
   /// The default capacity, which is more than any run writes.
   public static final long UNLIMITED_BYTES = 1L << 40;
+
+  @Nullable SimVolume volume;
 
   private final SimRandomness random;
   private SimDirectoryTree names = new SimDirectoryTree();
@@ -28,6 +31,11 @@ public final class SimMedium {
   /// Passes every later operation through a hook.
   public void faults(DiskFaults hook) {
     faults = hook;
+  }
+
+  /// Gives its writes the limits of a volume, and its tasks that latency.
+  public void limit(SimVolume limits) {
+    volume = limits;
   }
 
   /// Delays the start of all work until a simulated time. Unlike work that only completes late, it
