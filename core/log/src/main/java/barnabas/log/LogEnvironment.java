@@ -166,9 +166,10 @@ public final class LogEnvironment {
     run(lane, task, () -> {}, outcome);
   }
 
-  /// Runs a task that uses an open file of a log, which stays readable until the outcome.
+  /// Runs a background task that uses an open file of a log, which stays readable until the
+  /// outcome.
   <T> void runWith(DiskFile file, int lane, Disk.Task<T> task, Outcome<T> outcome) {
-    run(lane, task, file.slice(0, 0)::release, outcome);
+    run(lane, Disk.Priority.BACKGROUND.of(task), file.slice(0, 0)::release, outcome);
   }
 
   private <T> void run(int lane, Disk.Task<T> task, Runnable ended, Outcome<T> outcome) {

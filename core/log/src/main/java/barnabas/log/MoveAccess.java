@@ -116,6 +116,11 @@ public final class MoveAccess {
         .sum();
   }
 
+  /// Producers wait while the log is paused.
+  public Disk.Priority priority() {
+    return exclusive ? Disk.Priority.FOREGROUND : Disk.Priority.BACKGROUND;
+  }
+
   /// Plans the next reads of a segment, and returns the number of segment bytes they cover.
   private interface Planner {
     int plan(Segment segment, int bytesMax, List<Disk.Task<FileChunk>> reads);
@@ -128,7 +133,9 @@ public final class MoveAccess {
       environment.run(lane, nextPieces(bytesMax, planner), outcome);
     } else {
       queue.flush(
-          () -> segments.runByName(lane, () -> nextPieces(bytesMax, planner), outcome), outcome);
+          () ->
+              segments.runByName(lane, () -> priority().of(nextPieces(bytesMax, planner)), outcome),
+          outcome);
     }
   }
 

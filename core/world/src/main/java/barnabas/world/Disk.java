@@ -14,6 +14,9 @@ import java.nio.ByteBuffer;
 /// A [DiskFile] or [Folder] method that may block is called only inside a task.
 public interface Disk {
 
+  /// A device whose fastest synced write takes this long counts as remote, like a cloud volume.
+  long REMOTE_NANOS = 400_000;
+
   /// The path of the directory, for logs and DescribeLogDirs.
   String path();
 
@@ -33,6 +36,17 @@ public interface Disk {
   /// current loop iteration.
   default <T> void runSoon(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
     runUrgently(owner, lane, task, outcome);
+  }
+
+  /// Like [#runUrgently], for one of a few writes that are in flight together. The owner continues
+  /// meanwhile.
+  default <T> void runOverlapping(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    run(owner, lane, task, outcome);
+  }
+
+  /// Whether each of several concurrent writes to a durable file learns of its own failure.
+  default boolean allowsOverlap() {
+    return true;
   }
 
   /// Like [#run], for tasks that may come by the thousand, such as creating a topic's folders.
@@ -57,6 +71,31 @@ public interface Disk {
   interface Task<T> {
     /// Called on one of the directory's threads. Must not access state owned by a loop.
     T run(Folder folder) throws IOException;
+  }
+
+  /// A task's claim on its device's I/O budget (ADR 35).
+  enum Priority {
+    /// A producer or the quorum waits for the task, which is never delayed. The default.
+    FOREGROUND,
+
+    /// Producers wait if these tasks fall behind.
+    FLUSH,
+
+    /// Reads from the device, compaction, scrubbing, repairs and moves.
+    BACKGROUND;
+
+    /// The task with this priority, for [#run].
+    public <T> Task<T> of(Task<T> task) {
+      return this == FOREGROUND ? task : new Prioritized<>(this, task);
+    }
+  }
+
+  /// See [Priority#of].
+  record Prioritized<T>(Priority priority, Task<T> task) implements Task<T> {
+    @Override
+    public T run(Folder folder) throws IOException {
+      return task.run(folder);
+    }
   }
 
   /// The free and total bytes of a file system; both are 0 if unknown.

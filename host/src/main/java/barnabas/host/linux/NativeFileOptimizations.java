@@ -5,9 +5,10 @@ import barnabas.host.disk.Lane;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 
-/// The native [FileOptimizations] of one log directory: huge pages, gradual deletion, and syncs of
-/// the whole file system.
+/// The native [FileOptimizations] of one log directory: huge pages, gradual deletion, page cache
+/// hints, and syncs of the whole file system.
 public final class NativeFileOptimizations implements FileOptimizations {
   private final GradualDeletion deletion =
       new GradualDeletion(new Lane(NativeFileOptimizations::onOwnThread)::add);
@@ -32,6 +33,20 @@ public final class NativeFileOptimizations implements FileOptimizations {
   @Override
   public void unlink(Path path, Unlink operation) throws IOException {
     deletion.unlink(path, operation);
+  }
+
+  @Override
+  public void prefetch(Path file, long position, int size) {
+    if (PageCacheHints.SYSTEM != null) {
+      PageCacheHints.SYSTEM.prefetch(file, position, size);
+    }
+  }
+
+  @Override
+  public void writeBack(List<Path> files) {
+    if (PageCacheHints.SYSTEM != null) {
+      PageCacheHints.SYSTEM.writeBack(files);
+    }
   }
 
   private static void onOwnThread(Runnable work) {

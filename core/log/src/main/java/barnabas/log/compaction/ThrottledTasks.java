@@ -46,7 +46,9 @@ final class ThrottledTasks {
 
   /// Runs a short task in one piece, without throttling.
   <T> void piece(Disk.Task<T> task, Outcome<T> outcome) {
-    environment.disk().run(environment.loop(), Lanes.COMPACTION, task, outcome);
+    environment
+        .disk()
+        .run(environment.loop(), Lanes.COMPACTION, Disk.Priority.BACKGROUND.of(task), outcome);
   }
 
   /// Runs a task in the log's lane.

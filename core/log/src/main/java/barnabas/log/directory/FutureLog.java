@@ -2,6 +2,7 @@ package barnabas.log.directory;
 
 import barnabas.log.file.FutureFolder;
 import barnabas.log.file.LogId;
+import barnabas.world.Disk;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -58,12 +59,16 @@ public record FutureLog(LogId log, LogRegistry registry) {
   /// Runs a task after the earlier ones. Any failure except lack of space takes the directory
   /// offline.
   <T> void run(Task<T> task, Outcome<T> outcome) {
+    run(Disk.Priority.FOREGROUND, task, outcome);
+  }
+
+  <T> void run(Disk.Priority priority, Task<T> task, Outcome<T> outcome) {
     registry
         .disk()
         .run(
             registry.loop(),
             log.lane(),
-            folder -> task.run(new FutureFolder(folder, log)),
+            priority.of(folder -> task.run(new FutureFolder(folder, log))),
             registry.watching(outcome));
   }
 

@@ -167,6 +167,7 @@ public final class LogMove {
 
   private void requireSame(List<FileChunk> pieces, Runnable next) {
     future.run(
+        site.priority(),
         folder -> FileChunk.difference(folder, pieces),
         then(found -> found.ifPresentOrElse(why -> end(new End.Stayed(why)), next)));
   }
@@ -231,7 +232,7 @@ public final class LogMove {
   }
 
   private void write(List<FileChunk> pieces, Consumer<Long> written) {
-    future.run(folder -> FileChunk.writeAll(folder, pieces), then(written));
+    future.run(site.priority(), folder -> FileChunk.writeAll(folder, pieces), then(written));
   }
 
   private void dropDeletedSegments(Runnable next) {

@@ -321,7 +321,7 @@ public final class LogRepair {
   }
 
   private <T> void run(Disk.Task<T> task, Outcome<T> outcome) {
-    site.run(Lanes.REPAIR, task, outcome);
+    site.run(Lanes.REPAIR, Disk.Priority.BACKGROUND.of(task), outcome);
   }
 
   /// The prefix of the log that has to come from one donor.

@@ -4,6 +4,7 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 
 /// File operations that the standalone broker optimizes with native calls. The defaults work on
 /// Java 21, which the testkit targets.
@@ -29,6 +30,14 @@ public interface FileOptimizations {
   default boolean syncFileSystem(Path folder) {
     return false;
   }
+
+  /// Starts to read exactly this range into the page cache, so that a read of it causes no
+  /// read-ahead by the kernel. Only a hint.
+  default void prefetch(Path file, long position, int size) {}
+
+  /// Sends the dirty pages of files to the device together, and waits for them. Only a hint: a
+  /// later sync makes them durable, and reports errors.
+  default void writeBack(List<Path> files) {}
 
   /// A deletion, or a rename that replaces a file.
   interface Unlink {

@@ -53,6 +53,26 @@ final class GatherWrites {
     }
   }
 
+  /// Splits a write into pieces that end at multiples of `pieceBytes` after its first block's
+  /// start.
+  static List<List<ByteBuffer>> split(long position, List<ByteBuffer> sources, int pieceBytes) {
+    List<List<ByteBuffer>> pieces = new ArrayList<>(List.of(new ArrayList<>()));
+    int left = pieceBytes - (int) (position % Folder.BLOCK_BYTES);
+    for (ByteBuffer source : sources) {
+      while (source.hasRemaining()) {
+        if (left == 0) {
+          pieces.add(new ArrayList<>());
+          left = pieceBytes;
+        }
+        int count = Math.min(left, source.remaining());
+        pieces.getLast().add(source.slice(source.position(), count));
+        source.position(source.position() + count);
+        left -= count;
+      }
+    }
+    return pieces;
+  }
+
   private static long writeOnce(FileChannel channel, long position, List<ByteBuffer> sources)
       throws IOException {
     return sources.size() == 1
@@ -89,7 +109,7 @@ final class GatherWrites {
     runs.getLast().buffers.add(size == source.remaining() ? source : source.slice(from, size));
   }
 
-  private static long sizeOf(List<ByteBuffer> buffers) {
+  static long sizeOf(List<ByteBuffer> buffers) {
     long size = 0;
     for (ByteBuffer buffer : buffers) {
       size += buffer.remaining();

@@ -44,6 +44,7 @@ public final class HostDisk implements Disk {
   /// Fewer, because they are all busy for seconds and compete with the loops for the cores.
   private static final int BULK_THREADS = 8;
 
+  private static final int OVERLAPPING_THREADS = 3;
   private static final int READ_AHEAD_THREADS = 2;
   private static final int READ_AHEAD_QUEUED_MAX = 64;
 
@@ -78,6 +79,15 @@ public final class HostDisk implements Disk {
   /// For [#readAhead], which must not delay flushes.
   private final ThreadPoolExecutor readAheads;
 
+  /// For [#runOverlapping].
+  private final ThreadPoolExecutor overlapping;
+
+  /// For [Priority#BACKGROUND], whose tasks wait for the budget and must not occupy `threads`.
+  private final ThreadPoolExecutor background;
+
+  final IoBudget budget;
+  final FileOptimizations optimizations;
+
   private final Map<Integer, Lane> lanes = new HashMap<>();
 
   /// Refreshes `space`, which a loop must not ask the file system for.
@@ -91,25 +101,33 @@ public final class HostDisk implements Disk {
   /// The open channels with their paths; null without [#trackOpenFiles].
   private volatile @Nullable Map<FileChannel, String> openFiles;
 
-  private HostDisk(Path directory, Closeable lock, HostLoop journal, FileOptimizations means) {
+  private HostDisk(
+      Path directory, Closeable lock, HostLoop journal, FileOptimizations means, IoBudget budget) {
+    this.budget = budget;
+    this.optimizations = means;
     this.directory = directory;
     this.lock = lock;
     this.journal = journal;
     this.folder = new HostFolder(this, directory, means);
-    this.transferBuffer = new TransferBuffer(folder);
+    this.transferBuffer = new TransferBuffer(folder, budget);
     this.clock = new PageCacheEstimate.Clock(PageCache.trustedBytes());
     this.group = new ThreadGroup("disk " + directory.getFileName());
     ThreadFactory factory = named(group);
     this.threads = pool(THREADS, factory);
     this.urgent = pool(1, factory);
     this.journalWrites = pool(1, factory);
+    this.overlapping = pool(OVERLAPPING_THREADS, factory);
+    this.background = pool(THREADS, factory);
     this.bulk = pool(BULK_THREADS, factory);
     this.readAheads = pool(READ_AHEAD_THREADS, factory);
     this.space = space(directory);
     this.spaceChecks = new ScheduledThreadPoolExecutor(1, factory);
     var _ =
         spaceChecks.scheduleWithFixedDelay(
-            () -> space = space(directory),
+            () -> {
+              clock.tick(budget.isRemote());
+              space = space(directory);
+            },
             SPACE_PERIOD_MS,
             SPACE_PERIOD_MS,
             TimeUnit.MILLISECONDS);
@@ -151,8 +169,9 @@ public final class HostDisk implements Disk {
       throws IOException {
     Path absolute = directory.toAbsolutePath().normalize();
     DataDirectory.prepare(absolute);
+    IoBudget budget = IoBudget.of(absolute);
     Closeable lock = DirectoryLock.take(absolute);
-    return new HostDisk(absolute, lock, journal, means);
+    return new HostDisk(absolute, lock, journal, means, budget);
   }
 
   /// Makes [#close(long)] close the files that are opened from now on and left open. For a node
@@ -166,7 +185,8 @@ public final class HostDisk implements Disk {
   /// @return whether all work finished in time; if not, the lock is held until the process exits
   public boolean close(long timeoutMs) {
     List<ThreadPoolExecutor> pools =
-        List.of(threads, urgent, journalWrites, bulk, readAheads, spaceChecks);
+        List.of(
+            threads, urgent, journalWrites, overlapping, background, bulk, readAheads, spaceChecks);
     pools.forEach(ThreadPoolExecutor::shutdown);
     try {
       for (ThreadPoolExecutor pool : pools) {
@@ -195,6 +215,11 @@ public final class HostDisk implements Disk {
 
   @Override
   public <T> void run(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    if (task instanceof Prioritized<T>(Priority priority, Task<T> plain)) {
+      Task<T> limited = files -> IoBudget.with(priority, () -> plain.run(files));
+      runOn(priority == Priority.BACKGROUND ? background : threads, owner, lane, limited, outcome);
+      return;
+    }
     Lane numbered = enterLane(lane);
     Runnable piece = piece(owner, lane, numbered, task, outcome);
     if (!mayBlock(owner) || !numbered.runIfIdle(piece)) {
@@ -231,6 +256,17 @@ public final class HostDisk implements Disk {
   @Override
   public <T> void runInBulk(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
     runOn(bulk, owner, lane, task, outcome);
+  }
+
+  @Override
+  public <T> void runOverlapping(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    runOn(overlapping, owner, lane, task, outcome);
+  }
+
+  /// Linux reports a failed write through the page cache to only one of several writers.
+  @Override
+  public boolean allowsOverlap() {
+    return hasDirectIo();
   }
 
   private <T> void runOn(
@@ -322,12 +358,12 @@ public final class HostDisk implements Disk {
     threads.execute(piece);
   }
 
-  /// Does an operation on a file on the directory's threads.
+  /// Reads from a file in the background.
   <T> void perform(HostLoop owner, HostFile file, Operation<T> operation, Outcome<T> outcome) {
     file.beginLease();
-    execute(
+    background.execute(
         () -> {
-          attempt(owner, operation, outcome);
+          attempt(owner, () -> IoBudget.with(Priority.BACKGROUND, operation), outcome);
           file.endLease();
         });
   }
@@ -341,7 +377,7 @@ public final class HostDisk implements Disk {
     readAheads.execute(
         () -> {
           try {
-            operation.run();
+            IoBudget.with(Priority.BACKGROUND, operation);
           } catch (IOException e) {
             LOG.debug("failed to read ahead in {}/{}: {}", directory, file.path(), e.getMessage());
           } finally {

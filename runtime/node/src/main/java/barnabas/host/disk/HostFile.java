@@ -8,7 +8,9 @@ import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// An open file of a [HostDisk]. Its mutable fields are guarded by this object.
@@ -32,6 +35,7 @@ final class HostFile implements LeasedFile, SendableFile {
   /// Less is not worth a copy and a second descriptor.
   private static final int UNCACHED_BYTES_MIN = 64 << 10;
 
+  private static final int BACKLOG_BYTES = 1 << 20;
   private static final int READ_AHEAD_BYTES_MIN = 256 << 10;
   private static final int READ_AHEAD_BYTES_MAX = 4 << 20;
 
@@ -41,6 +45,10 @@ final class HostFile implements LeasedFile, SendableFile {
   private final FileChannel channel;
   private final boolean durable;
   private final PageCacheEstimate cacheEstimate;
+
+  /// The bytes written to the page cache since the last sync began.
+  private final AtomicLong dirtyBytes = new AtomicLong();
+
   private final AtomicInteger leases = new AtomicInteger(1);
 
   /// Held during a sync. Linux reports a failed write once per open file, so one of two concurrent
@@ -80,6 +88,9 @@ final class HostFile implements LeasedFile, SendableFile {
 
   @Override
   public int read(long position, ByteBuffer target) throws IOException {
+    if (target.hasRemaining() && IoBudget.applies() && disk.budget.isRemote()) {
+      readInIfCold(new Range(position, target.remaining()));
+    }
     int total = 0;
     while (target.hasRemaining()) {
       int count = readPiece(position + total, target);
@@ -103,26 +114,36 @@ final class HostFile implements LeasedFile, SendableFile {
 
   @Override
   public void write(long position, ByteBuffer source) throws IOException {
-    int size = source.remaining();
-    try {
-      GatherWrites.writeEach(channel, position, List.of(source));
-    } finally {
-      changed();
-    }
-    cacheEstimate.written(position, size);
+    write(position, List.of(source));
   }
 
   @Override
   public void write(long position, List<ByteBuffer> sources) throws IOException {
+    long size = GatherWrites.sizeOf(sources);
     try {
-      long size =
-          durable
-              ? GatherWrites.write(channel, position, sources)
-              : GatherWrites.writeEach(channel, position, sources);
+      if (durable) {
+        long beganNanos = System.nanoTime();
+        GatherWrites.write(channel, position, sources);
+        disk.budget.synced(size, System.nanoTime() - beganNanos);
+      } else if (size >= IoBudget.BYTES_MIN
+          && disk.budget.isRemote()
+          && IoBudget.applies()
+          && !hasBacklog()) {
+        inPieces(position, sources, this::writeThrough);
+      } else {
+        GatherWrites.writeEach(channel, position, sources);
+        dirtyBytes.addAndGet(size);
+      }
       cacheEstimate.written(position, (int) size);
     } finally {
       changed();
     }
+  }
+
+  /// Dirty pages would add up, and reach the device all at once.
+  private void writeThrough(long position, List<ByteBuffer> piece) throws IOException {
+    GatherWrites.writeEach(channel, position, piece);
+    disk.optimizations.writeBack(List.of(name()));
   }
 
   @Override
@@ -134,7 +155,8 @@ final class HostFile implements LeasedFile, SendableFile {
     }
     cacheEstimate.cut(position);
     try (direct) {
-      GatherWrites.writeUncached(channel, direct, position, sources);
+      inPieces(
+          position, sources, (at, piece) -> GatherWrites.writeUncached(channel, direct, at, piece));
     } finally {
       changed();
     }
@@ -160,8 +182,37 @@ final class HostFile implements LeasedFile, SendableFile {
     }
   }
 
+  /// Whether a write-back of this file would hold the budget for long.
+  boolean hasBacklog() {
+    return dirtyBytes.get() > BACKLOG_BYTES;
+  }
+
+  /// The file's name when it was opened.
+  Path name() {
+    return Path.of(disk.path(), path);
+  }
+
+  private void inPieces(long position, List<ByteBuffer> sources, PieceWriter writer)
+      throws IOException {
+    long next = position;
+    for (List<ByteBuffer> piece : GatherWrites.split(position, sources, disk.budget.pieceBytes())) {
+      long at = next;
+      next += GatherWrites.sizeOf(piece);
+      disk.budget.spend(
+          next - at,
+          () -> {
+            writer.write(at, piece);
+            return at;
+          });
+    }
+  }
+
+  private interface PieceWriter {
+    void write(long position, List<ByteBuffer> piece) throws IOException;
+  }
+
   private @Nullable FileChannel reopenDirect(StandardOpenOption mode) {
-    return disk.hasDirectIo() ? DirectAccess.reopen(Path.of(disk.path(), path), key, mode) : null;
+    return disk.hasDirectIo() ? DirectAccess.reopen(name(), key, mode) : null;
   }
 
   @Override
@@ -223,6 +274,7 @@ final class HostFile implements LeasedFile, SendableFile {
       }
       covered = changes;
     }
+    dirtyBytes.set(0);
     try {
       channel.force(false);
     } catch (IOException e) {
@@ -305,19 +357,47 @@ final class HostFile implements LeasedFile, SendableFile {
   }
 
   private int readIn(long position, int size) throws IOException {
-    long from = position - position % PageCacheEstimate.PART_BYTES;
-    long end = position + size;
-    end +=
-        (PageCacheEstimate.PART_BYTES - end % PageCacheEstimate.PART_BYTES)
-            % PageCacheEstimate.PART_BYTES;
-    ByteBuffer part = ByteBuffer.allocate(PageCacheEstimate.PART_BYTES);
-    for (long at = from; at < end; at += part.capacity()) {
-      int count = read(at, part.clear());
-      if (count < part.capacity() && at + count < position + size) {
+    int part = PageCacheEstimate.PART_BYTES;
+    long end = (position + size + part - 1) & -part;
+    for (long at = position & -part; at < end; ) {
+      if (isWarm(at, part)) {
+        at += part;
+        continue;
+      }
+      var piece = new Range(at, Math.clamp(end - at, IoBudget.BYTES_MIN, disk.budget.pieceBytes()));
+      int count = disk.budget.spend(piece.size, () -> load(piece));
+      if (count < piece.size && at + count < position + size) {
         throw new EOFException(path + " ends before " + (position + size));
       }
+      at += piece.size;
     }
+    // The first marks may have expired while the last pieces waited.
+    cacheEstimate.refresh(position, size);
     return size;
+  }
+
+  /// Brings a range into the page cache, and returns the number of its bytes that the file has.
+  private int load(Range range) throws IOException {
+    if (disk.budget.isRemote()) {
+      disk.optimizations.prefetch(name(), range.position, range.size);
+    }
+    int total = 0;
+    try (WritableByteChannel sink = openSink()) {
+      for (long count = 1; count > 0 && total < range.size; total += (int) count) {
+        count = channel.transferTo(range.position + total, range.size - total, sink);
+      }
+    }
+    cacheEstimate.read(range.position, total, total < range.size);
+    return total;
+  }
+
+  /// A transfer to the null device copies nothing.
+  private static WritableByteChannel openSink() {
+    try {
+      return FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE);
+    } catch (IOException e) {
+      return Channels.newChannel(OutputStream.nullOutputStream());
+    }
   }
 
   private record Range(long position, int size) {

@@ -163,6 +163,14 @@ public final class HostFolder implements Folder {
 
   @Override
   public void sync(List<DiskFile> files) throws IOException {
+    if (files.size() > 1 && disk.budget.isRemote()) {
+      writeBack(
+          files.stream()
+              .map(HostFile.class::cast)
+              .filter(file -> !file.hasBacklog())
+              .map(HostFile::name)
+              .toList());
+    }
     if (files.size() < SYNCS_AT_ONCE_MIN) {
       Folder.super.sync(files);
       return;
@@ -181,6 +189,21 @@ public final class HostFolder implements Folder {
     } else {
       inParallel(files, path -> Folder.super.syncAll(List.of(path), List.of()));
       inParallel(folders, this::sync);
+    }
+  }
+
+  /// Once all their data is written, the files' syncs share one commit of the file system's
+  /// journal.
+  private void writeBack(List<Path> files) throws IOException {
+    int count = disk.budget.pieceBytes() / IoBudget.OPERATION_BYTES;
+    for (int from = 0; from < files.size(); from += count) {
+      List<Path> some = files.subList(from, Math.min(files.size(), from + count));
+      disk.budget.spend(
+          (long) some.size() * IoBudget.OPERATION_BYTES,
+          () -> {
+            means.writeBack(some);
+            return some;
+          });
     }
   }
 

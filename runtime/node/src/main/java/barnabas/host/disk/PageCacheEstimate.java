@@ -1,5 +1,6 @@
 package barnabas.host.disk;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ final class PageCacheEstimate {
   /// One mark covers this many bytes.
   static final int PART_BYTES = 64 << 10;
 
+  private static final int REMOTE_WARM_SECONDS = 3;
   private static final long[] NONE = {};
 
   private final Clock clock;
@@ -32,8 +34,26 @@ final class PageCacheEstimate {
     private final AtomicLong bytes = new AtomicLong(1);
     private final long warmBytes;
 
+    /// The clock's values in the last seconds, the oldest first. Owned by the caller of [#tick].
+    private final ArrayDeque<Long> history = new ArrayDeque<>();
+
+    /// Marks up to this one have expired.
+    private volatile long expired;
+
     Clock(long warmBytes) {
       this.warmBytes = warmBytes;
+    }
+
+    /// Called each second.
+    ///
+    /// @param remote if so, marks expire: a wrong one would block a loop for the kernel's whole
+    ///   read-ahead
+    void tick(boolean remote) {
+      history.addLast(bytes.get());
+      if (history.size() > REMOTE_WARM_SECONDS) {
+        long oldest = history.removeFirst();
+        expired = remote ? oldest : 0;
+      }
     }
   }
 
@@ -72,6 +92,11 @@ final class PageCacheEstimate {
     }
   }
 
+  /// Renews the marks of a range that has just been read.
+  void refresh(long position, int size) {
+    mark(part(position), part(position + size - 1), 1);
+  }
+
   /// Discards the estimates from `position` on.
   void cut(long position) {
     tail = null;
@@ -91,7 +116,7 @@ final class PageCacheEstimate {
   }
 
   private boolean isRecent(long mark) {
-    return mark != 0 && mark >= clock.bytes.get() - clock.warmBytes;
+    return mark > clock.expired && mark >= clock.bytes.get() - clock.warmBytes;
   }
 
   private boolean partsAreWarm(long position, int size) {

@@ -16,9 +16,11 @@ final class TransferBuffer {
   private static final int BYTES = 2 << 20;
 
   private final Folder folder;
+  private final IoBudget budget;
   private @Nullable ByteBuffer memory;
 
-  TransferBuffer(Folder folder) {
+  TransferBuffer(Folder folder, IoBudget budget) {
+    this.budget = budget;
     this.folder = folder;
   }
 
@@ -29,9 +31,13 @@ final class TransferBuffer {
     long at = position;
     while (target.hasRemaining()) {
       int head = (int) (at % Folder.BLOCK_BYTES);
-      int wanted = Math.min(target.remaining(), BYTES - head);
+      int wanted = Math.min(target.remaining(), Math.min(BYTES, budget.pieceBytes()) - head);
+      long from = at - head;
       int blocks = (head + wanted + Folder.BLOCK_BYTES - 1) & -Folder.BLOCK_BYTES;
-      int count = Math.min(wanted, direct.read(memory().slice(0, blocks), at - head) - head);
+      int count =
+          Math.min(
+              wanted,
+              budget.spend(blocks, () -> direct.read(memory().slice(0, blocks), from)) - head);
       if (count <= 0) {
         break;
       }

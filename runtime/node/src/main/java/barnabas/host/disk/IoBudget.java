@@ -1,0 +1,150 @@
+package barnabas.host.disk;
+
+import barnabas.world.Disk;
+import barnabas.world.Invariant;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+
+/// Limits the bytes that background tasks have in flight on one device, so that synced writes find
+/// a short queue (ADR 35). Shared by the device's directories and threads; guarded by itself.
+///
+/// The limit shrinks when a synced write is late, and grows while background requests are quick.
+final class IoBudget {
+  static final int BYTES_MIN = 128 << 10;
+  private static final int BYTES_MAX = 8 << 20;
+  private static final int PIECE_BYTES_MAX = 2 << 20;
+
+  /// A smaller request takes as much of a volume's operations as this size takes of its bandwidth.
+  static final int OPERATION_BYTES = 32 << 10;
+
+  private static final long LATE_NANOS_MIN = 2_000_000;
+
+  /// A large write may take as long as at 100 MB/s.
+  private static final long NANOS_PER_BYTE = 10;
+
+  /// Flushes get all other turns while they wait.
+  private static final int TURNS_PER_BACKGROUND = 4;
+
+  private static final Map<Object, IoBudget> OF_DEVICES = new ConcurrentHashMap<>();
+  private static final ThreadLocal<Disk.Priority> PRIORITY = new ThreadLocal<>();
+
+  private final ArrayDeque<Request> flushes = new ArrayDeque<>();
+  private final ArrayDeque<Request> others = new ArrayDeque<>();
+  private volatile long idleNanos = Long.MAX_VALUE;
+  private volatile int limitBytes = 2 * BYTES_MIN;
+  private long inFlightBytes;
+  private long turns;
+
+  /// Whether background requests have ended since the last synced write.
+  private boolean used;
+
+  /// The budget of the device that holds a directory.
+  static IoBudget of(Path directory) throws IOException {
+    boolean unix = directory.getFileSystem().supportedFileAttributeViews().contains("unix");
+    return OF_DEVICES.computeIfAbsent(
+        unix ? Files.getAttribute(directory, "unix:dev") : directory.getRoot(),
+        _ -> new IoBudget());
+  }
+
+  /// Runs an operation whose requests have a priority.
+  static <T> T with(Disk.Priority priority, HostDisk.Operation<T> operation) throws IOException {
+    PRIORITY.set(priority);
+    try {
+      return operation.run();
+    } finally {
+      PRIORITY.remove();
+    }
+  }
+
+  /// Whether the calling thread's requests are limited.
+  static boolean applies() {
+    return PRIORITY.get() != null;
+  }
+
+  /// See [Disk#REMOTE_NANOS].
+  boolean isRemote() {
+    return idleNanos != Long.MAX_VALUE && idleNanos >= Disk.REMOTE_NANOS;
+  }
+
+  /// The size of the calling thread's requests, a multiple of the block size.
+  int pieceBytes() {
+    return applies()
+        ? Math.clamp(Integer.highestOneBit(limitBytes / 2), BYTES_MIN, PIECE_BYTES_MAX)
+        : 1 << 30;
+  }
+
+  /// Runs one request to the device, as soon as the calling thread's priority allows.
+  <T> T spend(long bytes, HostDisk.Operation<T> operation) throws IOException {
+    if (!applies()) {
+      return operation.run();
+    }
+    Request request = enqueue(PRIORITY.get(), bytes);
+    request.admitted.acquireUninterruptibly();
+    long beganNanos = System.nanoTime();
+    try {
+      return operation.run();
+    } finally {
+      ended(request, System.nanoTime() - beganNanos);
+    }
+  }
+
+  /// Records the duration of a synced write.
+  synchronized void synced(long bytes, long nanos) {
+    idleNanos = Math.min(idleNanos, nanos);
+    if ((used || inFlightBytes > 0) && nanos > lateNanos() + bytes * NANOS_PER_BYTE) {
+      shrink();
+    }
+    used = false;
+  }
+
+  synchronized Request enqueue(Disk.Priority priority, long bytes) {
+    var request = new Request(Math.max(bytes, OPERATION_BYTES), new Semaphore(0));
+    (priority == Disk.Priority.FLUSH ? flushes : others).addLast(request);
+    admit();
+    return request;
+  }
+
+  synchronized void ended(Request request, long nanos) {
+    Invariant.ordered(request.bytes, inFlightBytes, "a request must end once", request);
+    used = true;
+    // A response from the page cache says nothing about a remote device.
+    boolean fromDevice = !isRemote() || nanos > idleNanos / 2;
+    boolean limited = 4 * inFlightBytes > limitBytes;
+    if (fromDevice && limited && nanos < lateNanos()) {
+      limitBytes = Math.min(BYTES_MAX, limitBytes + limitBytes / 32);
+    } else if (isRemote() && nanos > 2 * lateNanos()) {
+      shrink();
+    }
+    inFlightBytes -= request.bytes;
+    admit();
+  }
+
+  private long lateNanos() {
+    return Math.max(LATE_NANOS_MIN, isRemote() ? 2 * idleNanos : 0);
+  }
+
+  private void shrink() {
+    limitBytes = Math.max(BYTES_MIN, limitBytes - limitBytes / 4);
+  }
+
+  private void admit() {
+    while (!flushes.isEmpty() || !others.isEmpty()) {
+      boolean othersTurn = !others.isEmpty() && turns % TURNS_PER_BACKGROUND == 0;
+      ArrayDeque<Request> queue = flushes.isEmpty() || othersTurn ? others : flushes;
+      if (inFlightBytes > 0 && inFlightBytes + queue.getFirst().bytes > limitBytes) {
+        return;
+      }
+      Request next = queue.removeFirst();
+      turns++;
+      inFlightBytes += next.bytes;
+      next.admitted.release();
+    }
+  }
+
+  record Request(long bytes, Semaphore admitted) {}
+}
