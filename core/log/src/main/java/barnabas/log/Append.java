@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class Append implements JournalEntry {
   final Segment segment;
   final int position;
+  final int size;
   final long baseOffset;
   final long endOffset;
 
@@ -37,6 +38,7 @@ final class Append implements JournalEntry {
     this.baseOffset = baseOffset;
     this.endOffset = endOffset;
     this.bytes = bytes;
+    this.size = bytes.remaining();
     this.released = released;
   }
 
@@ -78,6 +80,7 @@ final class Append implements JournalEntry {
   @Override
   public void durable() {
     inJournal = true;
+    queue.bypass.journaled(size);
     queue.advance();
   }
 

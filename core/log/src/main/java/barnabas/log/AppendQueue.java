@@ -4,6 +4,8 @@ import barnabas.log.cache.SegmentTail;
 import barnabas.log.cache.SegmentTail.Priority;
 import barnabas.log.cache.WriteCache;
 import barnabas.log.file.LogId;
+import barnabas.log.journal.BlockRemainder;
+import barnabas.log.journal.JournalBypass;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatches;
 import barnabas.world.Countdown;
@@ -12,18 +14,20 @@ import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Moves a log's appends into the write cache, in order, and reports the *safe offset*, up to which
 /// they may be acknowledged. Owned by the log's loop.
 ///
-/// An append is durable once it is in the journal or, if it is too large for that, synced in its
-/// segment. With `flush.messages` above 1 it is safe earlier, once it is flushed. Transactional
-/// records and markers must always be durable: otherwise a crash could lose this partition's part
-/// of a transaction while the other partitions keep theirs.
+/// An append is durable once it is in the journal or, if it is large or the disk is saturated,
+/// synced in its segment. With `flush.messages` above 1 it is safe earlier, once it is flushed.
+/// Transactional records and markers must always be durable: otherwise a crash could lose this
+/// partition's part of a transaction while the other partitions keep theirs.
 final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
   private final LogState state;
   private final LogOffsets offsets;
@@ -59,6 +63,9 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
   /// The durable end offset last recorded in the journal.
   private long notedOffset;
 
+  final JournalBypass bypass = new JournalBypass();
+
+  private @Nullable Segment committing;
   private boolean admissionPending;
   private boolean following;
 
@@ -292,13 +299,50 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     if (state.isClosed()) {
       return;
     }
+    bypass.flushed();
     unsynced.removeIf(SegmentTail::isSynced);
-    if (fileSyncedOffset() > offsets.synced()) {
-      offsets.synced(fileSyncedOffset());
+    advanceByFiles();
+    listener.flushed();
+  }
+
+  @Override
+  public void journal(
+      SegmentTail tail, int position, ByteBuffer bytes, long endOffset, Runnable done) {
+    Segment segment = Objects.requireNonNull(committing);
+    Invariant.check(segment.tail() == tail, "only the newest segment may leave a remainder", log());
+    Runnable journaled =
+        () -> {
+          done.run();
+          advanceByFiles();
+        };
+    environment
+        .journal()
+        .append(
+            new BlockRemainder(
+                log(),
+                segment.baseOffset(),
+                segment,
+                position,
+                bytes,
+                endOffset,
+                offsets.synced(),
+                journaled));
+  }
+
+  /// Earlier segments are synced whole.
+  private void commit(Segment segment) {
+    committing = segment;
+    unsynced.subList(0, unsynced.size() - 1).forEach(tail -> tail.sync(Priority.URGENT));
+    unsynced.getLast().commit();
+  }
+
+  private void advanceByFiles() {
+    long durable = unsynced.isEmpty() ? offsets.written() : unsynced.getFirst().durableOffset();
+    if (durable > offsets.synced() && !state.isClosed()) {
+      offsets.synced(durable);
       environment.noteSoon(this);
     }
     advance();
-    listener.flushed();
   }
 
   @Override
@@ -369,12 +413,14 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
 
   private void makeDurable(Append append) {
     boolean followsRelaxed = relaxedEnd > offsets.synced();
-    if (!followsRelaxed && environment.journal().accepts(append.bytes.remaining())) {
+    if (followsRelaxed || !environment.journal().accepts(append.size)) {
+      syncNow();
+    } else if (bypass.bypasses(append.size, environment.journal())) {
+      commit(append.segment);
+    } else {
       notedOffset = offsets.synced();
       journaled.addLast(append);
       environment.journal().append(append);
-    } else {
-      syncNow();
     }
   }
 

@@ -350,6 +350,9 @@ public final class Shard {
     if (Features.reached(image, Features.UNLOADING_LEVEL)) {
       logs.enableUnloading(image.replicas().of(links.nodeId()));
     }
+    if (Features.reached(image, Features.OVERLAP_LEVEL)) {
+      logs.allowOverlappingWrites();
+    }
     partitions.apply(delta);
     countPartitionHeap();
     for (Consumer<ClusterDelta> follower : followers) {

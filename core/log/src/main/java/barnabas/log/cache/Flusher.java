@@ -15,10 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// Turns the tails that are due into disk tasks, at the end of a loop iteration. Owned by the
 /// cache's loop.
 ///
-/// Urgent flushes start at once. Background flushes share the device with the journal, whose writes
-/// wait behind them, so they run a few at a time and are about a full tail in size.
+/// Urgent flushes start at once. Commits take turns in a few tasks, so that each gathers many
+/// appends. Background flushes share the device with the journal, whose writes wait behind them, so
+/// they run a few at a time and are about a full tail in size.
 final class Flusher {
   private static final int BACKGROUND_TASKS_MAX = 2;
+  private static final int COMMIT_TASKS_MAX = 2;
+
   private static final int FILES_PER_TASK_MAX = 64;
   private static final long RETRY_MS = 500;
 
@@ -30,6 +33,8 @@ final class Flusher {
   private final Consumer<IOException> failed;
   private final LinkedHashSet<SegmentTail> urgent = new LinkedHashSet<>();
   private final LinkedHashSet<SegmentTail> background = new LinkedHashSet<>();
+  private final LinkedHashSet<SegmentTail> commits = new LinkedHashSet<>();
+  private int commitTasks;
   private int backgroundTasks;
   private int tasks;
   private boolean due;
@@ -58,6 +63,9 @@ final class Flusher {
     if (tail.isUrgent()) {
       urgent.add(tail);
       runSoon();
+    } else if (tail.awaitsCommit()) {
+      commits.add(tail);
+      runSoon();
     } else if (background.add(tail)) {
       runInBackground();
     }
@@ -80,13 +88,14 @@ final class Flusher {
   private void run() {
     due = false;
     runUrgent();
+    runCommits();
     while (backgroundTasks < BACKGROUND_TASKS_MAX) {
-      List<Flush> flushes = takeBackground();
+      List<Flush> flushes = take(this::nextInBackground);
       if (flushes.isEmpty()) {
         return;
       }
       backgroundTasks++;
-      start(flushes, this::backgroundTaskEnded);
+      start(flushes, Disk.Priority.FLUSH, this::backgroundTaskEnded);
     }
   }
 
@@ -98,22 +107,47 @@ final class Flusher {
       if (tail.isDue()) {
         Flush flush = tail.beginFlush();
         if (flush.syncs() || flush.uncached()) {
-          start(List.of(flush), () -> {});
+          start(List.of(flush), Disk.Priority.FOREGROUND, () -> {});
         } else {
           quick.add(flush);
         }
       }
     }
     if (!quick.isEmpty()) {
-      start(quick, () -> {});
+      start(quick, Disk.Priority.FOREGROUND, () -> {});
     }
   }
 
-  private List<Flush> takeBackground() {
+  /// The files of one task share a commit of the file system's own journal.
+  private void runCommits() {
+    while (commitTasks < COMMIT_TASKS_MAX && !commits.isEmpty()) {
+      List<Flush> flushes = take(() -> commits.isEmpty() ? null : commits.removeFirst());
+      if (!flushes.isEmpty()) {
+        commitTasks++;
+        start(
+            flushes,
+            Disk.Priority.FOREGROUND,
+            () -> {
+              commitTasks--;
+              runSoon();
+            });
+      }
+    }
+  }
+
+  /// A tail that awaits a commit is flushed with that, at a higher priority.
+  private @Nullable SegmentTail nextInBackground() {
+    while (!background.isEmpty() && background.getFirst().awaitsCommit()) {
+      background.removeFirst();
+    }
+    return background.isEmpty() ? victims.get() : background.removeFirst();
+  }
+
+  private List<Flush> take(Supplier<@Nullable SegmentTail> tails) {
     List<Flush> flushes = new ArrayList<>();
     long bytes = 0;
     while (bytes < taskBytes && flushes.size() < FILES_PER_TASK_MAX) {
-      SegmentTail tail = background.isEmpty() ? victims.get() : background.removeFirst();
+      SegmentTail tail = tails.get();
       if (tail == null) {
         break;
       }
@@ -130,11 +164,11 @@ final class Flusher {
     runSoon();
   }
 
-  private void start(List<Flush> flushes, Runnable ended) {
+  private void start(List<Flush> flushes, Disk.Priority priority, Runnable ended) {
     disk.run(
         loop,
         Lanes.FIRST_FLUSH | (tasks++ & (Lanes.FIRST_FLUSH - 1)),
-        folder -> Flush.performAll(folder, flushes),
+        priority.of(folder -> Flush.performAll(folder, flushes)),
         Outcome.of(
             unwritten -> {
               ended.run();

@@ -39,6 +39,12 @@ public final class SegmentTail {
   /// The position up to which a request was urgent.
   private int urgentEnd;
 
+  /// The position up to which [#commit] was called, and up to which a flush has served it.
+  private int commitWanted;
+
+  private int commitBegun;
+  private @Nullable Remainders remainders;
+
   private int lastFlushBytes;
   private boolean flushing;
   private boolean stalled;
@@ -70,6 +76,9 @@ public final class SegmentTail {
     /// Whether the log's newest records came from a leader, so that consumers rarely read them
     /// here.
     boolean isFollowing();
+
+    /// Appends the segment's last bytes to the journal, and runs `done` once they are durable.
+    void journal(SegmentTail tail, int position, ByteBuffer bytes, long endOffset, Runnable done);
 
     /// A flush has completed.
     void flushed();
@@ -125,6 +134,13 @@ public final class SegmentTail {
     schedule();
   }
 
+  /// Requests that all bytes so far become durable: whole blocks in the file, and the remainder in
+  /// the journal. Tails take turns at this, and gather appends meanwhile.
+  public void commit() {
+    commitWanted = end;
+    schedule();
+  }
+
   /// Flushes urgently, then runs `task`; also if the tail is closed or [stalled][#isStalled] first.
   /// Possibly before this call returns.
   public void flush(Runnable task) {
@@ -157,6 +173,11 @@ public final class SegmentTail {
   /// Records before this offset are synced in the file.
   public long syncedOffset() {
     return syncedOffset;
+  }
+
+  /// Like [#syncedOffset], with the records that [#commit] has made durable.
+  public long durableOffset() {
+    return Math.max(syncedOffset, remainders == null ? 0 : remainders.durableOffset(synced));
   }
 
   public boolean isFlushed() {
@@ -200,10 +221,15 @@ public final class SegmentTail {
     return isDue() && (syncWanted > synced ? synced : flushed) < urgentEnd;
   }
 
+  boolean awaitsCommit() {
+    return commitWanted > commitBegun;
+  }
+
   /// Whether a flush should begin.
   boolean isDue() {
     return isIdle()
-        && (syncWanted > synced
+        && (awaitsCommit()
+            || syncWanted > synced
             || flushWanted > flushed
             || end - flushed >= cache.settings().flushBytes());
   }
@@ -220,8 +246,14 @@ public final class SegmentTail {
     Invariant.check(isDue(), "a flush must be due", this);
     flushing = true;
     boolean syncs = syncWanted > synced;
-    boolean whole = syncs || flushWanted > flushed;
-    int to = whole ? end : end & -Folder.BLOCK_BYTES;
+    int blocksEnd = end & -Folder.BLOCK_BYTES;
+    boolean whole = syncs || flushWanted > flushed || blocksEnd <= flushed;
+    int to = whole ? end : blocksEnd;
+    if (awaitsCommit()) {
+      syncs = true;
+      commitBegun = end;
+      journalFrom(to);
+    }
     boolean uncached = to - flushed >= cache.settings().uncachedBytesMin() && !wantsPageCache();
     return new Flush(
         this,
@@ -230,6 +262,17 @@ public final class SegmentTail {
         to == end ? endOffset : flushedOffset,
         uncached,
         syncs || !(whole || uncached));
+  }
+
+  private void journalFrom(int position) {
+    if (position < end) {
+      ByteBuffer bytes = ByteBuffer.allocate(end - position);
+      PinnedRange range = pin(position, end, true);
+      range.buffers().forEach(bytes::put);
+      range.release();
+      remainders = remainders == null ? new Remainders() : remainders;
+      owner.journal(this, position, bytes.flip(), endOffset, remainders.add(position, endOffset));
+    }
   }
 
   /// Ends a flush that has succeeded.

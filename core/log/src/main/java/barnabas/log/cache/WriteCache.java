@@ -256,7 +256,7 @@ public final class WriteCache {
   private @Nullable SegmentTail victim() {
     if (isShortOfMemory()) {
       for (SegmentTail tail : dirty) {
-        if (tail.isIdle()) {
+        if (tail.isIdle() && !tail.awaitsCommit()) {
           tail.flush(SegmentTail.Priority.BACKGROUND);
           return tail;
         }

@@ -178,6 +178,11 @@ public final class LogDirectory {
     return clean;
   }
 
+  /// See [Journal#allowOverlap].
+  public void allowOverlappingWrites() {
+    journal.allowOverlap();
+  }
+
   /// The path, for logs. Callable on any loop.
   public String path() {
     return disk.path();

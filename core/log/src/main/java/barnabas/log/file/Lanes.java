@@ -18,6 +18,7 @@ public final class Lanes {
   /// The files `summaries` and `small-logs`.
   public static final int SUMMARIES = -6;
 
+  /// Overlapping journal writes use the lanes after it.
   public static final int JOURNAL = Integer.MIN_VALUE;
 
   /// Flushes use the lanes from here on in turn.

@@ -30,6 +30,9 @@ public final class Journal {
 
   private static final long GROWTH_PAUSE_MS = 5;
 
+  /// Leaves most of a small volume's bandwidth to the appends.
+  private static final long REMOTE_GROWTH_PAUSE_MS = 25;
+
   /// The end mark follows a group within this time: no append waits for it, and it adds few syncs.
   private static final long MARK_MS = 200;
 
@@ -41,6 +44,7 @@ public final class Journal {
   private final Loop loop;
   private final JournalSettings settings;
   private final JournalRing ring;
+  private final WriteLatency latency;
   private final Meter.Counter groups;
   private final Meter.Counter bytes;
   private final Meter.Timing writes;
@@ -52,7 +56,11 @@ public final class Journal {
   private @Nullable Stopping stopping;
   private @Nullable IOException failure;
   private boolean writeDue;
-  private boolean writing;
+
+  /// Whether a header write excludes group writes.
+  private boolean paused;
+
+  private boolean mayOverlap;
   private boolean inCall;
   private boolean growing;
   private boolean markDue;
@@ -67,6 +75,7 @@ public final class Journal {
     this.disk = disk;
     this.loop = loop;
     this.settings = settings;
+    this.latency = new WriteLatency(settings);
     this.ring = new JournalRing(place.file(), place.head());
     this.groups = meter.counter("journal_groups", "directory", disk.path());
     this.bytes = meter.counter("journal_bytes", "directory", disk.path());
@@ -114,12 +123,18 @@ public final class Journal {
     upgrade();
   }
 
+  /// Lets writes overlap on a remote device. Release 0.3 would take an interrupted one for damage.
+  /// Callable on any loop.
+  public void allowOverlap() {
+    loop.post(() -> mayOverlap = disk.allowsOverlap());
+  }
+
   private void upgrade() {
     if (ring.head().version() >= JournalFormat.SUMMARIES_VERSION) {
       List<Runnable> waiting = List.copyOf(afterUpgrade);
       afterUpgrade.clear();
       waiting.forEach(Runnable::run);
-    } else if (!afterUpgrade.isEmpty() && !writing) {
+    } else if (!afterUpgrade.isEmpty() && !isWriting()) {
       beginCheckpoint();
     }
   }
@@ -135,37 +150,54 @@ public final class Journal {
     }
   }
 
-  /// Writes a group, unless the queue is empty, a write is in progress, or the ring is full.
+  /// Writes a group, unless the queue is empty, enough writes are in flight, or the ring is full.
   private void write() {
-    if (!writing && failure == null && queue.gatherInto(ring)) {
-      writing = true;
-      long startNanos = loop.nanos();
-      Disk.Task<Long> group =
-          folder -> {
-            ring.writeGroup();
-            return ring.nextGroup();
-          };
-      Outcome<Long> outcome =
-          Outcome.of(_ -> groupWritten(startNanos), cause -> fail("journal write failed", cause));
-      inCall = true;
-      if (ring.groupBytes() <= SHORT_BYTES) {
-        disk.runSoon(loop, Lanes.JOURNAL, group, outcome);
-      } else {
-        disk.runUrgently(loop, Lanes.JOURNAL, group, outcome);
-      }
-      inCall = false;
+    boolean overlaps = mayOverlap && latency.isRemote() && !latency.isSaturated() && !needsPause();
+    if (paused
+        || failure != null
+        || ring.writesInFlight() >= (overlaps ? JournalRing.WRITES_MAX : 1)) {
+      return;
     }
+    ring.beginGroup();
+    if (!queue.gatherInto(ring)) {
+      return;
+    }
+    JournalRing.Write write = ring.seal();
+    long startNanos = loop.nanos();
+    Disk.Task<JournalRing.Write> task =
+        _ -> {
+          write.run();
+          return write;
+        };
+    Outcome<JournalRing.Write> outcome =
+        Outcome.of(
+            _ -> groupWritten(write, loop.nanos() - startNanos),
+            cause -> fail("journal write failed", cause));
+    inCall = true;
+    if (overlaps) {
+      disk.runOverlapping(loop, Lanes.JOURNAL + 1 + write.slot, task, outcome);
+    } else if (write.bytes <= SHORT_BYTES) {
+      disk.runSoon(loop, Lanes.JOURNAL, task, outcome);
+    } else {
+      disk.runUrgently(loop, Lanes.JOURNAL, task, outcome);
+    }
+    inCall = false;
   }
 
-  private void groupWritten(long startNanos) {
-    writing = false;
+  private boolean isWriting() {
+    return paused || ring.writesInFlight() > 0;
+  }
 
-    long before = ring.endPosition();
-    ring.groupWritten();
+  private void groupWritten(JournalRing.Write write, long nanos) {
+    write.written();
     groups.add(1);
-    bytes.add(ring.endPosition() - before);
-    writes.record(loop.nanos() - startNanos);
-    queue.groupWritten(answers);
+    bytes.add(write.bytes);
+    writes.record(nanos);
+    latency.record(write.bytes, nanos);
+    while (ring.advance()) {
+      queue.groupWritten(ring.nextGroup() - 1, latency.bypassBytesMin(), answers);
+    }
+    useGrown();
     markEndSoon();
     checkpointIfHalfFull();
     if (!inCall) {
@@ -215,8 +247,9 @@ public final class Journal {
     }
   }
 
+  /// Not while the ring's header is being replaced, since the next one builds on it.
   private void beginCheckpoint() {
-    if (checkpoint == null && failure == null) {
+    if (checkpoint == null && failure == null && !paused) {
       List<JournalWriter> writers = queue.writers();
       checkpoint = new TailMove(ring.nextGroup(), ring.endPosition(), writers.size());
       for (JournalWriter writer : writers) {
@@ -237,11 +270,11 @@ public final class Journal {
 
   /// No group may follow the header of a clean stop.
   private void endWrites() {
-    writing = true;
+    paused = true;
   }
 
   private void moveTail(TailMove reached) {
-    boolean clean = stopping != null && !writing && reached.endPosition == ring.endPosition();
+    boolean clean = stopping != null && !isWriting() && reached.endPosition == ring.endPosition();
     if (clean) {
       endWrites();
     }
@@ -256,7 +289,7 @@ public final class Journal {
           } else {
             upgrade();
             useGrown();
-            if (!writing) {
+            if (!isWriting()) {
               checkpointIfHalfFull();
             }
             growIfSmall();
@@ -308,7 +341,8 @@ public final class Journal {
         Outcome.of(
             count -> {
               long filled = filledBytes + count;
-              loop.after(filled < toBytes ? GROWTH_PAUSE_MS : 0, () -> grow(filled, toBytes));
+              long pauseMs = latency.isRemote() ? REMOTE_GROWTH_PAUSE_MS : GROWTH_PAUSE_MS;
+              loop.after(filled < toBytes ? pauseMs : 0, () -> grow(filled, toBytes));
             },
             cause -> {
               growing = false;
@@ -316,25 +350,25 @@ public final class Journal {
             }));
   }
 
-  /// Switches to the larger capacity if the live data does not wrap around the ring's end. This is
-  /// tried after growing and after each checkpoint, the only chances for a ring that is always too
-  /// small.
+  /// Whether the larger capacity can be used once no write is in flight: the live data must not
+  /// wrap around the ring's end.
+  private boolean needsPause() {
+    return grownBytes > 0
+        && failure == null
+        && stopping == null
+        && checkpoint == null
+        && ring.isContiguousFrom(ring.head().tailPosition());
+  }
+
   private void useGrown() {
-    boolean ready =
-        grownBytes > 0
-            && failure == null
-            && stopping == null
-            && !writing
-            && checkpoint == null
-            && ring.isContiguousFrom(ring.head().tailPosition());
-    if (!ready) {
+    if (isWriting() || !needsPause()) {
       return;
     }
-    writing = true;
+    paused = true;
     writeHead(
         ring.head().grown(grownBytes),
         () -> {
-          writing = false;
+          paused = false;
           growing = false;
           grownBytes = 0;
           checkpointIfHalfFull();
@@ -344,7 +378,7 @@ public final class Journal {
   }
 
   private void stopIfIdle() {
-    if (stopping != null && failure == null && queue.isEmpty() && !writing) {
+    if (stopping != null && failure == null && queue.isEmpty() && !isWriting()) {
       beginCheckpoint();
     }
   }

@@ -134,7 +134,7 @@ public final class JournalFormat {
     buffer.putLong(24, head.position);
     buffer.putInt(32, head.length);
     buffer.putInt(36, head.frameCount);
-    buffer.putLong(40, 0);
+    buffer.putLong(40, head.overlapped);
     buffer.putLong(48, 0);
     buffer.putLong(56, 0);
     buffer.putInt(4, crc(crc, buffer, 8, GROUP_HEAD_BYTES - 8));
@@ -153,7 +153,8 @@ public final class JournalFormat {
         buffer.getLong(offset + 16),
         buffer.getLong(offset + 24),
         buffer.getInt(offset + 32),
-        buffer.getInt(offset + 36));
+        buffer.getInt(offset + 36),
+        buffer.getLong(offset + 40));
   }
 
   /// Writes the header of an entry's frame, with a checksum that is not masked yet.
@@ -230,5 +231,12 @@ public final class JournalFormat {
   /// @param position the start position in the unbounded stream; the ring stores it modulo its
   ///   capacity
   /// @param length bytes of header and frames, excluding the padding to whole blocks
-  record GroupHeader(long runId, long group, long position, int length, int frameCount) {}
+  /// @param overlapped the number of earlier groups that were not known to be durable when its
+  ///   write began
+  record GroupHeader(
+      long runId, long group, long position, int length, int frameCount, long overlapped) {
+    GroupHeader(long runId, long group, long position, int length, int frameCount) {
+      this(runId, group, position, length, frameCount, 0);
+    }
+  }
 }

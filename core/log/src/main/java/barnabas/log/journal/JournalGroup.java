@@ -30,9 +30,13 @@ final class JournalGroup {
   private int frameCount;
   private int mask;
 
-  JournalGroup(int bytesMax) {
+  /// @param gathers false to copy all frames, so that the group is one buffer
+  JournalGroup(int bytesMax, boolean gathers) {
     this.copies = Folder.alignedBuffer(bytesMax);
-    this.longRunBytes = Math.max(2 * Folder.BLOCK_BYTES, bytesMax / LONG_RUNS_PER_GROUP);
+    this.longRunBytes =
+        gathers
+            ? Math.max(2 * Folder.BLOCK_BYTES, bytesMax / LONG_RUNS_PER_GROUP)
+            : Integer.MAX_VALUE;
   }
 
   /// Empties the group.
@@ -43,6 +47,10 @@ final class JournalGroup {
     length = JournalFormat.GROUP_HEAD_BYTES;
     frameCount = 0;
     mask = newMask;
+  }
+
+  int capacity() {
+    return copies.capacity();
   }
 
   boolean isEmpty() {
@@ -80,13 +88,15 @@ final class JournalGroup {
   }
 
   /// Completes the group, and returns its buffers: whole, aligned blocks.
-  List<ByteBuffer> seal(long runId, long number, long position) {
+  List<ByteBuffer> seal(long runId, long number, long position, int overlapped) {
     while (copies.position() % Folder.BLOCK_BYTES != 0) {
       copies.putLong(0);
     }
     endCopies();
     JournalFormat.putGroupHead(
-        crc, copies, new JournalFormat.GroupHeader(runId, number, position, length, frameCount));
+        crc,
+        copies,
+        new JournalFormat.GroupHeader(runId, number, position, length, frameCount, overlapped));
     return parts;
   }
 

@@ -61,6 +61,10 @@ final class JournalQueue {
   ///
   /// @return whether there is anything to write
   boolean gatherInto(JournalRing ring) {
+    // A marker promises that the frames before it are durable.
+    if (ring.writesInFlight() > 0 && queues.stream().anyMatch(each -> !each.marks.isEmpty())) {
+      return false;
+    }
     for (int i = 0; i < queues.size(); i++) {
       queues.get((first + i) % queues.size()).gatherInto(ring);
     }
@@ -70,10 +74,10 @@ final class JournalQueue {
     return !ring.groupIsEmpty();
   }
 
-  /// Called when the group is durable; adds one response per writer.
-  void groupWritten(ArrayDeque<Runnable> answers) {
+  /// Called when the oldest group in flight is durable; adds one response per writer.
+  void groupWritten(long group, int bypassBytesMin, ArrayDeque<Runnable> answers) {
     for (WriterQueue queue : queues) {
-      queue.groupWritten(answers);
+      queue.groupWritten(group, bypassBytesMin, answers);
     }
   }
 
@@ -108,10 +112,11 @@ final class JournalQueue {
     private final List<Frame> frames = new ArrayList<>();
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
 
-    /// The number of frames that have left the queue, and of those in the current group.
+    /// The number of frames that have left the queue.
     private long taken;
 
-    private int inGroup;
+    /// The number of frames in each group in flight, by the group's number modulo the length.
+    private final int[] inGroups = new int[JournalRing.WRITES_MAX];
 
     WriterQueue(JournalWriter writer) {
       this.writer = writer;
@@ -119,28 +124,30 @@ final class JournalQueue {
 
     /// Frames on either side of a marker are never in the same group.
     void gatherInto(JournalRing ring) {
-      long group = ring.nextGroup();
+      long group = ring.nextGroup() + ring.writesInFlight();
       while (!marks.isEmpty() && marks.getFirst().frames == taken) {
         Outcome<Long> outcome = marks.removeFirst().outcome;
         writer.loop().post(() -> outcome.done(group));
       }
       int ready = marks.isEmpty() ? frames.size() : (int) (marks.getFirst().frames - taken);
       if (ready > 0) {
-        inGroup = ring.gather(frames.subList(0, ready));
+        int inGroup = ring.gather(frames.subList(0, ready));
+        inGroups[Math.floorMod(group, inGroups.length)] = inGroup;
         frames.subList(0, inGroup).clear();
         taken += inGroup;
       }
     }
 
-    void groupWritten(ArrayDeque<Runnable> answers) {
-      if (inGroup > 0) {
-        int count = inGroup;
-        inGroup = 0;
+    void groupWritten(long group, int bypassBytesMin, ArrayDeque<Runnable> answers) {
+      int slot = Math.floorMod(group, inGroups.length);
+      int count = inGroups[slot];
+      if (count > 0) {
+        inGroups[slot] = 0;
         Loop owner = writer.loop();
         answers.add(
             owner.current()
-                ? () -> writer.durable(count)
-                : () -> owner.post(() -> writer.durable(count)));
+                ? () -> writer.durable(count, bypassBytesMin)
+                : () -> owner.post(() -> writer.durable(count, bypassBytesMin)));
       }
     }
 

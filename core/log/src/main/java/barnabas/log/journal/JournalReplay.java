@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,10 @@ public final class JournalReplay {
   private final CRC32C crc = new CRC32C();
   private final List<JournalDamage> damages = new ArrayList<>();
   private @Nullable JournalDamage incomplete;
+
+  /// Invalid groups before valid ones, by number, while nothing shows that their writes had ended.
+  private final TreeMap<Long, JournalDamage> holes = new TreeMap<>();
+
   private long nextGroup;
   private long endPosition;
   private boolean read;
@@ -131,6 +137,9 @@ public final class JournalReplay {
     if (!read) {
       visitGroups(visitor);
     }
+    while (!holes.isEmpty() && lacksGroupsFrom(holes.firstKey())) {
+      wereDurableBefore(holes.firstKey() + 1);
+    }
     if (lacksGroupsFrom(nextGroup)) {
       JournalDamage last = lacksGroupsFrom(nextGroup + 1) ? null : incomplete;
       String message = "%s lacks synced groups from %d on".formatted(JournalFormat.FILE, nextGroup);
@@ -138,6 +147,12 @@ public final class JournalReplay {
           last == null
               ? new JournalDamage(message, List.of(), false)
               : new JournalDamage(message, last.frames(), last.allNamed()));
+    }
+  }
+
+  private void wereDurableBefore(long group) {
+    while (!holes.isEmpty() && holes.firstKey() < group) {
+      damages.add(holes.pollFirstEntry().getValue());
     }
   }
 
@@ -149,6 +164,9 @@ public final class JournalReplay {
     JournalWindow window = new JournalWindow(file, head);
     while (true) {
       JournalFormat.GroupHeader group = window.groupHead(endPosition, nextGroup);
+      if (group != null) {
+        wereDurableBefore(group.group() - group.overlapped());
+      }
       List<JournalFrame> broken = new ArrayList<>();
       boolean allLegible = group != null && visit(window, group, visitor, broken);
       if (group != null && allLegible && broken.isEmpty()) {
@@ -164,7 +182,7 @@ public final class JournalReplay {
       if (!allLegible) {
         salvage(window, later.position(), visitor);
       }
-      damages.add(damage(later, broken, group, allLegible));
+      holes.put(nextGroup, damage(later, broken, group, allLegible));
       endPosition = later.position();
       nextGroup = later.group();
     }
@@ -176,10 +194,10 @@ public final class JournalReplay {
     return List.copyOf(damages);
   }
 
-  /// The last group, if it is corrupt; its intact batches were visited. It may be damaged, or a
-  /// write that a crash interrupted. Available after [#forEach].
-  public @Nullable JournalDamage incomplete() {
-    return incomplete;
+  /// The corrupt groups among the last writes; their intact batches were visited. They may be
+  /// damaged, or a crash may have interrupted them. Available after [#forEach].
+  public List<JournalDamage> incomplete() {
+    return Stream.concat(holes.values().stream(), Stream.ofNullable(incomplete)).toList();
   }
 
   /// Starts a new run after the replayed data, which is then never replayed again. Call it once all

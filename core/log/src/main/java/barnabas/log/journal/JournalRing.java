@@ -2,8 +2,10 @@ package barnabas.log.journal;
 
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,10 +15,19 @@ public final class JournalRing {
   /// Shared and never changed: direct memory is freed only by a collection.
   private static final ByteBuffer ZEROS = Folder.alignedBuffer(512 << 10);
 
+  static final int WRITES_MAX = 3;
+
   private final DiskFile file;
 
   private final ByteBuffer block = Folder.alignedBuffer(Folder.BLOCK_BYTES);
-  private final JournalGroup group;
+
+  /// The buffers of the writes. Only the first is large and gathers, since a file takes one
+  /// gathering write at a time. The others are allocated at their first use.
+  private final List<JournalGroup> slots = new ArrayList<>();
+
+  private final ArrayDeque<Write> inFlight = new ArrayDeque<>();
+  private long inFlightBytes;
+  private JournalGroup group;
 
   private JournalHeader head;
   private long nextGroup;
@@ -25,10 +36,10 @@ public final class JournalRing {
   JournalRing(DiskFile file, JournalHeader head) {
     this.file = file;
     this.head = head;
-    this.group = new JournalGroup(head.groupBytesMax());
+    this.group = new JournalGroup(head.groupBytesMax(), true);
+    slots.add(group);
     this.nextGroup = head.tailGroup();
     this.endPosition = head.tailPosition();
-    beginGroup();
   }
 
   JournalHeader head() {
@@ -39,7 +50,7 @@ public final class JournalRing {
     return file;
   }
 
-  /// The number that the group being gathered has.
+  /// The number of the first group that is not durable.
   long nextGroup() {
     return nextGroup;
   }
@@ -54,51 +65,60 @@ public final class JournalRing {
     return endPosition - head.tailPosition();
   }
 
-  boolean groupIsEmpty() {
-    return group.isEmpty();
+  int writesInFlight() {
+    return inFlight.size();
   }
 
-  /// Bytes of the group that is being gathered.
-  int groupBytes() {
-    return group.length();
+  /// Begins an empty group after those in flight.
+  void beginGroup() {
+    int busy = 0;
+    for (Write each : inFlight) {
+      busy |= 1 << each.slot;
+    }
+    int slot = Integer.numberOfTrailingZeros(~busy);
+    Invariant.check(slot < WRITES_MAX, "a write must have a free buffer", head);
+    if (slot == slots.size()) {
+      slots.add(new JournalGroup((int) JournalFormat.blocks(head.groupBytesMax() / 8), false));
+    }
+    group = slots.get(slot);
+    group.begin(JournalFormat.mask(head.runId(), nextGroup + inFlight.size()));
+  }
+
+  boolean groupIsEmpty() {
+    return group.isEmpty();
   }
 
   /// Adds one loop's consecutive frames to the current group, as far as the group and the ring have
   /// space, and returns their number.
   int gather(List<FrameBuffer.Frame> frames) {
     return group.add(
-        frames, (int) Math.min(head.groupBytesMax(), head.capacityBytes() - liveBytes()));
+        frames,
+        (int) Math.min(group.capacity(), head.capacityBytes() - liveBytes() - inFlightBytes));
   }
 
-  /// Writes the gathered group; durable on return. Blocks. The part with the group's header is
-  /// written last.
-  void writeGroup() throws IOException {
-    long beforeWrap = head.bytesToRingEnd(endPosition);
-    List<ByteBuffer> first = new ArrayList<>();
-    List<ByteBuffer> wrapped = new ArrayList<>();
-    long at = 0;
-    for (ByteBuffer part : group.seal(head.runId(), nextGroup, endPosition)) {
-      int size = part.remaining();
-      int fitting = Math.clamp(beforeWrap - at, 0, size);
-      if (fitting < size) {
-        wrapped.add(part.slice(fitting, size - fitting));
-      }
-      if (fitting > 0) {
-        first.add(part.limit(fitting));
-      }
-      at += size;
-    }
-    if (!wrapped.isEmpty()) {
-      file.write(head.filePosition(endPosition + beforeWrap), wrapped);
-    }
-    file.write(head.filePosition(endPosition), first);
+  /// Completes the gathered group, which is in flight from now on.
+  Write seal() {
+    long position = endPosition + inFlightBytes;
+    List<ByteBuffer> parts =
+        group.seal(head.runId(), nextGroup + inFlight.size(), position, inFlight.size());
+    var write =
+        new Write(slots.indexOf(group), position, JournalFormat.blocks(group.length()), parts);
+    inFlight.addLast(write);
+    inFlightBytes += write.bytes;
+    return write;
   }
 
-  /// Advances past the group that was written.
-  void groupWritten() {
-    endPosition += JournalFormat.blocks(group.length());
+  /// Advances past the oldest group in flight; returns false if it is not written yet.
+  boolean advance() {
+    if (inFlight.isEmpty() || inFlight.getFirst().isPending()) {
+      return false;
+    }
+    Write first = inFlight.removeFirst();
+    Invariant.equal(first.position, endPosition, "groups must become durable in order", head);
+    inFlightBytes -= first.bytes;
+    endPosition += first.bytes;
     nextGroup++;
-    beginGroup();
+    return true;
   }
 
   /// Writes a head, both copies; durable on return. Blocks.
@@ -118,6 +138,8 @@ public final class JournalRing {
 
   /// Adopts a header that has been written.
   void headWritten(JournalHeader newHead) {
+    Invariant.ordered(
+        head.generation() + 1, newHead.generation(), "a header must build on the last one", head);
     head = newHead;
   }
 
@@ -136,7 +158,52 @@ public final class JournalRing {
     return count;
   }
 
-  private void beginGroup() {
-    group.begin(JournalFormat.mask(head.runId(), nextGroup));
+  /// The write of one group.
+  final class Write {
+    final int slot;
+    final long bytes;
+    private final JournalHeader layout = head;
+    private final long position;
+    private final List<ByteBuffer> parts;
+    private boolean pending = true;
+
+    private Write(int slot, long position, long bytes, List<ByteBuffer> parts) {
+      this.slot = slot;
+      this.position = position;
+      this.bytes = bytes;
+      this.parts = parts;
+    }
+
+    boolean isPending() {
+      return pending;
+    }
+
+    void written() {
+      pending = false;
+    }
+
+    /// Writes the group; durable on return. Blocks. The part with the group's header is written
+    /// last.
+    void run() throws IOException {
+      long beforeWrap = layout.bytesToRingEnd(position);
+      List<ByteBuffer> first = new ArrayList<>();
+      List<ByteBuffer> wrapped = new ArrayList<>();
+      long at = 0;
+      for (ByteBuffer part : parts) {
+        int size = part.remaining();
+        int fitting = Math.clamp(beforeWrap - at, 0, size);
+        if (fitting < size) {
+          wrapped.add(part.slice(fitting, size - fitting));
+        }
+        if (fitting > 0) {
+          first.add(part.limit(fitting));
+        }
+        at += size;
+      }
+      if (!wrapped.isEmpty()) {
+        file.write(layout.filePosition(position + beforeWrap), wrapped);
+      }
+      file.write(layout.filePosition(position), first);
+    }
   }
 }

@@ -2,14 +2,20 @@ package barnabas.log.journal;
 
 import barnabas.world.Folder;
 
-/// The sizes of a journal, in bytes. All except `entryBytesMax` are multiples of the block size.
+/// The sizes of a journal, in bytes. Those of rings and of the largest group are multiples of the
+/// block size.
 ///
 /// @param ringBytesMin the capacity of a new ring
 /// @param ringBytesMax the ring doubles up to this size while it fills faster than files are synced
 /// @param groupBytesMax the largest group, including padding and headers
 /// @param entryBytesMax the largest batch; larger ones bypass the journal
+/// @param busyGroupBytes from this average size on, late groups mean that the device is saturated
 public record JournalSettings(
-    long ringBytesMin, long ringBytesMax, int groupBytesMax, int entryBytesMax) {
+    long ringBytesMin,
+    long ringBytesMax,
+    int groupBytesMax,
+    int entryBytesMax,
+    int busyGroupBytes) {
 
   /// The largest group that the format allows.
   static final int GROUP_BYTES_LIMIT = 16 << 20;
@@ -35,6 +41,15 @@ public record JournalSettings(
           "inconsistent journal sizes: ring %d to %d, group %d, entry %d"
               .formatted(ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax));
     }
+  }
+
+  public JournalSettings(
+      long ringBytesMin, long ringBytesMax, int groupBytesMax, int entryBytesMax) {
+    this(ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax, entryBytesMax);
+  }
+
+  public JournalSettings withBusyGroupBytes(int bytes) {
+    return new JournalSettings(ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax, bytes);
   }
 
   private static void requireBlocks(String name, long bytes) {

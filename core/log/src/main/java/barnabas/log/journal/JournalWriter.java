@@ -28,6 +28,7 @@ public final class JournalWriter {
   private final Set<JournalEntry.Target> unsynced = new LinkedHashSet<>();
   private List<Frame> gathered = new ArrayList<>();
   private @Nullable IOException failure;
+  private int bypassBytesMin = Integer.MAX_VALUE;
 
   JournalWriter(Receiver journal, JournalSettings settings, Loop loop, PagePool pool) {
     this.journal = journal;
@@ -103,13 +104,19 @@ public final class JournalWriter {
     journal.abandoned(cause);
   }
 
+  /// See [WriteLatency#bypassBytesMin].
+  int bypassBytesMin() {
+    return bypassBytesMin;
+  }
+
   Loop loop() {
     return loop;
   }
 
   /// The first `count` entries that were outstanding are durable. Entries of an abandoned journal
   /// have failed already.
-  void durable(int count) {
+  void durable(int count, int newBypassBytesMin) {
+    bypassBytesMin = newBypassBytesMin;
     for (int i = 0; i < count && failure == null; i++) {
       Frame frame = outstanding.remove();
       buffer.releaseBefore(outstanding.peek());

@@ -135,9 +135,7 @@ public final class DirectoryRecovery {
         lostEnds.add(Loss.END, damage);
       }
     }
-    if (replay.incomplete() instanceof JournalDamage last) {
-      lostEnds.add(Loss.LAST_WRITE, last);
-    }
+    replay.incomplete().forEach(each -> lostEnds.add(Loss.LAST_WRITE, each));
   }
 
   private Map<LogId, RecoveredLog> recover(boolean stopped, boolean pointsLost, boolean slotsLost)

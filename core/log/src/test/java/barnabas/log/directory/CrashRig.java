@@ -19,6 +19,7 @@ import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimTuning;
+import barnabas.sim.ports.SimVolume;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.Refusal;
 import barnabas.wire.Uuid;
@@ -40,19 +41,9 @@ final class CrashRig {
   private static final int LARGE_BATCHES_AT = 7;
   private static final int LARGE_SEGMENT_BYTES = 4 << 20;
   private static final long PATIENCE_MS = 10_000_000;
-  private static final LogDirectorySettings SMALL =
-      new LogDirectorySettings(
-          60,
-          40_000,
-          0,
-          0,
-          JournalRig.SMALL,
-          JournalRig.SMALL_CACHE,
-          new CompactorSettings(true, 5, 1 << 20, 0.9, Double.MAX_VALUE, 20_000),
-          new ScrubSettings(20, 20_000_000),
-          LogDirectorySettings.DEFAULT.producersMax(),
-          LogDirectorySettings.DEFAULT.filesMax(),
-          UnloadSettings.DEFAULT);
+
+  /// Seeds from this one on run on a slow volume, where journal writes overlap or are bypassed.
+  static final long VOLUME_SEEDS = 1_000_000;
 
   final SimWorld world;
   final SimNode node;
@@ -91,6 +82,10 @@ final class CrashRig {
     world = new SimWorld(seed, SimTuning.ROUGH);
     node = world.node("n");
     random = world.random();
+    if (isOnVolume()) {
+      node.medium(DISK)
+          .limit(new SimVolume(seed % 5 > 1 ? 4_000_000 : 100_000_000, 3_000, 400_000));
+    }
     for (int i = 0; i < 5; i++) {
       LogSettings settings = changing(LogSettings.DEFAULT).segmentBytes(30_000).build();
       switch (i) {
@@ -147,7 +142,7 @@ final class CrashRig {
                 LogDirectory.open(
                     disk,
                     journalLoop(),
-                    SMALL,
+                    directorySettings(),
                     node.randomness(),
                     node.meter(),
                     Outcome.of(opened::add, this::failed)));
@@ -156,6 +151,9 @@ final class CrashRig {
       return false;
     }
     directory = opened.getFirst();
+    if (isOnVolume()) {
+      directory.allowOverlappingWrites();
+    }
     headDamaged = false;
     for (int i = 0; i < LOOPS; i++) {
       directory.createRegistry(node.loop("loop-" + i), registries::add);
@@ -400,5 +398,26 @@ final class CrashRig {
       scenario.report(CrashRig.this, model, "failed: " + refusal);
       failures.add(refusal.reason());
     }
+  }
+
+  private LogDirectorySettings directorySettings() {
+    return new LogDirectorySettings(
+        60,
+        40_000,
+        0,
+        0,
+        isOnVolume() && world.seed() % 5 > 1
+            ? JournalRig.SMALL.withBusyGroupBytes(2_000)
+            : JournalRig.SMALL,
+        JournalRig.SMALL_CACHE,
+        new CompactorSettings(true, 5, 1 << 20, 0.9, Double.MAX_VALUE, 20_000),
+        new ScrubSettings(20, 20_000_000),
+        LogDirectorySettings.DEFAULT.producersMax(),
+        LogDirectorySettings.DEFAULT.filesMax(),
+        UnloadSettings.DEFAULT);
+  }
+
+  private boolean isOnVolume() {
+    return world.seed() >= VOLUME_SEEDS;
   }
 }

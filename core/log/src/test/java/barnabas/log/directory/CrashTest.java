@@ -3,10 +3,13 @@ package barnabas.log.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.DiskFaults;
+import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimRandomness;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests a log directory's durability over many seeds, however its process ends. After each start,
 /// every acknowledged batch is present byte for byte, nothing else is served, and data that was
@@ -78,6 +81,20 @@ final class CrashTest {
     assertThat(seedsUntilNoticed(DiskFaults.Kind.FOLDER_SYNC)).isLessThan(MUTANT_SEEDS);
   }
 
+  @ParameterizedTest
+  @CsvSource({"cache.Remainders, awaitsJournal", "cache.Remainders, awaitsFile"})
+  void anEarlyAcknowledgementOnAVolumeIsNoticed(String type, String method) throws Exception {
+    Object mutant = new Mutant("log." + type, method, "log").create(getClass());
+
+    assertThat(Mutant.fails(mutant, "runOnVolumes")).isTrue();
+  }
+
+  void runOnVolumes() {
+    for (int seed = 0; seed < 10 * MUTANT_SEEDS; seed++) {
+      run(CrashRig.VOLUME_SEEDS + seed, Kind.CRASHES, CrashTrace.UNTOLD);
+    }
+  }
+
   private static int seedsUntilNoticed(DiskFaults.Kind lyingAbout) {
     for (int seed = 0; seed < MUTANT_SEEDS; seed++) {
       try {
@@ -101,7 +118,9 @@ final class CrashTest {
 
   /// @return offsets that were acknowledged
   private static long runSeeds(Kind kind) {
-    return LongStream.range(0, SEEDS)
+    return LongStream.concat(
+            LongStream.range(0, SEEDS),
+            LongStream.range(0, SEEDS / 2).map(seed -> CrashRig.VOLUME_SEEDS + seed))
         .parallel()
         .map(seed -> run(seed, kind, CrashTrace.UNTOLD))
         .sum();

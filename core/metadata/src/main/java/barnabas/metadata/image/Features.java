@@ -105,6 +105,9 @@ public final class Features {
   /// have lost records.
   public static final short LOG_ENDS_LEVEL = 6;
 
+  /// The level of [#BARNABAS_VERSION] from which journal writes may overlap.
+  public static final short OVERLAP_LEVEL = 6;
+
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
       List.of(

@@ -8,6 +8,7 @@ import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimMeter;
 import barnabas.sim.ports.SimNode;
+import barnabas.sim.ports.SimVolume;
 import barnabas.sim.ports.SimWorld;
 import barnabas.sim.scenario.Build;
 import barnabas.sim.scenario.CoveragePoint;
@@ -16,6 +17,7 @@ import barnabas.sim.scenario.EventLog;
 import barnabas.sim.scenario.Installation;
 import barnabas.sim.scenario.ProcessConfig;
 import barnabas.sim.scenario.Scenario;
+import barnabas.sim.scenario.Seeds;
 import barnabas.sim.scenario.TaskScheduler;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
@@ -90,6 +92,9 @@ public final class BrokerMachine {
       DiskCoverage seen = new DiskCoverage(world, medium, faults);
       sightings.add(seen);
       medium.faults(seen);
+      if (Seeds.hasCloudVolumes(world.seed())) {
+        medium.limit(SimVolume.gp3());
+      }
     }
   }
 

@@ -202,6 +202,9 @@ public final class ScenarioGenerator {
         random.chance(70)
             ? new JournalSettings(64 << 10, 256 << 10, 16 << 10, 8 << 10)
             : new JournalSettings(256 << 10, 512 << 10, 64 << 10, 1 + random.nextInt(32 << 10));
+    if (Seeds.hasCloudVolumes(seed)) {
+      journal = journal.withBusyGroupBytes(number % 3 * 1_000);
+    }
     return new Scenario.Broker(
         1 + random.nextInt(4),
         random.chance(30) ? random.upTo(7_200_000) - 3_600_000 : 0,

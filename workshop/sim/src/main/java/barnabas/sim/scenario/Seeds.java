@@ -52,4 +52,9 @@ public enum Seeds {
   public static LongStream alone(long from, int count) {
     return LongStream.range(0, count).map(index -> Math.floorMod(from + index * STEP, 2 * RANGE));
   }
+
+  /// Whether the disks of a seed have the limits of a cloud volume.
+  public static boolean hasCloudVolumes(long seed) {
+    return of(seed) == MIXED && seed % 5 >= 3;
+  }
 }

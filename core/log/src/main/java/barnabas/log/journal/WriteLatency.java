@@ -1,0 +1,60 @@
+package barnabas.log.journal;
+
+import barnabas.world.Disk;
+import barnabas.world.Folder;
+
+/// Classifies a device by the durations of the journal's writes (ADR 35). Owned by the journal's
+/// loop.
+final class WriteLatency {
+  /// The least average duration that counts as a queue. On a local disk, shorter ones may come from
+  /// a busy loop.
+  private static final long QUEUED_NANOS = 2_500_000;
+
+  private static final long LOCAL_QUEUED_NANOS = 10_000_000;
+  private static final long MILLISECOND = 1_000_000;
+
+  private final JournalSettings settings;
+  private long idleNanos = Long.MAX_VALUE;
+  private long averageNanos;
+  private long averageBytes;
+  private boolean saturated;
+
+  WriteLatency(JournalSettings settings) {
+    this.settings = settings;
+  }
+
+  void record(long bytes, long nanos) {
+    averageBytes += (bytes - averageBytes) / 8;
+    idleNanos = Math.min(idleNanos, nanos);
+    long limit = isRemote() ? Math.max(QUEUED_NANOS, 3 * idleNanos) : LOCAL_QUEUED_NANOS;
+    // One stall is no queue.
+    averageNanos += (Math.min(nanos, 3 * limit) - averageNanos) / 8;
+    // Small writes that are late wait for other traffic. Once logs bypass the journal, all its
+    // writes are small.
+    saturated =
+        saturated
+            ? averageNanos >= limit / 2
+            : averageNanos >= limit && averageBytes >= settings.busyGroupBytes();
+  }
+
+  /// Whether even the idle device is slow to respond.
+  boolean isRemote() {
+    return idleNanos != Long.MAX_VALUE && idleNanos >= Disk.REMOTE_NANOS;
+  }
+
+  /// Whether writes wait in the device's queue.
+  boolean isSaturated() {
+    return saturated;
+  }
+
+  /// The waiting bytes from which a log syncs its segment instead. That halves the bytes, but takes
+  /// an operation, which costs more on a slower device.
+  int bypassBytesMin() {
+    return saturated && settings.entryBytesMax() >= Folder.BLOCK_BYTES
+        ? Math.clamp(
+            settings.busyGroupBytes() / 8 * Math.max(1, idleNanos / MILLISECOND),
+            1,
+            Integer.MAX_VALUE)
+        : Integer.MAX_VALUE;
+  }
+}

@@ -1,0 +1,41 @@
+package barnabas.log.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.log.directory.LogWorld;
+import barnabas.sim.ports.SimVolume;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// One partition gets batches of 3 KB, on a volume of 10 MB/s.
+final class JournalBypassTest {
+  private static final int BATCH_BYTES = 3_000;
+
+  private final LogWorld w = LogWorld.calm();
+  private final SimVolume volume = new SimVolume(10_000_000, 3_000, 850_000);
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, 3", "60, 1, 1.2"})
+  void onlyABusyPartitionIsWrittenOnce(int inFlight, double ratioMin, double ratioMax) {
+    w.medium().limit(volume);
+    produce(inFlight);
+    long before = volume.transferredBytes();
+
+    long bytes = produce(inFlight);
+
+    assertThat((double) (volume.transferredBytes() - before) / bytes).isBetween(ratioMin, ratioMax);
+    long acknowledged = w.log.safeOffset();
+    w.node.cutPower();
+    w.restart();
+    assertThat(w.records(0, 1 << 20)).hasSizeGreaterThanOrEqualTo((int) acknowledged);
+  }
+
+  private long produce(int inFlight) {
+    int count = 1_000;
+    for (int i = 0; i < count; i++) {
+      w.until(() -> w.log.endOffset() - w.log.safeOffset() < inFlight);
+      w.append("x".repeat(BATCH_BYTES));
+    }
+    return (long) count * BATCH_BYTES;
+  }
+}

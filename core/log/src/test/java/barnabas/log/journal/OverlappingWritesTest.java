@@ -1,0 +1,96 @@
+package barnabas.log.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.sim.ports.DiskFaults;
+import barnabas.sim.ports.Mutant;
+import barnabas.sim.ports.SimMedium;
+import barnabas.sim.ports.SimTuning;
+import barnabas.sim.ports.SimVolume;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The second of two overlapping groups reaches the disk, and the first does not.
+final class OverlappingWritesTest {
+  private static final long SECOND_GROUP = JournalFormat.HEADS_BYTES + 4096;
+
+  private final JournalRig rig = new JournalRig(1, SimTuning.CALM, JournalRig.SMALL, 2);
+  private final SimMedium medium = rig.node.medium(JournalRig.DISK);
+
+  OverlappingWritesTest() {
+    medium.limit(new SimVolume(100_000_000, 3_000, 5_000_000));
+    rig.start();
+    rig.append(0, 100);
+    rig.runFor(10);
+  }
+
+  @Test
+  void writesOverlapOnlyOnceThatIsAllowed() {
+    appendTwoGroups();
+    assertThat(rig.acknowledged.get(1)).isEmpty();
+    rig.runFor(10);
+
+    rig.journal.allowOverlap();
+    appendTwoGroups();
+
+    assertThat(rig.acknowledged.get(1)).hasSize(2);
+  }
+
+  @Test
+  void anInterruptedWriteHoldsBackLaterOnesAndIsNoDamage() {
+    rig.journal.allowOverlap();
+    medium.faults(
+        each -> each.position() == SECOND_GROUP ? new DiskFaults.Hangs() : DiskFaults.Fault.NONE);
+    appendTwoGroups();
+    rig.runFor(1_000);
+    assertThat(rig.acknowledged.get(1)).isEmpty();
+
+    restart();
+
+    assertThat(rig.replayed).hasSize(2);
+    assertThat(rig.damages).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLaterGroupOrTheEndMarkRevealsDamage(boolean endMark) throws IOException {
+    rig.journal.allowOverlap();
+    appendTwoGroups();
+    if (!endMark) {
+      rig.append(1, 100);
+    }
+    rig.runFor(endMark ? 1_000 : 10);
+    medium.overwrite(JournalFormat.FILE, SECOND_GROUP, new byte[4096]);
+
+    restart();
+
+    assertThat(rig.damages).hasSize(1);
+  }
+
+  @Test
+  void theTestsRevealMissingSafeguards() throws Exception {
+    Object unordered =
+        new Mutant("log.journal.JournalRing$Write", "isPending", "log").create(getClass());
+    Object trusting =
+        new Mutant("log.journal.JournalReplay", "wereDurableBefore", "log").create(getClass());
+
+    assertThat(Mutant.fails(unordered, "anInterruptedWriteHoldsBackLaterOnesAndIsNoDamage"))
+        .isTrue();
+    assertThat(Mutant.fails(trusting, "aLaterGroupOrTheEndMarkRevealsDamage", false)).isTrue();
+  }
+
+  private void appendTwoGroups() {
+    rig.append(0, 100);
+    rig.runFor(1);
+    rig.append(1, 100);
+    rig.runFor(6);
+  }
+
+  private void restart() {
+    rig.node.kill();
+    medium.faults(DiskFaults.NONE);
+    rig.start();
+  }
+}
