@@ -16,6 +16,7 @@ import barnabas.world.Disk;
 import barnabas.world.Folder;
 import barnabas.world.Outcome;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// @param survivors the nodes that the operator names as such
 record RecoveryCommands(
     SimWorld world, EventLog chronicle, ClusterObserver insight, List<Integer> survivors) {
+  private static final String SINGLE_VOTER = "a single voter needs no recovery";
+
   /// Recovers one of the first voters, whose addresses all nodes know.
   ///
   /// @param done gets null if none has the metadata that the clients rely on
@@ -75,7 +78,10 @@ record RecoveryCommands(
         },
         refused -> {
           chronicle.log(() -> node.machine().name() + " is not recovered: " + refused.getMessage());
-          recoverFirst(candidates, done);
+          // Beside a recovered node, a single voter would run as a second cluster.
+          recoverFirst(
+              SINGLE_VOTER.equals(refused.getMessage()) ? Collections.emptyIterator() : candidates,
+              done);
         });
   }
 
@@ -83,7 +89,7 @@ record RecoveryCommands(
   private ClusterImage recover(Folder folder) throws IOException {
     QuorumRecovery stored = QuorumRecovery.read(folder);
     if (stored.survivor().isQuorum() || insight.voters().size() == 1) {
-      throw new IOException("a single voter needs no recovery");
+      throw new IOException(SINGLE_VOTER);
     }
     if (!definitions(stored.image()).equals(definitions(insight.image()))) {
       throw new IOException("it has other topics, configs, ACLs or features");
