@@ -44,9 +44,14 @@ public interface Disk {
     run(owner, lane, task, outcome);
   }
 
-  /// Whether each of several concurrent writes to a durable file learns of its own failure.
+  /// The shortest duration of a synced write so far; 0 if unknown. Callable on any loop.
+  default long latencyNanos() {
+    return 0;
+  }
+
+  /// Whether writes to a durable file should overlap. Callable on any loop.
   default boolean allowsOverlap() {
-    return true;
+    return latencyNanos() >= REMOTE_NANOS;
   }
 
   /// Like [#run], for tasks that may come by the thousand, such as creating a topic's folders.

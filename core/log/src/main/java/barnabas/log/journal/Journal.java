@@ -30,7 +30,7 @@ public final class Journal {
 
   private static final long GROWTH_PAUSE_MS = 5;
 
-  /// Leaves most of a small volume's bandwidth to the appends.
+  /// Leaves most of a small volume's bandwidth to the appends, while the ring suffices.
   private static final long REMOTE_GROWTH_PAUSE_MS = 25;
 
   /// The end mark follows a group within this time: no append waits for it, and it adds few syncs.
@@ -75,7 +75,7 @@ public final class Journal {
     this.disk = disk;
     this.loop = loop;
     this.settings = settings;
-    this.latency = new WriteLatency(settings);
+    this.latency = new WriteLatency(settings, disk);
     this.ring = new JournalRing(place.file(), place.head());
     this.groups = meter.counter("journal_groups", "directory", disk.path());
     this.bytes = meter.counter("journal_bytes", "directory", disk.path());
@@ -126,7 +126,9 @@ public final class Journal {
   /// Lets writes overlap on a remote device. Release 0.3 would take an interrupted one for damage.
   /// Callable on any loop.
   public void allowOverlap() {
-    loop.post(() -> mayOverlap = disk.allowsOverlap());
+    if (disk.allowsOverlap()) {
+      loop.post(() -> mayOverlap = true);
+    }
   }
 
   private void upgrade() {
@@ -197,7 +199,9 @@ public final class Journal {
     while (ring.advance()) {
       queue.groupWritten(ring.nextGroup() - 1, latency.bypassBytesMin(), answers);
     }
-    useGrown();
+    if (mayOverlap) {
+      useGrown();
+    }
     markEndSoon();
     checkpointIfHalfFull();
     if (!inCall) {
@@ -341,7 +345,10 @@ public final class Journal {
         Outcome.of(
             count -> {
               long filled = filledBytes + count;
-              long pauseMs = latency.isRemote() ? REMOTE_GROWTH_PAUSE_MS : GROWTH_PAUSE_MS;
+              long pauseMs =
+                  latency.isRemote() && !latency.isSaturated() && checkpoint == null
+                      ? REMOTE_GROWTH_PAUSE_MS
+                      : GROWTH_PAUSE_MS;
               loop.after(filled < toBytes ? pauseMs : 0, () -> grow(filled, toBytes));
             },
             cause -> {

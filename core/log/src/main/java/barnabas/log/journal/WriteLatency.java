@@ -14,19 +14,20 @@ final class WriteLatency {
   private static final long MILLISECOND = 1_000_000;
 
   private final JournalSettings settings;
-  private long idleNanos = Long.MAX_VALUE;
+  private final Disk disk;
   private long averageNanos;
   private long averageBytes;
   private boolean saturated;
 
-  WriteLatency(JournalSettings settings) {
+  WriteLatency(JournalSettings settings, Disk disk) {
+    this.disk = disk;
     this.settings = settings;
   }
 
   void record(long bytes, long nanos) {
     averageBytes += (bytes - averageBytes) / 8;
-    idleNanos = Math.min(idleNanos, nanos);
-    long limit = isRemote() ? Math.max(QUEUED_NANOS, 3 * idleNanos) : LOCAL_QUEUED_NANOS;
+
+    long limit = isRemote() ? Math.max(QUEUED_NANOS, 3 * disk.latencyNanos()) : LOCAL_QUEUED_NANOS;
     // One stall is no queue.
     averageNanos += (Math.min(nanos, 3 * limit) - averageNanos) / 8;
     // Small writes that are late wait for other traffic. Once logs bypass the journal, all its
@@ -39,7 +40,7 @@ final class WriteLatency {
 
   /// Whether even the idle device is slow to respond.
   boolean isRemote() {
-    return idleNanos != Long.MAX_VALUE && idleNanos >= Disk.REMOTE_NANOS;
+    return disk.latencyNanos() >= Disk.REMOTE_NANOS;
   }
 
   /// Whether writes wait in the device's queue.
@@ -52,7 +53,7 @@ final class WriteLatency {
   int bypassBytesMin() {
     return saturated && settings.entryBytesMax() >= Folder.BLOCK_BYTES
         ? Math.clamp(
-            settings.busyGroupBytes() / 8 * Math.max(1, idleNanos / MILLISECOND),
+            settings.busyGroupBytes() / 8 * Math.max(1, disk.latencyNanos() / MILLISECOND),
             1,
             Integer.MAX_VALUE)
         : Integer.MAX_VALUE;

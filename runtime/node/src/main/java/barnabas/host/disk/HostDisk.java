@@ -215,7 +215,9 @@ public final class HostDisk implements Disk {
 
   @Override
   public <T> void run(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
-    if (task instanceof Prioritized<T>(Priority priority, Task<T> plain)) {
+    // On a local disk, the few flushes of each loop need no further limit.
+    if (task instanceof Prioritized<T>(Priority priority, Task<T> plain)
+        && (priority != Priority.FLUSH || budget.isRemote())) {
       Task<T> limited = files -> IoBudget.with(priority, () -> plain.run(files));
       runOn(priority == Priority.BACKGROUND ? background : threads, owner, lane, limited, outcome);
       return;
@@ -266,7 +268,12 @@ public final class HostDisk implements Disk {
   /// Linux reports a failed write through the page cache to only one of several writers.
   @Override
   public boolean allowsOverlap() {
-    return hasDirectIo();
+    return hasDirectIo() && budget.isRemote();
+  }
+
+  @Override
+  public long latencyNanos() {
+    return budget.idleNanos();
   }
 
   private <T> void runOn(

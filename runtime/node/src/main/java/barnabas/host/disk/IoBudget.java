@@ -35,7 +35,7 @@ final class IoBudget {
 
   private final ArrayDeque<Request> flushes = new ArrayDeque<>();
   private final ArrayDeque<Request> others = new ArrayDeque<>();
-  private volatile long idleNanos = Long.MAX_VALUE;
+  private volatile long idleNanos;
   private volatile int limitBytes = 2 * BYTES_MIN;
   private long inFlightBytes;
   private long turns;
@@ -68,7 +68,12 @@ final class IoBudget {
 
   /// See [Disk#REMOTE_NANOS].
   boolean isRemote() {
-    return idleNanos != Long.MAX_VALUE && idleNanos >= Disk.REMOTE_NANOS;
+    return idleNanos >= Disk.REMOTE_NANOS;
+  }
+
+  /// See [Disk#latencyNanos].
+  long idleNanos() {
+    return idleNanos;
   }
 
   /// The size of the calling thread's requests, a multiple of the block size.
@@ -95,7 +100,7 @@ final class IoBudget {
 
   /// Records the duration of a synced write.
   synchronized void synced(long bytes, long nanos) {
-    idleNanos = Math.min(idleNanos, nanos);
+    idleNanos = idleNanos == 0 ? nanos : Math.min(idleNanos, nanos);
     if ((used || inFlightBytes > 0) && nanos > lateNanos() + bytes * NANOS_PER_BYTE) {
       shrink();
     }

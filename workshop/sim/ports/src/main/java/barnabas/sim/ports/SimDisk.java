@@ -101,6 +101,11 @@ public final class SimDisk implements Disk {
     return new Space(Math.max(0, total - medium.usedBytes()), total);
   }
 
+  @Override
+  public long latencyNanos() {
+    return medium.volume == null ? 0 : medium.volume.latencyNanos;
+  }
+
   /// Files that are open, or closed with slices that were not released.
   public int openFiles() {
     return openFiles;
