@@ -130,6 +130,13 @@ groups:
           severity: warning
         annotations:
           description: 'A disk sync takes 100 ms, and every write waits for it'
+      - alert: BarnabasDiskSaturated
+        expr: 'sum without (limit) (avg_over_time(barnabas_device_saturated[10m])) > 0.8'
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          description: 'A disk is at its limit of bandwidth or operations; ./barnabas doctor says which'
       - alert: BarnabasSlowNetworkThread
         expr: 'rate(barnabas_loop_slow_turns_total[5m]) > 1'
         for: 10m

@@ -189,6 +189,20 @@ const DISK_COLUMNS: Column<Disk>[] = [
       );
     },
   },
+  {
+    title: "Load",
+    kind: "number",
+    cell: ({ device }) => {
+      if (device == null) return <span class="muted">Unknown</span>;
+      const saturated = device.limit !== "none";
+      const detail = `${byteRate(device.bytes)}, ${count(device.operations)} operations/s`;
+      return (
+        <span class={saturated ? "warning" : ""} title={detail}>
+          {saturated ? `At ${device.limit} limit` : byteRate(device.bytes)}
+        </span>
+      );
+    },
+  },
   { title: "Free", kind: "number", minor: true, cell: (disk) => bytes(disk.usableBytes) },
   {
     title: "Full",

@@ -15,6 +15,7 @@ import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.disk.HostDisk;
 import barnabas.host.http.HttpGuard;
+import barnabas.host.linux.DeviceMonitor;
 import barnabas.host.linux.NativeFileOptimizations;
 import barnabas.host.logging.Loggers;
 import barnabas.host.metrics.MetricsEndpoint;
@@ -87,6 +88,7 @@ public final class Server {
   private final ServerSettings settings;
   private final Node node;
   private final HostLoop quorumLoop;
+  private final DeviceMonitor devices;
   private final Services services;
   private final Service.Context serviceContext;
 
@@ -105,6 +107,7 @@ public final class Server {
       throws StartRefused {
     this.settings = settings;
     this.failed = failed;
+    this.devices = new DeviceMonitor(settings.directories(), meter);
     this.quorumLoop = HostLoop.selecting("quorum", meter, this::escaped);
     for (int i = 0; i < loopCount(); i++) {
       loops.add(HostLoop.selecting("loop-" + i, meter, this::escaped));
@@ -114,7 +117,7 @@ public final class Server {
     }
     long sendBufferBytes = settings.number("socket.send.buffer.bytes", HostNetwork.SHARED_BUFFERS);
     var network = new HostNetwork(settings.connectionLimits(), (int) sendBufferBytes, meter);
-    this.services = new Services(process, settings, registry);
+    this.services = new Services(process, settings, registry, devices);
     var world =
         new Ports(
             List.copyOf(loops),
@@ -205,6 +208,7 @@ public final class Server {
               _ -> server.refusal.complete(Optional.empty()),
               cause -> server.refusal.complete(Optional.of(cause))));
       server.reportMetrics();
+      server.devices.start();
       return server;
     } catch (StartRefused e) {
       throw e.located(given).temporary();
@@ -415,6 +419,7 @@ public final class Server {
 
   private boolean close() {
     registry.close();
+    devices.stop();
     loops.forEach(HostLoop::stop);
     quorumLoop.stop();
     blockingLoops.forEach(HostLoop::stop);

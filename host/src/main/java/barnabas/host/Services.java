@@ -7,6 +7,7 @@ import barnabas.host.config.ServerSettings;
 import barnabas.host.config.Sizes;
 import barnabas.host.config.StartRefused;
 import barnabas.host.connect.RunningConnect;
+import barnabas.host.linux.DeviceMonitor;
 import barnabas.host.node.LazyRegistry;
 import barnabas.host.node.Release;
 import barnabas.host.os.OpenFiles;
@@ -16,6 +17,7 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;
 import barnabas.replica.model.SchemaValidator;
 import barnabas.security.options.Options;
+import barnabas.wire.DescribeActivityResponse.DeviceRow;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import barnabas.wire.DescribeNodeResponse.SchemaRegistry;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
@@ -31,14 +33,16 @@ import org.jspecify.annotations.Nullable;
 record Services(
     NodeProcess process,
     LazyRegistry registry,
+    DeviceMonitor devices,
     Service<ConnectWorker> connect,
     Service<SqlServer> sql)
     implements NodeProcess {
 
   private static final int OPEN_FILES_MAX = OpenFiles.limit();
 
-  Services(NodeProcess process, ServerSettings settings, LazyRegistry registry) {
-    this(process, registry, new Connect(settings), new Sql(settings));
+  Services(
+      NodeProcess process, ServerSettings settings, LazyRegistry registry, DeviceMonitor devices) {
+    this(process, registry, devices, new Connect(settings), new Sql(settings));
   }
 
   /// In the order in which they start. They stop in reverse.
@@ -60,6 +64,11 @@ record Services(
   @Override
   public long heapBytesMax() {
     return Sizes.HEAP_BYTES;
+  }
+
+  @Override
+  public @Nullable DeviceRow deviceLoad(String directory) {
+    return devices.load(directory);
   }
 
   @Override

@@ -72,7 +72,12 @@ final class NodeServices {
     this.watches = new NodeMonitors(shards.getFirst(), coordinators);
     this.activity =
         new ActivityMonitor(
-            shards.getFirst(), ports.work(), watches, node.disks(), this::connections);
+            shards.getFirst(),
+            ports.work(),
+            watches,
+            node.disks(),
+            ports.process(),
+            this::connections);
     this.schemaLogs = shards.stream().map(this::newSchemaLog).toList();
     for (Shard shard : shards) {
       listenerContexts.add(listenerContexts(shard, quotas.get(shard.number())));

@@ -188,6 +188,18 @@ enum Metric {
       "loop",
       "Duration of event loop iterations, during which other work on the loop waits."),
   LOOP_SLOW_TURNS(METER_COUNTER, "loop", "Event loop iterations that took more than 25 ms."),
+  DEVICE_SATURATED(
+      METER_GAUGE,
+      "directory limit",
+      "Whether the block device is at its limit of bandwidth or of operations: 1 or 0."),
+  DEVICE_BUSY_PERCENT(
+      METER_GAUGE,
+      "directory",
+      "Share of the last 10 s in which the block device had a request in flight."),
+  DEVICE_BYTES_PER_SECOND(
+      METER_GAUGE, "directory", "Rate of bytes read and written on the block device."),
+  DEVICE_OPERATIONS_PER_SECOND(
+      METER_GAUGE, "directory", "Rate of reads and writes on the block device."),
   JOURNAL_WRITE_SECONDS(
       METER_TIMING, "directory", "Duration of journal writes, including the sync."),
   JOURNAL_GROUPS(METER_COUNTER, "directory", "Journal writes."),

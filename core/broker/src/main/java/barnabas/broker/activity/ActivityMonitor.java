@@ -2,6 +2,7 @@ package barnabas.broker.activity;
 
 import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeMonitors;
+import barnabas.broker.shard.NodeProcess;
 import barnabas.broker.shard.ResultCollector;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.acl.Resource;
@@ -52,6 +53,7 @@ public final class ActivityMonitor {
   private final Work work;
   private final NodeMonitors monitors;
   private final List<Disk> disks;
+  private final NodeProcess process;
   private final ToIntFunction<Shard> connections;
   private final List<ProduceSampler> samplers = new ArrayList<>();
   private final List<Consumer<@Nullable ActivitySnapshot>> waiting = new ArrayList<>();
@@ -70,12 +72,14 @@ public final class ActivityMonitor {
       Work work,
       NodeMonitors monitors,
       List<Disk> disks,
+      NodeProcess process,
       ToIntFunction<Shard> connections) {
     this.shard = shard;
     this.loop = shard.loop();
     this.work = work;
     this.monitors = monitors;
     this.disks = List.copyOf(disks);
+    this.process = process;
     this.connections = connections;
     this.startedMs = nowMs(loop);
     this.watchedUntilMs = startedMs;
@@ -257,7 +261,12 @@ public final class ActivityMonitor {
     private void compute(long atMs, SampleScope scope, List<ShardReading> shards, LagReport lag) {
       List<DiskUsage.Reading> spaces = new ArrayList<>();
       for (Disk disk : disks) {
-        spaces.add(new DiskUsage.Reading(disk.path(), shard.isOffline(disk.path()), disk.space()));
+        spaces.add(
+            new DiskUsage.Reading(
+                disk.path(),
+                shard.isOffline(disk.path()),
+                disk.space(),
+                process.deviceLoad(disk.path())));
       }
       NodeReading node =
           new NodeReading(atMs, scope, shard.image(), shards, spaces, lag, Set.copyOf(requested));

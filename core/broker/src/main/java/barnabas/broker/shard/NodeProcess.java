@@ -1,6 +1,7 @@
 package barnabas.broker.shard;
 
 import barnabas.replica.model.SchemaValidator;
+import barnabas.wire.DescribeActivityResponse.DeviceRow;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import barnabas.wire.DescribeNodeResponse.SchemaRegistry;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
@@ -29,6 +30,11 @@ public interface NodeProcess {
   /// The limit of its heap; -1 if that is not known.
   default long heapBytesMax() {
     return -1;
+  }
+
+  /// The recent load of a log directory's block device; null if that is not known.
+  default @Nullable DeviceRow deviceLoad(String directory) {
+    return null;
   }
 
   /// Its Kafka Connect worker; null if it can have none.

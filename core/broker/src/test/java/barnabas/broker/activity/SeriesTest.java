@@ -106,6 +106,6 @@ class SeriesTest {
   }
 
   private static DiskUsage.Reading reading(long freeBytes) {
-    return new DiskUsage.Reading("data", false, new Disk.Space(freeBytes, 20_000_000_000L));
+    return new DiskUsage.Reading("data", false, new Disk.Space(freeBytes, 20_000_000_000L), null);
   }
 }

@@ -6,6 +6,7 @@ import barnabas.client.ActivityAdmin.Answers;
 import barnabas.wire.ActivityScope;
 import barnabas.wire.DescribeActivityRequest;
 import barnabas.wire.DescribeActivityResponse;
+import barnabas.wire.DescribeActivityResponse.DeviceRow;
 import barnabas.wire.DescribeActivityResponse.GroupRow;
 import barnabas.wire.DescribeActivityResponse.LagRow;
 import barnabas.wire.DescribeActivityResponse.NodeRow;
@@ -38,6 +39,7 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
     SortedMap<Integer, List<UnreadableRow>> unreadable = new TreeMap<>();
     List<NodeActivity> nodes = new ArrayList<>();
     List<String> advice = new ArrayList<>();
+    List<String> hints = new ArrayList<>();
     answers
         .pages()
         .forEach(
@@ -47,13 +49,13 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
               if (node != null) {
                 nodes.add(node(id, node, nowMs));
                 advice.addAll(ActivityAdvice.onDisks(id, node));
+                hints.addAll(ActivityAdvice.onDevices(id, node));
               }
             });
     List<DescribeActivityResponse> pages = answers.firstPages();
     advice.addAll(
         ActivityAdvice.onGroups(
             pages.stream().flatMap(page -> page.groups().stream()).toList(), nowMs));
-    List<String> hints = new ArrayList<>();
     answers.silent().forEach(id -> hints.add(ActivityAdvice.onSilentBroker(id)));
     hints.addAll(new Activity(admin, answers.pages().keySet()).hotPartitions(pages));
     List<ClusterSample> history =
@@ -170,9 +172,16 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
                         disk.totalBytes(),
                         disk.usableBytes(),
                         disk.offline(),
-                        disk.fullInMs() < 0 ? null : nowMs + disk.fullInMs()))
+                        disk.fullInMs() < 0 ? null : nowMs + disk.fullInMs(),
+                        device(disk.device())))
             .toList();
     return new NodeActivity(id, node.bytesIn(), node.bytesOut(), node.connections(), disks);
+  }
+
+  private static @Nullable DeviceActivity device(@Nullable DeviceRow row) {
+    return row == null
+        ? null
+        : new DeviceActivity(row.limit(), row.busyShare(), row.bytes(), row.operations());
   }
 
   private static GroupSummary summary(GroupRow row) {
@@ -221,7 +230,7 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
   ///
   /// @param history of the whole cluster, oldest first
   /// @param advice about disks that will soon be full, and groups that lose records
-  /// @param hints about hot partitions, and brokers that did not answer in time
+  /// @param hints about saturated devices, hot partitions, and brokers that did not answer in time
   public record ClusterActivity(
       List<NodeActivity> nodes,
       List<ClusterSample> history,
@@ -236,8 +245,20 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
   /// A log directory.
   ///
   /// @param fullAtMs when it is full if it keeps growing; null if it does not grow
+  /// @param device null if its load is unknown
   public record DiskActivity(
-      String path, long totalBytes, long usableBytes, boolean offline, @Nullable Long fullAtMs) {}
+      String path,
+      long totalBytes,
+      long usableBytes,
+      boolean offline,
+      @Nullable Long fullAtMs,
+      @Nullable DeviceActivity device) {}
+
+  /// The reads and writes of all processes on a log directory's block device.
+  ///
+  /// @param limit the one that the device has reached: `bandwidth`, `operations` or `none`
+  /// @param busyShare of the time, from 0 to 1
+  public record DeviceActivity(String limit, double busyShare, double bytes, double operations) {}
 
   /// The cluster's traffic at one time. Latencies are null without produce requests.
   public record ClusterSample(

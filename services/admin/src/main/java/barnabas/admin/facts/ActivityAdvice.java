@@ -3,6 +3,7 @@ package barnabas.admin.facts;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
 import barnabas.admin.text.Sizes;
+import barnabas.wire.DescribeActivityResponse.DeviceRow;
 import barnabas.wire.DescribeActivityResponse.DiskRow;
 import barnabas.wire.DescribeActivityResponse.GroupRow;
 import barnabas.wire.DescribeActivityResponse.NodeRow;
@@ -10,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Advice about disks that will soon be full, and groups that will soon lose records.
+/// Advice about disks that are saturated or soon full, and groups that will soon lose records.
 final class ActivityAdvice {
   /// The most lines about one kind of problem.
   static final int LINES_MAX = 5;
@@ -28,6 +29,16 @@ final class ActivityAdvice {
         .filter(disk -> disk.observedMs() >= OBSERVED_MS_MIN)
         .map(disk -> onDisk(nodeId, disk))
         .toList();
+  }
+
+  static List<String> onDevices(int nodeId, NodeRow node) {
+    List<String> lines = new ArrayList<>();
+    for (DiskRow disk : node.disks()) {
+      if (disk.device() instanceof DeviceRow device && !device.limit().equals("none")) {
+        lines.add(onDevice(nodeId, disk.path(), device));
+      }
+    }
+    return lines;
   }
 
   static List<String> onGroups(List<GroupRow> endangered, long nowMs) {
@@ -57,6 +68,20 @@ final class ActivityAdvice {
             disk.path(),
             Durations.format(disk.fullInMs() / 1_000.0),
             Sizes.format(disk.usableBytes()));
+  }
+
+  private static String onDevice(int nodeId, String path, DeviceRow device) {
+    return ("Node %d: the device of %s is at its limit of %s, with %s/s in %s a second."
+            + " If that lasts, %s, or add volumes or brokers.")
+        .formatted(
+            nodeId,
+            path,
+            device.limit(),
+            Sizes.format(Math.round(device.bytes())),
+            Counts.of(Math.round(device.operations()), "operation"),
+            device.limit().equals("bandwidth")
+                ? "raise the volume's throughput, compress records"
+                : "raise the volume's IOPS, send larger batches");
   }
 
   private static String onGroup(GroupRow group, long nowMs) {

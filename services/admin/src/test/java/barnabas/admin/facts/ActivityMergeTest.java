@@ -6,6 +6,7 @@ import barnabas.admin.facts.Activity.HeavyKey;
 import barnabas.admin.facts.Activity.Skew;
 import barnabas.admin.text.Utf8;
 import barnabas.wire.DescribeActivityResponse;
+import barnabas.wire.DescribeActivityResponse.DeviceRow;
 import barnabas.wire.DescribeActivityResponse.DiskRow;
 import barnabas.wire.DescribeActivityResponse.GroupRow;
 import barnabas.wire.DescribeActivityResponse.HistoryRow;
@@ -76,7 +77,7 @@ class ActivityMergeTest {
 
   @Test
   void aDiskIsReportedIfItHasGrownForAWhileAndIsFullWithinADay() {
-    DiskRow soon = new DiskRow("/soon", 100, 50, false, 7_200_000, 3_600_000);
+    DiskRow soon = new DiskRow("/soon", 100, 50, false, 7_200_000, 3_600_000, null);
     var disks =
         List.of(
             soon, soon.withObservedMs(90_000), soon.withFullInMs(-1), soon.withFullInMs(1L << 30));
@@ -85,6 +86,22 @@ class ActivityMergeTest {
         .singleElement()
         .asString()
         .startsWith("Node 2: the log directory /soon will be full in about 2 h");
+  }
+
+  @Test
+  void onlyASaturatedDeviceIsReportedWithTheRemedyForItsLimit() {
+    DiskRow unknown = DiskRow.DEFAULT.withPath("/data");
+    var disks =
+        List.of(
+            unknown,
+            unknown.withDevice(new DeviceRow("none", 1, 4e6, 900)),
+            unknown.withDevice(new DeviceRow("bandwidth", 1, 131e6, 500)),
+            unknown.withDevice(new DeviceRow("operations", 1, 12e6, 3_000)));
+
+    assertThat(ActivityAdvice.onDevices(2, new NodeRow(0, 0, 0, disks)))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("Node 2", "/data", "of bandwidth", "throughput"),
+            line -> assertThat(line).contains("of operations", "IOPS"));
   }
 
   @Test
