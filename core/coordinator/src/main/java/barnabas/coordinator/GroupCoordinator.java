@@ -219,6 +219,9 @@ public final class GroupCoordinator implements Coordinator {
   private void revive(String groupId, ClassicGroup stored, int graceMs) {
     LiveGroup group = classicGroups.create(groupId, stored.protocolType());
     group.assignedBytes(stored.assignedBytes());
+    if (log.mayHaveLostEvents()) {
+      group.mayHaveLostAfter(stored.generation());
+    }
     for (ClassicGroupMember member : stored.members()) {
       LiveMember live = LiveMember.of(member, stored.protocol());
       live.sync(!stored.unassigned());

@@ -27,12 +27,14 @@ sealed interface GenerationCommand extends GroupCommand<ClassicGroup> {
       String protocol,
       String leader,
       List<ClassicGroupMember> members,
-      long nowMs)
+      long nowMs,
+      int skipped)
       implements GenerationCommand {
     @Override
     public Decision<GroupEvent, ClassicGroup> decide(StoredGroups groups) {
       ClassicGroup before = groups.group(groupId);
-      int generation = ClassicGroup.next(before == null ? 0 : before.generation());
+      int next = ClassicGroup.next(before == null ? 0 : before.generation());
+      int generation = next == 1 ? 1 : Math.clamp((long) next + skipped, 1, Integer.MAX_VALUE);
       return store(
           groups,
           groupId,

@@ -251,7 +251,8 @@ public final class Rebalances {
                 protocol,
                 leader.id,
                 group.members().stream().map(member -> member.stored(protocol)).toList(),
-                context.loop().wallMs()),
+                context.loop().wallMs(),
+                group.skippedGenerations(stored)),
             generation -> answer.accept(each -> each.join.joined(generation, each.member.id)),
             refusal -> answer.accept(each -> each.join.refused(refusal, each.member.id)));
     if (next == null) {
