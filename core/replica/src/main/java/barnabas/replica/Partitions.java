@@ -63,6 +63,7 @@ public final class Partitions {
   private final int loopNumber;
   private final Loop loop;
   private final Placement placement;
+  private final TrustedClock clock;
   private final ReplicaContext replicaContext;
   private final LogOpener opener;
   private final SettingsCache settings;
@@ -101,12 +102,13 @@ public final class Partitions {
     this.loopNumber = loopNumber;
     this.loop = loop;
     this.placement = placement;
+    this.clock = new TrustedClock(loop.wallMs(), loop.nanos());
     this.replicaContext =
         new ReplicaContext(
             brokerId,
             new LeaderContext(
                 loop,
-                new TrustedClock(loop.wallMs(), loop.nanos()),
+                clock,
                 new BatchWork(loop, work, batchHeap),
                 bugs,
                 () -> image.brokers().size() > 1,
@@ -374,8 +376,15 @@ public final class Partitions {
     return found;
   }
 
-  /// Runs the periodic work of the logs with loaded files: retention and producer expiration.
+  /// Runs the periodic work of the logs with loaded files: retention and producer expiration. The
+  /// time for a record that this broker stamps; see [TrustedClock#timestampMs].
+  public long timestampMs() {
+    return clock.timestampMs(loop.wallMs(), loop.nanos());
+  }
+
   private void sweep() {
+    // The clock's doubt about a jump begins when it is next read.
+    var _ = timestampMs();
     var sweeps = new SlicedWork(loop, SWEEP_LOGS_MAX);
     sweeps.add(List.copyOf(replicaContext.loaded()).iterator(), Replica::sweep);
     sweeps.add(this::sweepLater);

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 /// Calls into the C library, for the few operations that Java has no API for. The calls are slow,
 /// and linking the first takes tens of milliseconds.
 final class CLibrary {
+  static final int O_RDONLY_CLOEXEC = 0x80000;
+
   private CLibrary() {}
 
   /// @throws IOException if this system lacks the function
@@ -36,17 +38,20 @@ final class CLibrary {
         Linker.Option.firstVariadicArg(2));
   }
 
+  static MethodHandle linkOpen() throws IOException {
+    return link(
+        "open",
+        FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
+        Linker.Option.firstVariadicArg(2));
+  }
+
   /// open(2).
   ///
   /// @return the descriptor; negative after a failure
   static int open(Path path, int flags) throws IOException {
-    MethodHandle open =
-        link(
-            "open",
-            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
-            Linker.Option.firstVariadicArg(2));
+
     try (Arena arena = Arena.ofConfined()) {
-      return call(open, arena.allocateFrom(path.toString()), flags);
+      return call(linkOpen(), arena.allocateFrom(path.toString()), flags);
     }
   }
 

@@ -24,8 +24,6 @@ final class FileSystemSync {
   /// On others, such as FUSE, it may sync nothing.
   private static final Set<String> TYPES = Set.of("ext4", "xfs");
 
-  private static final int O_RDONLY_CLOEXEC = 0x80000;
-
   private @Nullable MethodHandle syncfs;
   private int descriptor;
   private boolean unusable;
@@ -61,7 +59,7 @@ final class FileSystemSync {
     var ofDescriptor = FunctionDescriptor.of(JAVA_INT, JAVA_INT);
     MethodHandle close = link("close", ofDescriptor);
     MethodHandle linked = link("syncfs", ofDescriptor);
-    int opened = CLibrary.open(folder, O_RDONLY_CLOEXEC);
+    int opened = CLibrary.open(folder, CLibrary.O_RDONLY_CLOEXEC);
     if (opened < 0) {
       throw new IOException("the directory can't be opened");
     }

@@ -1,13 +1,11 @@
 package barnabas.host.linux;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +18,7 @@ import org.slf4j.LoggerFactory;
 record PageCacheHints(
     MethodHandle open, MethodHandle close, MethodHandle advise, MethodHandle syncRange) {
   private static final Logger LOG = LoggerFactory.getLogger(PageCacheHints.class);
-  private static final int O_RDONLY_CLOEXEC = 0x80000;
+
   private static final int POSIX_FADV_WILLNEED = 3;
   private static final int SYNC_FILE_RANGE_WRITE = 2;
   private static final int SYNC_FILE_RANGE_WAIT_AFTER = 4;
@@ -32,10 +30,7 @@ record PageCacheHints(
     var ofRange = FunctionDescriptor.ofVoid(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
     try {
       return new PageCacheHints(
-          CLibrary.link(
-              "open",
-              FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
-              Linker.Option.firstVariadicArg(2)),
+          CLibrary.linkOpen(),
           CLibrary.link("close", FunctionDescriptor.ofVoid(JAVA_INT)),
           CLibrary.link("posix_fadvise", ofRange),
           CLibrary.link("sync_file_range", ofRange));
@@ -58,7 +53,7 @@ record PageCacheHints(
   private void apply(MethodHandle hint, Path file, long position, long size, int flags) {
     try (Arena arena = Arena.ofConfined()) {
       int descriptor =
-          (int) open.invokeExact(arena.allocateFrom(file.toString()), O_RDONLY_CLOEXEC);
+          (int) open.invokeExact(arena.allocateFrom(file.toString()), CLibrary.O_RDONLY_CLOEXEC);
       if (descriptor >= 0) {
         hint.invokeExact(descriptor, position, size, flags);
         close.invokeExact(descriptor);

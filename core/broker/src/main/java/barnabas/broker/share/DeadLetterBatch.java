@@ -88,7 +88,7 @@ final class DeadLetterBatch {
     }
     ByteBuffer key = original == null ? null : original.key();
     builder.append(
-        scope.all.clock.timestampMs(scope.loop.wallMs(), scope.loop.nanos()),
+        scope.all.shard().partitions().timestampMs(),
         tooLarge && key != null && key.remaining() > KEY_BYTES_MAX ? null : key,
         copied == null ? null : copied.value(),
         headers);

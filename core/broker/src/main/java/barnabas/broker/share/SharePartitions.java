@@ -4,7 +4,6 @@ import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.transaction.ProducerIds;
-import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.PartitionId;
@@ -29,7 +28,6 @@ public final class SharePartitions {
   private final Coordinators coordinators;
   private final List<SharePartitions> all;
   private final ShareLink link;
-  final TrustedClock clock;
   private final DeadLetterTopics deadLetterTopics;
   private final ShareMemory memory;
   private final DeliveryMemory deliveryMemory;
@@ -49,7 +47,6 @@ public final class SharePartitions {
     this.work = work;
     this.coordinators = coordinators;
     this.all = all;
-    clock = new TrustedClock(shard.loop().wallMs(), shard.loop().nanos());
     link = new ShareLink(shard, coordinators.groups(), this::of);
     deadLetterTopics = new DeadLetterTopics(shard, configs, controller);
     memory = new ShareMemory(shard.heap().account(Share.QUEUES));

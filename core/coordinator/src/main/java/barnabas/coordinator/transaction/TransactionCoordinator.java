@@ -431,7 +431,7 @@ public final class TransactionCoordinator implements Coordinator {
   /// @param fences whether the producer may not continue. The abort then waits for no new id, so
   ///   that no commit overtakes it
   private void abort(String id, Transaction begun, boolean fences, String reason) {
-    abortAfter(ABORT_AGAIN_MS, id, begun);
+    timeouts.put(id, loop.after(ABORT_AGAIN_MS, () -> abort(id, begun, fences, reason)));
     abortUnconfirmed = true;
     submitWithSpareId(
         id,

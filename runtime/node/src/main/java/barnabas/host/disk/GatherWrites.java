@@ -28,16 +28,13 @@ final class GatherWrites {
     return at - position;
   }
 
-  /// Writes to a channel that only this thread uses meanwhile.
-  ///
-  /// @return the number of bytes
-  static long write(FileChannel channel, long position, List<ByteBuffer> sources)
+  /// Only one write of several buffers may run on a channel at a time.
+  static void write(FileChannel channel, long position, List<ByteBuffer> sources)
       throws IOException {
     long size = sizeOf(sources);
     for (long written = 0; written < size; ) {
       written += writeOnce(channel, position + written, sources);
     }
-    return size;
   }
 
   /// Writes the whole blocks that are aligned in memory through `direct`, and the rest through

@@ -194,6 +194,10 @@ final class HostFile implements LeasedFile, SendableFile {
 
   private void inPieces(long position, List<ByteBuffer> sources, PieceWriter writer)
       throws IOException {
+    if (!IoBudget.applies()) {
+      writer.write(position, sources);
+      return;
+    }
     long next = position;
     for (List<ByteBuffer> piece : GatherWrites.split(position, sources, disk.budget.pieceBytes())) {
       long at = next;
