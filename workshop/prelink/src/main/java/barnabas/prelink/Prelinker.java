@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 /// Replaces each `invokedynamic` that creates a lambda or implements a record method with a static
 /// call of the same type: to the factory of a generated lambda class, or to a generated method in
 /// the record. Type switches are widened to accept any object. Other call sites stay unchanged.
-/// Changed classes lose the names and types of their local variables, which keeps the jars small.
-/// They keep their line numbers.
+/// Classes lose the names and types of their local variables, which keeps the jars small. They keep
+/// their line numbers.
 final class Prelinker {
   private final ClassFile classFile;
   private final Map<String, byte[]> made = new TreeMap<>();
@@ -54,7 +54,7 @@ final class Prelinker {
         (name, bytes) -> {
           int before = replaced;
           byte[] linked = linked(classFile.parse(bytes));
-          if (replaced > before) {
+          if (replaced > before || linked.length < bytes.length) {
             changed.put(name, linked);
           }
         });
