@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RestClientTest {
-  private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final HttpServer server =
+      JdkServer.listen(new InetSocketAddress("127.0.0.1", 0), null, false);
   private final String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/";
   private final RestClient client = new RestClient(null, null, Map.of());
 
