@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Topics that are both tiered and compacted, as clients see them.
 class TieredCompactionTest {
@@ -135,23 +137,44 @@ class TieredCompactionTest {
     read();
   }
 
-  @Test
-  void aLeaderThatLacksTheTombstonesOfRemoteRecordsReplacesThem() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLogThatOnlyFollowersHaveCompactedIsCommittedWhole(boolean inEarlierEpoch) {
     int leader = compactOnlyFollowers();
     set("cleanup.policy", "delete");
+    if (inEarlierEpoch) {
+      topic.nodes.stop(leader);
+      topic.nodes.start(leader);
+      topic.await(() -> topic.leader() == leader);
+    }
+
     set("remote.storage.enable", "true");
     topic.nodes.await("a commit", () -> topic.pointer().hasRecords());
-    topic.store.faults(SimObjectStore.Faults.OUTAGE);
-    assertThat(topic.pointer().endOffset()).isLessThan(4);
-    topic.nodes.world.runFor(5_000);
 
+    assertThat(topic.pointer().endOffset()).isEqualTo(topic.end);
     topic.nodes.stop(leader);
-    topic.store.faults(SimObjectStore.Faults.NONE);
     set("cleanup.policy", "compact");
     awaitClean();
-    topic.awaitOnlyRemote();
-
     read();
+  }
+
+  @Test
+  void aLogThatWasNeverCompactedIsCommittedWholeOnlyWhileAFollowerIsUnknown() {
+    topic = new TieredTopic(3, "remote.log.delete.on.disable", "true");
+    set("remote.storage.enable", "false");
+    topic.write(500);
+    int absent = topic.leader();
+    topic.nodes.stop(absent);
+    topic.nodes.configure(
+        ConfigResource.ALL_BROKERS, "remote.log.manager.copy.max.bytes.per.second", "500000");
+    set("remote.storage.enable", "true");
+    topic.await(() -> topic.objects(".data").size() > 1);
+    assertThat(topic.pointer().hasRecords()).isFalse();
+
+    topic.nodes.start(absent);
+    topic.await(() -> topic.pointer().hasRecords());
+
+    assertThat(topic.pointer().endOffset()).isLessThan(topic.end);
   }
 
   @Test

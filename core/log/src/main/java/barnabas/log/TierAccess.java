@@ -10,7 +10,8 @@ import java.util.function.BiConsumer;
 /// The operations that tiered storage needs of a log. Used on the log's loop.
 public record TierAccess(PartitionLog log) {
   /// Like [PartitionLog#readStable], for a result that is held for long: one slice of a file, or
-  /// the memory of a small log.
+  /// the memory of a small log. Batches that are in doubt are returned too, apart from earlier
+  /// ones.
   ///
   /// @param limitOffset at most the last stable offset
   public void read(
@@ -75,6 +76,11 @@ public record TierAccess(PartitionLog log) {
   public boolean needsSpaceOf(long bytes) {
     Disk disk = log.residency().environment().disk();
     return Retention.isNearlyFull(disk) && bytes > disk.space().freeBytes() / 32;
+  }
+
+  /// Whether local compaction has removed tombstones or markers, or may do so.
+  public boolean mayPurge() {
+    return log.mayBeCompacted() || log.purgedOffset() > 0 || isCompacting();
   }
 
   /// Whether a compaction pass from before the log was tiered may still replace a segment.

@@ -2,10 +2,11 @@ package barnabas.replica;
 
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionId;
+import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.ReplicationContext;
+import barnabas.replica.leader.Followers;
 import barnabas.replica.tier.Tiering;
 import java.util.Iterator;
-import java.util.List;
 
 /// Gives [Tiering] the partitions of its loop. Used on that loop.
 ///
@@ -20,7 +21,7 @@ record TierTable(
   public Iterator<Replica> replicas(boolean all) {
     return all
         ? partitions.all().stream().map(Partition::replica).iterator()
-        : List.copyOf(context.loaded()).iterator();
+        : context.loaded().stream().filter(Replica::isTiered).toList().iterator();
   }
 
   @Override
@@ -33,6 +34,11 @@ record TierTable(
     ClusterImage image = broker.image();
     return first
         && image.brokers().headMap(context.brokerId()).keySet().stream().noneMatch(image::isActive);
+  }
+
+  @Override
+  public boolean followersMayPurge(LocalReplica leader) {
+    return ((Replica) leader).followers() instanceof Followers followers && followers.mayPurge();
   }
 
   @Override

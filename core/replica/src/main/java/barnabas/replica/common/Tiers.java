@@ -47,14 +47,7 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
   /// The local records before it are outdated by compaction in the store: a consumer that got one
   /// might not get its tombstone.
   public long rewrittenOffset() {
-    return hasRemoteRecords() && !hasPurgedTail() ? pointer().compaction().rewrittenOffset() : 0;
-  }
-
-  /// Whether the local log is whole, and may lack the tombstones or markers of remote records. It
-  /// then keeps its records, and replaces the remote ones if it leads (ADR 37).
-  public boolean hasPurgedTail() {
-    return Math.min(log.purgedOffset(), log.endOffset()) > pointer().endOffset()
-        && log.startOffset() <= startOffset();
+    return hasRemoteRecords() ? pointer().compaction().rewrittenOffset() : 0;
   }
 
   /// Where the next upload begins.
@@ -67,7 +60,7 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
     if (!settings.copying() && !hasRemoteRecords()) {
       return -1;
     }
-    return hasPurgedTail() || (knowsEpochs() && diverges()) ? 0 : pointer().endOffset();
+    return knowsEpochs() && diverges() ? 0 : pointer().endOffset();
   }
 
   /// Whether the log's producers lack uploaded batches that its recovery could not read. The

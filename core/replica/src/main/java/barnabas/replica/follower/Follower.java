@@ -2,6 +2,7 @@ package barnabas.replica.follower;
 
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
+import barnabas.log.TierAccess;
 import barnabas.log.producer.DeletedProducers;
 import barnabas.log.readiness.Need;
 import barnabas.log.readiness.Readiness;
@@ -64,6 +65,7 @@ public final class Follower {
   private int prefixVersion;
   private boolean served;
   private boolean damaged;
+  private boolean reportedMayPurge;
   private boolean loading;
   private boolean awaitsRepeat;
   private boolean movingStart;
@@ -126,6 +128,9 @@ public final class Follower {
   /// Applies the current metadata and settings. Opens a stream if there is none and the link and
   /// log are ready.
   public void resume() {
+    if (!reportedMayPurge && log.mayBeCompacted()) {
+      closeStream();
+    }
     if (stream == NO_STREAM && isReady()) {
       if (receiveMemory.isHung(log.directory())) {
         replica.requestHealthCheck();
@@ -158,6 +163,7 @@ public final class Follower {
     } else if (reads == null) {
       reads = new FollowerReads(replica, log, context, this::reportSoon);
     }
+    reportedMayPurge = new TierAccess(log).mayPurge();
     stream =
         fetcher.open(
             this,
@@ -172,7 +178,8 @@ public final class Follower {
                 log.epochs().latest(),
                 replica.settings().fetchBytesMax(),
                 served,
-                damaged));
+                damaged,
+                reportedMayPurge));
     if (reads != null && reads.isServing()) {
       reportSoon();
     }

@@ -34,6 +34,7 @@ final class FollowerState {
   private int paceTicks;
   private int unreachableTicks;
   private boolean linkLost;
+  private boolean mayPurge = true;
   private Match match = Match.NONE;
 
   /// A follower's ISR status. The high watermark waits for all but [#OUTSIDE].
@@ -154,7 +155,13 @@ final class FollowerState {
   void served(SenderStream agreed, long leaderEndOffset) {
     Invariant.check(stream == null, "a follower must have only one stream", this);
     stream = agreed;
+    mayPurge = agreed.position().mayPurge();
     joinOffset = leaderEndOffset;
+  }
+
+  /// As in `Poll.Open`; true until it is known.
+  boolean mayPurge() {
+    return mayPurge;
   }
 
   /// See [Followers#match].

@@ -39,6 +39,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
   private int partitionEpoch = -1;
   private @Nullable LogVerification verification;
   private boolean offerDue;
+  private boolean wasCompacted;
   private long spreadHighWatermark;
   private long spreadFullyReplicatedOffset;
 
@@ -111,6 +112,11 @@ public final class Followers implements FollowerView, StreamAcceptor {
     return Math.max(0, least);
   }
 
+  /// Whether a follower may lack tombstones that this log has. Its configs may be stale.
+  public boolean mayPurge() {
+    return wasCompacted || all.stream().anyMatch(FollowerState::mayPurge);
+  }
+
   @Override
   public long lowWatermark() {
     long least = log.startOffset();
@@ -138,6 +144,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   /// Applies new metadata and settings. A new partition epoch ends all ISR proposals.
   void changed() {
+    wasCompacted |= replica.settings().log().compaction().enabled();
     Leadership leadership = commits.leadership();
     if (leadership.partitionEpoch() != partitionEpoch) {
       Invariant.ordered(
@@ -260,7 +267,6 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   private Delivery.@Nullable Correction correction(FollowerState follower, Poll.Open position) {
-
     Delivery.Correction byEpochs = comparison().correction(position, mayLead(follower, position));
     Delivery.Correction local =
         byEpochs == null && mustCopyAgain(follower, position) ? comparison().restart() : byEpochs;

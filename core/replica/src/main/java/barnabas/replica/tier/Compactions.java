@@ -115,10 +115,7 @@ final class Compactions {
       return false;
     }
     Tiers tiers = Tiers.of(replica, replica.log());
-    return tiers.settings().copying()
-        && tiers.hasRemoteRecords()
-        && !tiers.hasPurgedTail()
-        && !tiers.mustAdopt();
+    return tiers.settings().copying() && tiers.hasRemoteRecords() && !tiers.mustAdopt();
   }
 
   private static CompactionConfig config(LocalReplica replica) {

@@ -9,7 +9,12 @@ import barnabas.world.RemoteStorage;
 
 /// The components that one loop's tiered partitions share. Used on that loop.
 record TierContext(
-    Loop loop, TierHost host, TrustedClock clock, IndexCache indexes, PointerRequests requests) {
+    Loop loop,
+    TierHost host,
+    Tiering.Table table,
+    TrustedClock clock,
+    IndexCache indexes,
+    PointerRequests requests) {
   long nowMs() {
     return clock.wallMs(loop.wallMs(), loop.nanos());
   }

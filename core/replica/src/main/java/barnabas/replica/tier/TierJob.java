@@ -22,6 +22,7 @@ import barnabas.replica.remote.ObjectName;
 import barnabas.replica.remote.RemoteLog;
 import barnabas.replica.remote.RemotePrefix;
 import barnabas.replica.remote.RemoteRetention;
+import barnabas.replica.schema.Manifest;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Outcome;
 import barnabas.world.RemoteStorage;
@@ -177,7 +178,10 @@ final class TierJob {
     ByteBuffer producers = ProducerSnapshot.of(content.endOffset(), states);
     RemoteRetention retention = policy.retention(content.endOffset());
     String name = replica.name();
-    boolean partial = whole != null && !whole.isCompleteAt(content.endOffset());
+    boolean partial =
+        whole != null
+            && !whole.isCompleteAt(content.endOffset())
+            && WholeUpload.isNeeded(context, replica, policy.tiers());
     Edit edit =
         draft -> {
           draft.deleteBefore(startOffset);
@@ -241,7 +245,7 @@ final class TierJob {
               "the store lacks " + prefix.path(empty().name()) + " and its successors"));
     } else if (found == null) {
       change(empty(), NUMBER_SKIP, draft -> draft.deleteBefore(startOffset));
-    } else if (leading && found.manifest().endOffset() > log.endOffset()) {
+    } else if (leading && !continues(found.manifest())) {
       LOG.warn(
           "{}: deleting the remote offsets {} to {} from before a recovery: the partition has gone on without them",
           replica.name(),
@@ -260,6 +264,11 @@ final class TierJob {
           found.name().number());
       change(found, NUMBER_SKIP, _ -> {});
     }
+  }
+
+  /// Whether a log that was not tiered for a while has the records and tombstones after a manifest.
+  private boolean continues(Manifest found) {
+    return found.endOffset() <= log.endOffset() && (log.purgedOffset() <= found.endOffset());
   }
 
   private void restartUnlessMatching() {

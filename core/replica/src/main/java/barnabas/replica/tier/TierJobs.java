@@ -132,7 +132,8 @@ final class TierJobs {
     if (compactions.claim(replica, step) instanceof Compactions.Pass pass) {
       job.run(pass);
     } else if (step == TierPolicy.Step.UPLOAD
-        && (wholeUploads.containsKey(replica) || WholeUpload.isNeeded(policy.tiers()))) {
+        && (wholeUploads.containsKey(replica)
+            || WholeUpload.isNeeded(context, replica, policy.tiers()))) {
       compactions.proceed();
       job.run(
           wholeUploads.computeIfAbsent(

@@ -53,7 +53,7 @@ public final class Tiering {
 
   /// The replicas of the loop.
   public interface Table {
-    /// A copy of all replicas, or of those whose files are loaded.
+    /// A copy of all replicas, or of the tiered ones whose files are loaded.
     Iterator<? extends LocalReplica> replicas(boolean all);
 
     /// Applies the loop's newest metadata to a partition.
@@ -61,6 +61,9 @@ public final class Tiering {
 
     /// Whether this loop deletes the objects of the cluster's deleted topics.
     boolean purgesTopics();
+
+    /// See `Followers.mayPurge`.
+    boolean followersMayPurge(LocalReplica leader);
 
     boolean isStopped();
   }
@@ -70,6 +73,7 @@ public final class Tiering {
         new TierContext(
             loop,
             host,
+            table,
             clock,
             new IndexCache(loop, host.storage(), host.indexHeap()),
             new PointerRequests(loop, host, table::refresh));

@@ -1,6 +1,7 @@
 package barnabas.replica.tier;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.TierAccess;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.Tiers;
 import barnabas.replica.remote.RemoteLog;
@@ -30,8 +31,9 @@ final class WholeUpload {
     this.nonce = nonce;
   }
 
-  static boolean isNeeded(Tiers tiers) {
-    return tiers.hasPurgedTail() || (!tiers.hasRemoteRecords() && tiers.log().mayBeCompacted());
+  static boolean isNeeded(TierContext context, LocalReplica leader, Tiers tiers) {
+    return !tiers.hasRemoteRecords()
+        && (new TierAccess(tiers.log()).mayPurge() || context.table().followersMayPurge(leader));
   }
 
   /// False once the staged objects may differ from the log, or may have been swept.
