@@ -17,7 +17,10 @@ import barnabas.wire.ProduceResponse;
 import barnabas.wire.Uuid;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// New leaders of a tiered partition, whose local logs know too little about the uploaded records.
 final class TieredElectionTest {
@@ -107,15 +110,79 @@ final class TieredElectionTest {
     assertThat(sendFirstSequence(topic)).isEqualTo(topic.end++);
     topic.write(60);
     topic.await(() -> topic.pointer().hasRecords());
-    topic.nodes.stop(1);
-    SimMedium disk = topic.nodes.machine(1).medium("data");
-    disk.lose("checkpoint");
-    disk.flipBit(topic.id.topicId() + ".0/00000000000000000000.log", 30, 0);
 
-    topic.nodes.start(1);
-    topic.nodes.world.runFor(2_000);
+    restartDamaged(topic, topic.id.topicId(), 30, true);
 
     assertThat(sendFirstSequence(topic)).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void uploadsPassDamageThatNoReplicaCanRepairAndReadersDoNot(boolean foundAtStart)
+      throws IOException {
+    var topic = new TieredTopic(1);
+    topic.store.faults(SimObjectStore.Faults.OUTAGE);
+    topic.write(60);
+
+    restartDamaged(topic, topic.id.topicId(), 100_000, foundAtStart);
+    topic.awaitOnlyRemote();
+
+    assertThat(TieredTopic.batches(topic.fetch(0))).hasSize(2);
+    topic.await(() -> topic.fetch(4).records().size() == 0 && topic.status().damage() != null);
+    assertThat(topic.status().damage()).contains("offsets 4 to 5", "on the broker's disk");
+    topic.write(2);
+    topic.deleteRecords(6);
+    topic.assertReadsFrom(6);
+  }
+
+  @Test
+  void uploadedRecordsWhoseMarkerIsDamagedAreOnlyReadUncommitted() throws IOException {
+    var topic = new TieredTopic(1);
+    topic.store.faults(SimObjectStore.Faults.OUTAGE);
+    Uuid id =
+        topic.nodes.createTopic(
+            "flights", 1, "remote.storage.enable", "true", "local.retention.bytes", "0");
+    topic.nodes.produce("flights", 0, "before");
+    var producer = new TransactionalCaller(topic.nodes, "p", true);
+    producer.init();
+    producer.send(0, 0);
+    long markerPosition = topic.nodes.poll(1, "flights", 0, each -> each.log().sizeBytes());
+    producer.end(false);
+    topic.nodes.world.runFor(100);
+    topic.nodes.produce("flights", 0, "after".repeat(20_000));
+
+    restartDamaged(topic, id, (int) markerPosition + 30, true);
+    topic.await(() -> topic.nodes.poll(1, "flights", 0, each -> each.log().startOffset() == 4));
+
+    assertThat(readable(topic, (byte) 0)).containsExactly(0, 1, 3);
+    assertThat(readable(topic, (byte) 1)).containsExactly(0, 3);
+  }
+
+  private static IntStream readable(TieredTopic topic, byte isolation) {
+    return IntStream.range(0, 4)
+        .filter(
+            offset ->
+                OneNode.only(
+                            topic.call(
+                                OneNode.fetch("flights", 0, offset).withIsolationLevel(isolation),
+                                12,
+                                FetchResponse.class))
+                        .records()
+                        .size()
+                    > 0);
+  }
+
+  private static void restartDamaged(TieredTopic topic, Uuid id, int position, boolean rescans)
+      throws IOException {
+    topic.nodes.stop(1);
+    SimMedium disk = topic.nodes.machine(1).medium("data");
+    if (rescans) {
+      disk.lose("checkpoint");
+    }
+    disk.flipBit(id + ".0/00000000000000000000.log", position, 0);
+    topic.nodes.start(1);
+    topic.store.faults(SimObjectStore.Faults.NONE);
+    topic.nodes.world.runFor(2_000);
   }
 
   private static long sendFirstSequence(TieredTopic topic) {

@@ -279,7 +279,7 @@ public final class PartitionLog {
     } else {
       whenReady(
           Need.READ,
-          () -> read(offset, wanted.maxBytes(), wanted.limitOffset(), wanted.firstWhole(), result),
+          () -> read(wanted.before(writtenOffset()), result),
           refusal -> result.accept(new ReadResult.Refused(refusal)));
     }
   }

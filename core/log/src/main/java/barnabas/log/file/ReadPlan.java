@@ -26,7 +26,11 @@ public sealed interface ReadPlan {
   /// @param firstWhole whether to return the first batch even if it exceeds `maxBytes`
   /// @param fromFile whether the result must not hold memory of the write cache
   record Request(
-      long offset, int maxBytes, long limitOffset, boolean firstWhole, boolean fromFile) {}
+      long offset, int maxBytes, long limitOffset, boolean firstWhole, boolean fromFile) {
+    public Request before(long endOffset) {
+      return new Request(offset, maxBytes, Math.min(limitOffset, endOffset), firstWhole, fromFile);
+    }
+  }
 
   /// Plans a read of an open segment. The start is found in the open block's map, at a block
   /// boundary, or in a cached block map. The end is the last batch that fits or, without a map, the

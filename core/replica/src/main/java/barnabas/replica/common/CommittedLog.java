@@ -180,8 +180,9 @@ public final class CommittedLog {
                 .read(
                     offset,
                     Math.max(0, request.bytesMax()),
-                    (result, aborted) ->
-                        done.accept(result, request.readCommitted() ? aborted : List.of()),
+                    request.readCommitted()
+                        ? refusingDoubt(done)
+                        : (result, _) -> done.accept(result, List.of()),
                     remote.waits ? null : () -> answer.accept(empty(ErrorCode.NONE).downloading()));
     if (isUploaded(offset) && offset < Tiers.of(replica, log).localStartOffset()) {
       download.run();
@@ -199,6 +200,22 @@ public final class CommittedLog {
             done.accept(result, aborted);
           }
         });
+  }
+
+  private static BiConsumer<ReadResult, List<AbortedTransaction>> refusingDoubt(
+      BiConsumer<ReadResult, List<AbortedTransaction>> done) {
+    return (result, aborted) -> {
+      if (result instanceof ReadResult.Batches batches
+          && aborted.stream().anyMatch(AbortedTransaction::isInDoubt)) {
+        batches.payload().release();
+        done.accept(
+            new ReadResult.Refused(
+                new Refusal(ErrorCode.CORRUPT_MESSAGE, "transaction markers may be lost")),
+            List.of());
+      } else {
+        done.accept(result, aborted);
+      }
+    };
   }
 
   private boolean isUploaded(long offset) {

@@ -3,6 +3,7 @@ package barnabas.replica.remote;
 import barnabas.log.file.BytesFile;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.producer.AbortedTransaction;
+import barnabas.record.BatchFilter;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatches;
 import barnabas.replica.schema.Footer;
@@ -39,6 +40,7 @@ public final class ObjectContent implements ObjectStore.Content {
   private final EpochHistory expectedEpochs;
   private final int batchBytes;
   private final int footerBytes;
+  private final boolean lost;
   private @Nullable Pass pass;
 
   /// Whole batches in a file.
@@ -56,6 +58,16 @@ public final class ObjectContent implements ObjectStore.Content {
       List<Block> blocks,
       Collection<AbortedTransaction> aborted,
       EpochHistory epochs) {
+    this(baseOffset, blocks, aborted, epochs, false);
+  }
+
+  private ObjectContent(
+      long baseOffset,
+      List<Block> blocks,
+      Collection<AbortedTransaction> aborted,
+      EpochHistory epochs,
+      boolean lost) {
+    this.lost = lost;
     this.expectedEpochs = new EpochHistory(epochs.entries());
     this.baseOffset = baseOffset;
     this.blocks = List.copyOf(blocks);
@@ -68,6 +80,16 @@ public final class ObjectContent implements ObjectStore.Content {
             .toList();
     this.batchBytes = blocks.stream().mapToInt(Block::size).sum();
     this.footerBytes = footer(Collections.nCopies(blocks.size(), Footer.Block.DEFAULT)).remaining();
+  }
+
+  /// An object that fails each read of the offsets [`from`, `to`), as their damaged batches did.
+  public static ObjectContent ofLost(long from, long to, int leaderEpoch) {
+    return new ObjectContent(
+        from,
+        List.of(Block.of(BatchFilter.placeholder(from, to - 1, leaderEpoch, -1).bytes(), to)),
+        List.of(),
+        new EpochHistory(List.of(new EpochHistory.Entry(leaderEpoch, from))),
+        true);
   }
 
   @Override
@@ -134,7 +156,7 @@ public final class ObjectContent implements ObjectStore.Content {
   }
 
   private ByteBuffer footer(List<Footer.Block> index) {
-    return RemoteCodec.encode(new Footer(baseOffset, index, aborted));
+    return RemoteCodec.encode(new Footer(baseOffset, index, aborted, lost));
   }
 
   /// One reading from the beginning.

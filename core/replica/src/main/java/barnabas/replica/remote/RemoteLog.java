@@ -69,6 +69,13 @@ public record RemoteLog(RemotePrefix prefix, ObjectName name, Manifest manifest)
         || footer.blocks().getLast().endOffset() != entry.endOffset()) {
       throw damaged(path(entry), entry);
     }
+    if (footer.lost()) {
+      throw new DamagedObject(
+          path(entry),
+          "a placeholder for records that were damaged on the broker's disk",
+          entry.baseOffset(),
+          entry.endOffset());
+    }
     return new RemoteObject(path(entry), footer);
   }
 

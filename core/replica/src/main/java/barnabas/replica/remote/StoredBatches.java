@@ -32,6 +32,9 @@ final class StoredBatches {
     this.endOffset = entry.endOffset();
     this.requestBytes = limits.requestBytes();
     aborted.addAll(abortedFrom(0));
+    if (aborted.stream().anyMatch(AbortedTransaction::isInDoubt)) {
+      throw new IOException("the transaction markers of " + object.path() + " may be lost");
+    }
   }
 
   /// Passes the batches that end after an offset to a visitor, while more are wanted.

@@ -152,12 +152,11 @@ final class TierJob {
           range =
               new UploadRange(
                   context.loop(),
-                  log,
+                  policy.tiers(),
                   whole == null
                       ? Math.max(startOffset, pointer.endOffset())
                       : Math.max(startOffset, base.manifest().endOffset()),
-                  Math.min(stableOffset, log.syncedOffset()),
-                  policy.tiers().settings().objectBytes());
+                  Math.min(stableOffset, log.syncedOffset()));
           range.select(then(content -> whenLoaded(Need.READ, () -> upload(base, content))));
         };
     if (log.syncedOffset() < stableOffset) {

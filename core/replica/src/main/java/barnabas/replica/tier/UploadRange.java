@@ -1,10 +1,11 @@
 package barnabas.replica.tier;
 
-import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.TierAccess;
 import barnabas.log.producer.AbortedTransaction;
+import barnabas.replica.common.Tiers;
 import barnabas.replica.remote.ObjectContent;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 import barnabas.world.FileSlice;
@@ -27,6 +28,7 @@ final class UploadRange {
   private static final int FILES_MAX = 64;
 
   private final Loop loop;
+  private final Tiers tiers;
   private final TierAccess log;
   private final long baseOffset;
   private final long limitOffset;
@@ -36,15 +38,17 @@ final class UploadRange {
   private final Set<String> files = new HashSet<>();
   private long bytesLeft;
 
-  UploadRange(Loop loop, PartitionLog log, long baseOffset, long limitOffset, int objectBytes) {
+  UploadRange(Loop loop, Tiers tiers, long baseOffset, long limitOffset) {
+    this.tiers = tiers;
     this.loop = loop;
-    this.log = new TierAccess(log);
+    this.log = new TierAccess(tiers.log());
     this.baseOffset = baseOffset;
     this.limitOffset = limitOffset;
-    this.bytesLeft = objectBytes;
+    this.bytesLeft = tiers.settings().objectBytes();
   }
 
-  /// The object ends before batches that can't be read; it fails if they are the first.
+  /// The object ends before batches that can't be read; it fails if they are the first, and may be
+  /// repaired.
   void select(Outcome<ObjectContent> outcome) {
     long offset = blocks.isEmpty() ? baseOffset : blocks.getLast().endOffset();
     log.read(
@@ -58,12 +62,17 @@ final class UploadRange {
             loop.post(() -> select(outcome));
           } else if (!blocks.isEmpty()) {
             outcome.done(new ObjectContent(baseOffset, blocks, aborted, log.log().epochs()));
+          } else if (lostEnd(result) > offset) {
+            int epoch =
+                Math.max(
+                    tiers.pointer().manifest().lastEpoch(), log.log().epochs().epochAt(offset));
+            outcome.done(ObjectContent.ofLost(offset, lostEnd(result), Math.max(0, epoch)));
           } else {
             outcome.failed(
                 new IOException(
                     result instanceof ReadResult.Refused(Refusal refusal)
                         ? refusal.reason()
-                        : "offset " + offset + " is not synced or not in the local log"));
+                        : "offset " + offset + " is not synced, or awaits a repair"));
           }
         });
   }
@@ -73,9 +82,34 @@ final class UploadRange {
     slices.clear();
   }
 
+  /// The end of the first batches if they are damaged for good; otherwise -1. They would keep all
+  /// later records on the disk.
+  private long lostEnd(ReadResult first) {
+    return !isRepairable()
+            && first instanceof ReadResult.Refused(Refusal refusal)
+            && refusal.code() == ErrorCode.CORRUPT_MESSAGE
+        ? log.log().damages().stream()
+            .filter(each -> each.fromOffset() <= baseOffset && baseOffset < each.toOffset())
+            .mapToLong(
+                each ->
+                    Math.min(
+                        each.toOffset(), Math.min(limitOffset, baseOffset + Integer.MAX_VALUE)))
+            .min()
+            .orElse(-1)
+        : -1;
+  }
+
+  private boolean isRepairable() {
+    return tiers.leadership().isReplicated();
+  }
+
   private boolean add(ReadResult.Batches batches, List<AbortedTransaction> overlapping) {
     int size = batches.payload().size();
-    if (size == 0 || (size > bytesLeft && !blocks.isEmpty())) {
+    // Batches in doubt begin an object, so that `read_committed` gets all earlier ones.
+    boolean doubtBegins =
+        overlapping.stream().anyMatch(each -> each.isInDoubt() && !aborted.contains(each));
+    if (size == 0
+        || (blocks.isEmpty() ? doubtBegins && isRepairable() : doubtBegins || size > bytesLeft)) {
       batches.payload().release();
       return false;
     }
