@@ -141,7 +141,7 @@ class TransactionsTest {
     begin(1, 0, 20);
 
     assertThat(answers.heard)
-        .containsExactly("0 NONE", "1 INVALID_TXN_STATE", "0 INVALID_TXN_STATE");
+        .containsExactly("0 NONE", "1 INVALID_TXN_STATE", "0 NOT_ENOUGH_REPLICAS");
     assertThat(mark(abort(0, 11))).isEqualTo(ErrorCode.NONE);
   }
 

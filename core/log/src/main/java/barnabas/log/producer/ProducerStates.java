@@ -124,14 +124,15 @@ public final class ProducerStates {
   }
 
   /// The next marker commits or aborts everything that the producer appended since its transaction
-  /// began, so no other batch of that producer may be interleaved.
+  /// began, so no other batch of that producer may be interleaved. A later transaction is retried:
+  /// this may be a deposed leader, which has missed the marker.
   private static @Nullable Refusal outsideTransaction(
       ProducerEntry entry, short epoch, boolean transactional) {
     if (!entry.hasOpenTransaction() || (transactional && epoch == entry.epoch)) {
       return null;
     }
     return new Refusal(
-        ErrorCode.INVALID_TXN_STATE,
+        transactional ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.INVALID_TXN_STATE,
         "producer %d has an open transaction with epoch %d, starting at offset %d"
             .formatted(entry.producerId, entry.epoch, entry.transactionOffset));
   }
