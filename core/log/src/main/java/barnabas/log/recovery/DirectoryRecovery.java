@@ -80,7 +80,7 @@ public final class DirectoryRecovery {
     LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
     @Nullable Map<LogId, Checkpoint.Entry> stored = Checkpoint.read(folder);
     checkpoint = stored == null ? Map.of() : stored;
-    boolean pointsLost = stored == null && folder.exists(Checkpoint.NAME);
+    boolean pointsLost = stored == null && (clean || folder.exists(Checkpoint.NAME));
     SummaryRecovery summaries = new SummaryRecovery(folder);
     findLogs(summaries);
     summaries.foldersListed(known.keySet(), lostEnds);
