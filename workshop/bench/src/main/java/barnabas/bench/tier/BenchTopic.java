@@ -30,12 +30,13 @@ record BenchTopic(InetSocketAddress broker, Admin admin, String name, int partit
   static final Map<String, String> REMOTE =
       Map.of("remote.storage.enable", "true", "segment.bytes", "" + (128 << 20));
 
-  BenchTopic create(Map<String, String> configs) throws InterruptedException, ExecutionException {
+  BenchTopic create(Map<String, String> configs) throws Exception {
     Map<Integer, List<Integer>> replicas =
         IntStream.range(0, partitions)
             .boxed()
             .collect(Collectors.toMap(each -> each, _ -> List.of(1)));
     admin.createTopics(List.of(new NewTopic(name, replicas).configs(configs))).all().get();
+    Wait.until(name + " is known", PATIENCE, () -> admin.listTopics().names().get().contains(name));
     var _ = offsets(OffsetSpec.latest());
     return this;
   }
