@@ -164,7 +164,8 @@ class TieredCompactionTest {
     set("remote.storage.enable", "false");
     topic.write(500);
     int absent = topic.leader();
-    topic.nodes.stop(absent);
+    topic.nodes.kill(absent);
+    topic.await(() -> topic.leader() != absent);
     topic.nodes.configure(
         ConfigResource.ALL_BROKERS, "remote.log.manager.copy.max.bytes.per.second", "500000");
     set("remote.storage.enable", "true");

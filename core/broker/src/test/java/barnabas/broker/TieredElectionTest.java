@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.PartitionId;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimObjectStore;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.FindCoordinatorRequest;
@@ -149,13 +151,81 @@ final class TieredElectionTest {
     long markerPosition = topic.nodes.poll(1, "flights", 0, each -> each.log().sizeBytes());
     producer.end(false);
     topic.nodes.world.runFor(100);
-    topic.nodes.produce("flights", 0, "after".repeat(20_000));
+    assertThat(topic.nodes.produce("flights", 0, "after".repeat(20_000))).isEqualTo(ErrorCode.NONE);
 
     restartDamaged(topic, id, (int) markerPosition + 30, true);
     topic.await(() -> topic.nodes.poll(1, "flights", 0, each -> each.log().startOffset() == 4));
 
     assertThat(readable(topic, (byte) 0)).containsExactly(0, 1, 3);
     assertThat(readable(topic, (byte) 1)).containsExactly(0, 3);
+  }
+
+  @Test
+  void aLookupDoesNotSkipAnUploadedBatchWhoseLocalCopyIsDamaged() throws IOException {
+    var topic = new TieredTopic(1);
+    topic.configure("local.retention.bytes", "-2");
+    topic.write(60);
+    topic.await(() -> topic.pointer().hasRecords());
+
+    restartDamaged(topic, topic.id.topicId(), 100_000, false);
+
+    topic.await(() -> topic.listOffset(SimNode.WALL_START_MS + 4) >= 0);
+    assertThat(topic.listOffset(SimNode.WALL_START_MS + 4)).isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUncleanLeaderTakesALostMarkerFromTheStore(boolean commits) {
+    var topic = new TieredTopic(5);
+    Nodes nodes = topic.nodes;
+    var id =
+        new PartitionId(
+            nodes.createTopic(
+                "flights",
+                1,
+                "remote.storage.enable",
+                "true",
+                "min.insync.replicas",
+                "1",
+                "segment.bytes",
+                "1048576"),
+            0);
+    var producer = new TransactionalCaller(nodes, "p", true);
+    nodes.submit(
+        new MovePartitions(
+            List.of(
+                new MovePartitions.Wanted("flights", 0, List.of(4, 5)),
+                new MovePartitions.Wanted("__transaction_state", 0, List.of(1, 2, 3))),
+            true,
+            "a test"));
+    nodes.world.runFor(10_000);
+    producer.reconnect();
+    producer.init();
+    producer.send(0, 0);
+    for (int i = 0; i < 2; i++) {
+      nodes.produce("flights", 0, "x".repeat(600_000));
+    }
+    nodes.stop(5);
+    topic.store.faults(new SimObjectStore.Faults(0, 0, 0, 0, 200));
+    producer.end(commits);
+    nodes.await("an upload", () -> nodes.image().remoteLogs().pointer(id).hasRecords());
+    nodes.kill(4);
+
+    nodes.start(5);
+    topic.await(() -> nodes.state("flights", 0).leaderless());
+    nodes.submit(new ElectLeaders(true, null));
+    nodes.world.runFor(2_000);
+
+    var data =
+        OneNode.only(
+            nodes
+                .caller(5)
+                .call(
+                    OneNode.fetch("flights", 0, 0).withIsolationLevel((byte) 1),
+                    12,
+                    FetchResponse.class));
+    assertThat(data.lastStableOffset()).isEqualTo(4);
+    assertThat(data.abortedTransactions()).hasSize(commits ? 0 : 1);
   }
 
   private static IntStream readable(TieredTopic topic, byte isolation) {

@@ -69,6 +69,30 @@ class TieredRecoveryTest {
     assertThat(topic.objects("")).isEqualTo(original);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20})
+  void forgottenObjectsDoNotReplaceTheRecordsThatFollowedARecovery(int laterRecords) {
+    topic.configure("remote.log.delete.on.disable", "true");
+    topic.configure("remote.storage.enable", "false");
+    topic.write(10);
+    nodes.world.runFor(1_000);
+    cluster.end(1);
+    cluster.awaitInSync("t", 2);
+    topic.configure("remote.storage.enable", "true");
+    upload(10);
+    List<String> forgotten = topic.objects("");
+    cluster.end(2, 3);
+    recover();
+    topic.end = 10;
+    topic.write(laterRecords);
+
+    topic.configure("remote.storage.enable", "true");
+    upload(0);
+
+    topic.assertReadsFrom(0);
+    assertThat(topic.objects("")).doesNotContainAnyElementsOf(forgotten);
+  }
+
   private void upload(int records) {
     topic.write(records);
     topic.awaitOnlyRemote();

@@ -302,6 +302,32 @@ class TieredStorageTest {
     assertThat(topic.listOffset(-5)).isPositive();
   }
 
+  @Test
+  void switchingOffDeletesAnUploadThatWasNeverCommitted() {
+    var topic = new TieredTopic(1, "remote.log.delete.on.disable", "true");
+    topic.store.faults(new Faults(0, 0, 0, 0, 5_000));
+    topic.write(10);
+    topic.nodes.await("an object", () -> !topic.objects(".data").isEmpty());
+
+    topic.configure("remote.storage.enable", "false");
+    assertThat(topic.pointer().number()).isZero();
+
+    topic.await(() -> topic.objects(".data").isEmpty());
+    topic.assertReadsFrom(0);
+  }
+
+  @Test
+  void aLookupOfAnUploadedLocalRecordNeedsNoRequest() {
+    var topic = remote(1, 100);
+    topic.configure("local.retention.bytes", "-2");
+    topic.write(100);
+    topic.await(() -> topic.pointer().endOffset() > 120);
+
+    topic.store.faults(Faults.OUTAGE);
+
+    assertThat(topic.listOffset(SimNode.WALL_START_MS + 110)).isEqualTo(110);
+  }
+
   private static TieredTopic remote(int brokers, int records) {
     var topic = new TieredTopic(brokers);
     topic.write(records);

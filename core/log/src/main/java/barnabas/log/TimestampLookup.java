@@ -63,7 +63,31 @@ record TimestampLookup(
                       log.id(), segments.list(), kind, timestampMs, log.startOffset(), limit)
                   ::run);
         },
-        Outcome.of(hit -> found(hit, files.state().epochs()), outcome::failed));
+        Outcome.of(
+            hit -> {
+              if (hit.damagedOffset() < files.state().listener().uploadedOffset()) {
+                reportDamage(hit.damagedOffset());
+              } else {
+                found(hit, files.state().epochs());
+              }
+            },
+            outcome::failed));
+  }
+
+  /// The read confirms the damage. Then the local copy is deleted, and a retry searches the store.
+  private void reportDamage(long offset) {
+    log.suspect(offset);
+    log.read(
+        offset,
+        1,
+        log.writtenOffset(),
+        true,
+        result -> {
+          if (result instanceof ReadResult.Batches batches) {
+            batches.payload().release();
+          }
+          outcome.failed(new IOException("the batch at offset " + offset + " is damaged"));
+        });
   }
 
   private void found(TimestampSearch.Hit hit, EpochHistory epochs) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class TimestampSearch {
 
   /// No record.
-  static final Hit NOTHING = new Hit(-1, -1);
+  static final Hit NOTHING = new Hit(-1, -1, Long.MAX_VALUE);
 
   private final LogId log;
   private final List<SegmentExtent> segments;
@@ -33,6 +33,7 @@ final class TimestampSearch {
   private final long startOffset;
   private final long limitOffset;
   private Hit best = NOTHING;
+  private long damagedOffset = Long.MAX_VALUE;
 
   private TimestampSearch(
       LogId log,
@@ -58,7 +59,9 @@ final class TimestampSearch {
   }
 
   /// A record that was found.
-  record Hit(long timestampMs, long offset) {}
+  ///
+  /// @param damagedOffset the first offset that was skipped as corrupt, or the largest value
+  record Hit(long timestampMs, long offset, long damagedOffset) {}
 
   /// A search in the segments that can hold the record.
   static TimestampSearch of(
@@ -85,7 +88,7 @@ final class TimestampSearch {
         break;
       }
     }
-    return best;
+    return new Hit(best.timestampMs, best.offset, damagedOffset);
   }
 
   /// Searches the batches of a small log.
@@ -125,6 +128,7 @@ final class TimestampSearch {
     while (position < to && expected < limitOffset) {
       @Nullable BatchHeader batch = window.batchAt(position);
       if (batch == null || batch.baseOffset() != expected) {
+        damagedOffset = expected < startOffset ? damagedOffset : Math.min(damagedOffset, expected);
         int next = window.next(position, expected + 1, limitOffset - 1);
         batch = next < 0 || next >= to ? null : window.batchAt(next);
         if (batch == null) {
@@ -152,7 +156,7 @@ final class TimestampSearch {
       while (record.next()) {
         boolean counts = record.offset() >= startOffset && record.offset() < limitOffset;
         if (counts && mayHold(record.timestampMs())) {
-          best = new Hit(record.timestampMs(), record.offset());
+          best = new Hit(record.timestampMs(), record.offset(), damagedOffset);
           if (kind == Kind.FIRST_FROM) {
             return true;
           }

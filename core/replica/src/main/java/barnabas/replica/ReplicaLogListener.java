@@ -65,7 +65,7 @@ final class ReplicaLogListener implements LogListener {
     if (followers != null) {
       followers.logMoved();
     }
-    if (replica.role() instanceof Role.Opening) {
+    if (replica.role() instanceof Role.Opening || replica.awaitsRemoteLog()) {
       loop.post(replica::proceed);
     }
   }

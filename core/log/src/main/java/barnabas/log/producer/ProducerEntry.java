@@ -156,6 +156,7 @@ public final class ProducerEntry {
     copy.storedSequences =
         Math.max(copy.storedSequences, storedSequences - age(copy.nextSequence()));
     copy.epochRaised = epochRaised;
+    copy.usedNanos = usedNanos;
     copy.transactionOffset = isOpenBefore(offset) ? transactionOffset : -1;
     if (markerOffset < offset) {
       copy.markerOffset = markerOffset;

@@ -2,11 +2,13 @@ package barnabas.replica.common;
 
 import barnabas.log.PartitionLog;
 import barnabas.log.file.Damage;
+import barnabas.log.producer.ProducerEntry;
 import barnabas.log.readiness.Need;
 import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.TierSettings;
+import java.util.List;
 
 /// Joins a replica's local log with the partition's records in the remote store (ADR 36). Valid
 /// until the metadata changes; used on the partition's loop.
@@ -72,8 +74,21 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
         && missed.toOffset() <= uploadedOffset();
   }
 
-  /// Whether the log continues the remote records, as a leader's must.
   public boolean mayLead() {
+    return continuesRemote() && unmarked().isEmpty();
+  }
+
+  /// The producers whose transactions have uploaded records, but whose markers this log has lost.
+  public List<ProducerEntry> unmarked() {
+    return hasRemoteRecords() && log.isReady(Need.FILES)
+        ? log.producers().open().stream()
+            .filter(each -> each.transactionOffset() < pointer().manifest().endOffset())
+            .toList()
+        : List.of();
+  }
+
+  /// Whether the log continues the remote records, as a leader's must.
+  public boolean continuesRemote() {
     return !mustAdopt() && !isBehind() && knowsEpochs() && !diverges();
   }
 

@@ -41,6 +41,10 @@ public final class Leader {
   private final PartitionLog log;
   private final CommitTracker commits;
   private final CommittedLog committed;
+
+  /// Whether a download of the epochs has failed, and no fetch has reported that yet.
+  private boolean manifestFailed;
+
   private final LeaderContext context;
   private final RefusedProducers refused;
 
@@ -285,6 +289,11 @@ public final class Leader {
 
   /// A fetch that may not wait finds the manifest in the cache when it is repeated.
   private void validateRemotely(ReadRequest request, boolean waits, Consumer<ReadAnswer> answer) {
+    if (manifestFailed) {
+      manifestFailed = false;
+      answer.accept(committed.empty(ErrorCode.KAFKA_STORAGE_ERROR));
+      return;
+    }
     boolean[] open = {true};
     lookup()
         .epochEnd(
@@ -301,8 +310,11 @@ public final class Leader {
                     request,
                     waits,
                     answer);
-              } else if (error == ErrorCode.NONE) {
-                notifyOfDownload();
+              } else {
+                manifestFailed = error != ErrorCode.NONE;
+                if (!manifestFailed) {
+                  notifyOfDownload();
+                }
               }
             });
     if (open[0] && !waits) {

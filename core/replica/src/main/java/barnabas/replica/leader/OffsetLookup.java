@@ -2,6 +2,7 @@ package barnabas.replica.leader;
 
 import barnabas.log.PartitionLog;
 import barnabas.log.file.EpochHistory;
+import barnabas.log.readiness.Need;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.replica.common.CommittedLog;
 import barnabas.replica.common.LocalReplica;
@@ -37,6 +38,13 @@ record OffsetLookup(
       answer.accept(listed(committed.readableEnd(readCommitted), leaderEpoch()));
     } else if (timestampMs == MAX_TIMESTAMP || timestampMs >= 0) {
       search(timestampMs, committed.readableEnd(readCommitted), answer);
+    } else if (timestampMs == EARLIEST_PENDING_UPLOAD
+        && tiers().hasRemoteRecords()
+        && tiers().pendingOffset() < log.endOffset()) {
+      log.whenReady(
+          new Need.Epoch(tiers().pointer().manifest().lastEpoch()),
+          () -> answer.accept(boundary(timestampMs)),
+          refusal -> answer.accept(ListedOffset.refused(refusal.code())));
     } else {
       answer.accept(boundary(timestampMs));
     }

@@ -3,7 +3,6 @@ package barnabas.replica.remote;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerSnapshot;
-import barnabas.log.producer.ProducerStates;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.replica.schema.Manifest;
@@ -156,11 +155,10 @@ public final class ManifestDraft {
     }
     if (!blocks.isEmpty()) {
       epochs.wrote(name.leaderEpoch(), next.endOffset());
-      ProducerStates states =
-          ProducerSnapshot.decode(name.file(), _ -> true, next.producers().slice());
+
       append(
           new ObjectContent(next.endOffset(), blocks, List.of(), epochs),
-          states == null ? DeletedProducers.NONE : ProducerSnapshot.of(offset, states),
+          ProducerSnapshot.of(offset, base.producers()),
           nowMs);
     }
   }

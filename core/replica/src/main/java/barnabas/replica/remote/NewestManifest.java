@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds a partition's newest complete manifest without its pointer. That manifest need not have
@@ -66,12 +65,12 @@ public final class NewestManifest {
   /// longest wins, unless the sweep of another has deleted objects that it names.
   private static RemoteLog choose(ObjectStore store, List<RemoteLog> rivals) throws IOException {
     rivals.sort(Comparator.comparingLong(each -> -each.manifest().endOffset()));
-    Set<Manifest.Entry> common = new HashSet<>(entries(rivals.getFirst()));
-    rivals.forEach(each -> common.retainAll(new HashSet<>(entries(each))));
+    Set<Manifest.Entry> common = new HashSet<>(rivals.getFirst().entries());
+    rivals.forEach(each -> common.retainAll(new HashSet<>(each.entries())));
     for (RemoteLog log : rivals.subList(0, rivals.size() - 1)) {
       if (exist(
           store,
-          entries(log).stream().filter(each -> !common.contains(each)).map(log::path).toList())) {
+          log.entries().stream().filter(each -> !common.contains(each)).map(log::path).toList())) {
         return log;
       }
     }
@@ -89,14 +88,9 @@ public final class NewestManifest {
     }
   }
 
-  private static List<Manifest.Entry> entries(RemoteLog log) {
-    return Stream.concat(log.manifest().pages().stream(), log.manifest().objects().stream())
-        .toList();
-  }
-
   /// A manifest can arrive after a sweep has deleted its new objects.
   private static boolean isComplete(RemoteLog log, Set<String> files) {
-    return entries(log).stream()
+    return log.entries().stream()
         .filter(each -> each.number() == log.name().number())
         .allMatch(each -> files.contains(ObjectName.of(each).file()));
   }

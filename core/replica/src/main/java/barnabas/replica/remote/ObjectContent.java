@@ -107,7 +107,7 @@ public final class ObjectContent implements ObjectStore.Content {
     return pass;
   }
 
-  /// The base offset of the block that failed its check; -1 if none did.
+  /// The base offset of the block that is unreadable or damaged; -1 if none is.
   public long damagedOffset() {
     return pass == null ? -1 : pass.damagedOffset;
   }
@@ -189,7 +189,12 @@ public final class ObjectContent implements ObjectStore.Content {
       } else if (sentBytes == batchBytes) {
         piece = footer(index);
       } else if (!piece.hasRemaining()) {
-        readPiece(blocks.get(index.size()));
+        try {
+          readPiece(blocks.get(index.size()));
+        } catch (IOException unreadable) {
+          damagedOffset = blockOffset();
+          throw unreadable;
+        }
       }
       int count = Math.min(countMax, piece.remaining());
       piece.get(target, from, count);
@@ -247,10 +252,14 @@ public final class ObjectContent implements ObjectStore.Content {
       return BatchHeader.CRC_START;
     }
 
+    private long blockOffset() {
+      return index.isEmpty() ? baseOffset : index.getLast().endOffset();
+    }
+
     private void require(boolean intact) throws IOException {
       if (!intact) {
-        damagedOffset = index.isEmpty() ? baseOffset : index.getLast().endOffset();
-        throw new IOException("the local batches from offset " + damagedOffset + " are damaged");
+
+        throw new IOException("the local batches from offset " + blockOffset() + " are damaged");
       }
     }
   }

@@ -79,6 +79,11 @@ public record RemoteLog(RemotePrefix prefix, ObjectName name, Manifest manifest)
     return new RemoteObject(path(entry), footer);
   }
 
+  /// Its pages, and then its own objects.
+  List<Manifest.Entry> entries() {
+    return Stream.concat(manifest.pages().stream(), manifest.objects().stream()).toList();
+  }
+
   public String path(Manifest.Entry entry) {
     return prefix.path(manifest, entry);
   }
@@ -103,8 +108,7 @@ public record RemoteLog(RemotePrefix prefix, ObjectName name, Manifest manifest)
   }
 
   public RemotePointer.Summary summary() {
-    List<Manifest.Entry> all =
-        Stream.concat(manifest.pages().stream(), manifest.objects().stream()).toList();
+    List<Manifest.Entry> all = entries();
     EpochHistory epochs = epochs();
     Manifest.Compaction compaction = manifest.compaction();
     return new RemotePointer.Summary(

@@ -65,37 +65,24 @@ public record RemoteObject(String path, Footer footer) {
     return block;
   }
 
-  /// Passes the checked batches of a block to a visitor, with little memory however large they are.
-  /// Their offsets are confirmed only once this returns, and their leader epochs are unchecked.
-  public void scan(ObjectStore store, int block, Visitor visitor) throws IOException {
-    int size = position(block + 1) - position(block);
-    var window = new FileWindow(new BlockBytes(this, store, position(block)), size);
-    long nextOffset = -1;
-    for (int position = 0; position < size; ) {
-      BatchHeader batch = window.batchAt(position);
-      if (batch == null || (position > 0 && batch.baseOffset() != nextOffset)) {
-        throw damaged(block);
-      }
-      position += batch.sizeInBytes();
-      nextOffset = batch.nextOffset();
-      visitor.batch(batch, window);
-    }
-    if (nextOffset != offset(block + 1)) {
-      throw damaged(block);
-    }
-  }
-
-  /// Passes all batches that end after an offset to a visitor, each with confirmed offsets.
+  /// Passes the batches from an offset to the block `endBlock` to a visitor, each with confirmed
+  /// offsets.
   ///
   /// @param requestBytes the size of a download; at least [ObjectContent#BLOCK_BYTES]
   /// @param more asked before each download
-  void scanFrom(
-      ObjectStore store, long offset, int requestBytes, BooleanSupplier more, Visitor visitor)
+  void scan(
+      ObjectStore store,
+      long offset,
+      int endBlock,
+      int requestBytes,
+      BooleanSupplier more,
+      Visitor visitor)
       throws IOException {
-    ByteBuffer buffer = ByteBuffer.allocate(Math.min(requestBytes, position(blockCount())));
-    for (int from = holding(offset), to; from < blockCount() && more.getAsBoolean(); from = to) {
+    ByteBuffer buffer =
+        ByteBuffer.allocate(Math.min(requestBytes, position(endBlock) - position(holding(offset))));
+    for (int from = holding(offset), to; from < endBlock && more.getAsBoolean(); from = to) {
       to = from + 1;
-      while (to < blockCount() && position(to + 1) - position(from) <= requestBytes) {
+      while (to < endBlock && position(to + 1) - position(from) <= requestBytes) {
         to++;
       }
       boolean streamed = position(to) - position(from) > requestBytes;
@@ -103,7 +90,9 @@ public record RemoteObject(String path, Footer footer) {
       int size = position(to) - position(from);
       var window =
           new FileWindow(
-              streamed ? new BlockBytes(this, store, position(from)) : new BytesFile(path, buffer),
+              streamed
+                  ? new BlockBytes(store, position(from), buffer)
+                  : new BytesFile(path, buffer),
               size);
       for (int position = 0; position < size; ) {
         BatchHeader batch = window.batchAt(position);
@@ -141,17 +130,39 @@ public record RemoteObject(String path, Footer footer) {
     void batch(BatchHeader batch, FileWindow bytes) throws IOException;
   }
 
-  private record BlockBytes(RemoteObject object, ObjectStore store, int start)
-      implements ReadableFile {
+  /// A block that exceeds the buffer, and is downloaded in parts.
+  private final class BlockBytes implements ReadableFile {
+    private final ObjectStore store;
+    private final int start;
+    private final ByteBuffer part;
+    private long partPosition;
+
+    BlockBytes(ObjectStore store, int start, ByteBuffer buffer) {
+      this.store = store;
+      this.start = start;
+      this.part = buffer.duplicate().limit(0);
+    }
+
     @Override
     public String path() {
-      return object.path;
+      return path;
     }
 
     @Override
     public int read(long position, ByteBuffer target) throws IOException {
       int before = target.position();
-      object.get(store, start + position, target);
+      for (long at = position; target.hasRemaining(); at = partPosition + part.limit()) {
+        if (at < partPosition || at >= partPosition + part.limit()) {
+          ByteBuffer next = part.limit(0).duplicate().clear();
+          get(store, start + at, next);
+          partPosition = at;
+          if (!part.limit(next.position()).hasRemaining()) {
+            break;
+          }
+        }
+        int index = (int) (at - partPosition);
+        target.put(part.slice(index, Math.min(target.remaining(), part.limit() - index)));
+      }
       return target.position() - before;
     }
   }

@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 /// Finds a stored record by its timestamp, through the largest timestamps of pages, objects and
 /// blocks. Owned by its store task.
 public final class RemoteSearch {
+  /// Holds a batch of the default `max.message.bytes`.
+  private static final int REQUEST_BYTES = (1 << 20) + 12;
+
   private final ObjectStore store;
   private final RemoteLog log;
   private final Query query;
@@ -28,7 +31,17 @@ public final class RemoteSearch {
   /// A search among the records from `timestampMs` on, at the offsets [`startOffset`, `endOffset`).
   ///
   /// @param largest whether the first with the largest timestamp is wanted, rather than the first
-  public record Query(long timestampMs, boolean largest, long startOffset, long endOffset) {}
+  public record Query(long timestampMs, boolean largest, long startOffset, long endOffset) {
+    /// False if the manifest alone shows that no record matches.
+    public boolean mayMatch(RemoteLog log) {
+      return log.entries().stream()
+          .anyMatch(each -> mayMatch(each.maxTimestamp(), each.baseOffset(), each.endOffset()));
+    }
+
+    private boolean mayMatch(long maxTimestamp, long from, long to) {
+      return maxTimestamp >= timestampMs && to > startOffset && from < endOffset;
+    }
+  }
 
   public RemoteSearch(ObjectStore store, RemoteLog log, Query query) {
     this.store = store;
@@ -37,7 +50,7 @@ public final class RemoteSearch {
   }
 
   public PartitionLog.Found run() throws IOException {
-    search(Stream.concat(log.manifest().pages().stream(), log.manifest().objects().stream()));
+    search(log.entries().stream());
     return new PartitionLog.Found(
         best.timestampMs(), best.offset(), log.epochs().epochAt(best.offset()));
   }
@@ -62,7 +75,8 @@ public final class RemoteSearch {
             IntStream.range(0, blocks.size()).boxed(), each -> blocks.get(each).maxTimestamp())) {
       if (mayImprove(
           blocks.get(block).maxTimestamp(), object.offset(block), object.offset(block + 1))) {
-        object.scan(store, block, this::search);
+        object.scan(
+            store, object.offset(block), block + 1, REQUEST_BYTES, () -> true, this::search);
       }
     }
   }
@@ -89,9 +103,7 @@ public final class RemoteSearch {
   }
 
   private boolean mayImprove(long maxTimestamp, long baseOffset, long endOffset) {
-    if (maxTimestamp < query.timestampMs
-        || endOffset <= query.startOffset
-        || baseOffset >= query.endOffset) {
+    if (!query.mayMatch(maxTimestamp, baseOffset, endOffset)) {
       return false;
     }
     return query.largest && maxTimestamp != best.timestampMs()

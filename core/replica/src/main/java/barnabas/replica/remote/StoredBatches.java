@@ -40,9 +40,10 @@ final class StoredBatches {
   /// Passes the batches that end after an offset to a visitor, while more are wanted.
   void scan(long offset, BooleanSupplier more, RemoteObject.Visitor visitor) throws IOException {
     try {
-      object.scanFrom(
+      object.scan(
           store,
           offset,
+          object.blockCount(),
           requestBytes,
           more,
           (batch, window) -> {

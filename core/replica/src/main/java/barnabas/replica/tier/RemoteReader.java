@@ -9,6 +9,7 @@ import barnabas.replica.remote.DamagedObject;
 import barnabas.replica.remote.ObjectContent;
 import barnabas.replica.remote.RemoteObject;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 import barnabas.world.Backoff;
 import barnabas.world.Outcome;
@@ -79,7 +80,11 @@ final class RemoteReader implements RemoteReads {
       return;
     }
     Cursor cursor = cursorAt(offset, bytesMax);
-    if (holding(offset) instanceof Download download && download.arrived) {
+    if (cursor.emptyToOffset > offset) {
+      result.accept(
+          new ReadResult.Batches(Payload.of(ByteBuffer.allocate(0)), cursor.emptyToOffset, false),
+          List.of());
+    } else if (holding(offset) instanceof Download download && download.arrived) {
       ReadResult.Batches batches = download.read(offset, bytesMax, () -> memory.endLease(download));
       advance(cursor, batches);
       result.accept(batches, download.object.aborted(offset, batches.nextOffset()));
@@ -133,7 +138,11 @@ final class RemoteReader implements RemoteReads {
   }
 
   private void advance(Cursor cursor, ReadResult.Batches batches) {
-    cursors.remove(cursor.offset);
+    if (!batches.hasRecords() && isUploaded(batches.nextOffset())) {
+      cursor.emptyToOffset = batches.nextOffset();
+    } else {
+      cursors.remove(cursor.offset);
+    }
     Cursor next = cursors.computeIfAbsent(batches.nextOffset(), _ -> cursor.after(batches));
     if (cursor.readBytes > 0) {
       readAhead(next);
@@ -350,6 +359,9 @@ final class RemoteReader implements RemoteReads {
 
     /// The end of its downloads.
     private long plannedOffset;
+
+    /// Only placeholders lie before it. A fetch passes them again while it waits for later records.
+    private long emptyToOffset;
 
     private boolean wanted;
 

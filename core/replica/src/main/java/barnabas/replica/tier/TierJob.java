@@ -1,8 +1,10 @@
 package barnabas.replica.tier;
 
+import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
 import barnabas.log.TierAccess;
 import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerEntry;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.readiness.Need;
@@ -13,6 +15,8 @@ import barnabas.metadata.image.Predecessors;
 import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.Topic;
+import barnabas.record.ControlMarker;
+import barnabas.record.RecordBatch;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.remote.DamagedObject;
 import barnabas.replica.remote.ManifestDraft;
@@ -24,6 +28,7 @@ import barnabas.replica.remote.RemotePrefix;
 import barnabas.replica.remote.RemoteRetention;
 import barnabas.replica.schema.Manifest;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
 import barnabas.world.RemoteStorage;
 import java.io.IOException;
@@ -50,8 +55,8 @@ final class TierJob {
   /// After a recovery of the quorum, numbers skip those that unknown leaders may still use.
   private static final long NUMBER_SKIP = 1L << 32;
 
-  /// A manifest has the producers that wrote last.
-  private static final int PRODUCERS_MAX = 1_000;
+  /// Beyond this number, a manifest has only the producers that may still retry.
+  private static final int IDLE_PRODUCERS_MAX = 1_000;
 
   private final TierContext context;
   private final LocalReplica replica;
@@ -173,7 +178,7 @@ final class TierJob {
       return;
     }
     ProducerStates states = log.producers().before(content.endOffset());
-    states.forgetOldest(states.count() - PRODUCERS_MAX);
+    states.forgetIdle(states.count() - IDLE_PRODUCERS_MAX, context.loop().nanos());
     ByteBuffer producers = ProducerSnapshot.of(content.endOffset(), states);
     RemoteRetention retention = policy.retention(content.endOffset());
     String name = replica.name();
@@ -234,7 +239,7 @@ final class TierJob {
     context.run(
         RemoteStorage.Pool.COPIER,
         store -> Optional.ofNullable(NewestManifest.find(store, prefix, predecessors)),
-        then(found -> adopt(found.orElse(null))));
+        then(found -> whenLoaded(Need.READ, () -> adopt(found.orElse(null)))));
   }
 
   private void adopt(@Nullable RemoteLog found) {
@@ -244,7 +249,7 @@ final class TierJob {
               "the store lacks " + prefix.path(empty().name()) + " and its successors"));
     } else if (found == null) {
       change(empty(), NUMBER_SKIP, draft -> draft.deleteBefore(startOffset));
-    } else if (leading && !continues(found.manifest())) {
+    } else if (leading && !continues(found.summary())) {
       LOG.warn(
           "{}: deleting the remote offsets {} to {} from before a recovery: the partition has gone on without them",
           replica.name(),
@@ -266,14 +271,19 @@ final class TierJob {
   }
 
   /// Whether a log that was not tiered for a while has the records and tombstones after a manifest.
-  private boolean continues(Manifest found) {
-    return found.endOffset() <= log.endOffset() && (log.purgedOffset() <= found.endOffset());
+  private boolean continues(RemotePointer.Summary found) {
+    long end = found.endOffset();
+    return end <= log.endOffset()
+        && log.purgedOffset() <= end
+        && (log.startOffset() >= end || log.epochs().epochAt(end - 1) == found.lastEpoch());
   }
 
   private void restartUnlessMatching() {
     if (policy.tiers().mayLead()) {
       replica.proceed();
       end(null);
+    } else if (policy.tiers().continuesRemote()) {
+      withManifest(base -> end(appendMarkers(base.manifest())));
     } else if (!policy.tiers().hasRemoteRecords()) {
       restart(DeletedProducers.NONE);
     } else {
@@ -287,6 +297,27 @@ final class TierJob {
             }
           });
     }
+  }
+
+  /// A producer's next marker could contradict the stored outcome.
+  private @Nullable IOException appendMarkers(Manifest stored) {
+    for (ProducerEntry open : policy.tiers().unmarked()) {
+      boolean committed =
+          stored.unmarked().stream()
+              .anyMatch(each -> each.producerId() == open.producerId && each.committed());
+      RecordBatch marker =
+          new ControlMarker(committed, Math.max(0, open.coordinatorEpoch()))
+              .batch(open.producerId, open.epoch(), policy.nowMs());
+      marker.assign(log.endOffset(), leaderEpoch);
+      if (log.append(marker.bytes()) instanceof AppendResult.Refused(Refusal refusal)) {
+        return new IOException(refusal.reason());
+      }
+      LOG.warn(
+          "{}: restored the lost marker of producer {} from remote storage",
+          replica.name(),
+          open.producerId);
+    }
+    return null;
   }
 
   private void restart(ByteBuffer producers) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +30,11 @@ final class TierJobs {
 
   private final ArrayDeque<Backlog> queue = new ArrayDeque<>();
   private final Map<LocalReplica, WholeUpload> wholeUploads = new LinkedHashMap<>();
+
+  /// The manifest number before each partition's last upload. If that upload is given up, another
+  /// change must take its number, or no sweep deletes its objects.
+  private final Map<LocalReplica, Long> uploadBases = new HashMap<>();
+
   private final Compactions compactions;
   private int running;
 
@@ -73,12 +79,14 @@ final class TierJobs {
 
   /// Frees the memory of the work that can't go on.
   void dropOutdated() {
+    List.copyOf(wholeUploads.keySet()).forEach(each -> check(each, false));
     wholeUploads.values().removeIf(each -> !each.isValid());
     compactions.proceed();
   }
 
   void forget(LocalReplica replica) {
     compactions.forget(replica);
+    uploadBases.remove(replica);
   }
 
   /// A whole upload goes on as long as there are stable records, since none of it is in force yet.
@@ -88,7 +96,18 @@ final class TierJobs {
       return whole.offset() < policy.stableOffset() ? TierPolicy.Step.UPLOAD : TierPolicy.Step.NONE;
     }
     // The periodic check misses a partition that is busy with a pass.
-    return policy.next(replica.isLeading(), periodic || compactions.isRunning(replica));
+    TierPolicy.Step step =
+        policy.next(replica.isLeading(), periodic || compactions.isRunning(replica));
+    if (step == TierPolicy.Step.NONE
+        && replica.isLeading()
+        && uploadBases.get(replica) instanceof Long base) {
+      if (base != replica.leadership().remote().number()) {
+        uploadBases.remove(replica);
+      } else {
+        return replica.settings().tier().enabled() ? TierPolicy.Step.TRIM : TierPolicy.Step.CLEAR;
+      }
+    }
+    return step;
   }
 
   private @Nullable TierPolicy policy(LocalReplica replica) {
@@ -110,7 +129,9 @@ final class TierJobs {
   }
 
   private void startNext() {
-    if (running == RUNNING_MAX || queue.isEmpty()) {
+    // Throttled uploads can hold all usual slots.
+    if (queue.isEmpty()
+        || running >= (queue.getFirst().replica.isLeading() ? RUNNING_MAX : 2 * RUNNING_MAX)) {
       return;
     }
     Backlog next = queue.removeFirst();
@@ -129,6 +150,9 @@ final class TierJobs {
   private void start(Backlog backlog, TierPolicy policy, TierPolicy.Step step) {
     LocalReplica replica = backlog.replica;
     var job = new TierJob(context, replica, policy, failure -> ended(backlog, failure));
+    if (step == TierPolicy.Step.UPLOAD) {
+      uploadBases.put(replica, replica.leadership().remote().number());
+    }
     if (compactions.claim(replica, step) instanceof Compactions.Pass pass) {
       job.run(pass);
     } else if (step == TierPolicy.Step.UPLOAD

@@ -39,6 +39,7 @@ public final class Tiering {
   private static final long READER_IDLE_NANOS = 300_000_000_000L;
   private static final int CHECKS_PER_SLICE = 500;
   private static final int SEARCHES_MAX = 4;
+  private static final long RESTORE_RETRY_MS = 2_000;
 
   private final TierContext context;
   private final Table table;
@@ -156,15 +157,7 @@ public final class Tiering {
         1,
         () -> {
           if (open[0]) {
-            manifest(
-                leader,
-                Outcome.of(
-                    log ->
-                        context.run(
-                            RemoteStorage.Pool.READER,
-                            store -> new RemoteSearch(store, log, query).run(),
-                            ended),
-                    ended::failed));
+            manifest(leader, Outcome.of(log -> search(log, query, ended), ended::failed));
           } else {
             searches.release(1);
           }
@@ -199,6 +192,16 @@ public final class Tiering {
         jobs.overdueMs(replica),
         problem != null ? problem : sweeper.problem(replica),
         readers.get(replica) instanceof RemoteReader reader ? reader.damage() : null);
+  }
+
+  private void search(
+      RemoteLog log, RemoteSearch.Query query, Outcome<PartitionLog.Found> outcome) {
+    if (query.mayMatch(log)) {
+      context.run(
+          RemoteStorage.Pool.READER, store -> new RemoteSearch(store, log, query).run(), outcome);
+    } else {
+      context.loop().post(() -> outcome.done(new PartitionLog.Found(-1, -1, -1)));
+    }
   }
 
   private void tickLater() {
@@ -303,7 +306,7 @@ public final class Tiering {
               }
             },
             cause -> {
-              trimming.remove(replica);
+              context.loop().after(RESTORE_RETRY_MS, () -> trimming.remove(replica));
               LOG.debug("{}: the producers are not restored yet", replica.name(), cause);
             }));
   }

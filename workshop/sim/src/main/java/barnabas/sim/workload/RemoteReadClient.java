@@ -102,17 +102,13 @@ final class RemoteReadClient extends Client {
     for (long offset = from; offset < end && !topic.compacted(); offset++) {
       Long expected =
           stored.get(offset) instanceof Record record ? Values.id(record, "the store") : null;
-      if (!Objects.equals(expected, ids.get(offset)) && !hasLostMarker(name, offset)) {
+      if (!Objects.equals(expected, ids.get(offset))) {
         throw new Violation(
             "consumers get the stored records",
             "%s %d is record %s, but %s in the store"
                 .formatted(name, offset, ids.get(offset), expected));
       }
     }
-  }
-
-  private boolean hasLostMarker(TopicPartition name, long offset) {
-    return stage.history().losses().of(name).stream().anyMatch(loss -> loss.reopens(offset));
   }
 
   /// The result may be an earlier record that is aborted, or deleted by now.
