@@ -76,6 +76,20 @@ public final class BufferCache {
     }
   }
 
+  /// Like [#put], but a full cache drops buffers of other sizes instead.
+  public void putRecent(ByteBuffer bytes) {
+    int own = sizeOf(bytes.capacity());
+    for (int size = 0; size < sizes.size() && own < sizes.size(); size++) {
+      while (size != own
+          && keptBytes + bytes.capacity() > keptBytesMax
+          && sizes.get(size).pollLast() != null) {
+        keptBytes -= bytes(size);
+      }
+    }
+    unusedBytes = Math.min(unusedBytes, keptBytes);
+    put(bytes);
+  }
+
   /// Drops the buffers that were unused since the last call, largest first, except for a small
   /// reserve.
   ///

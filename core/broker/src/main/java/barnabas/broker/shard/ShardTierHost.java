@@ -129,7 +129,7 @@ public final class ShardTierHost implements TierHost {
 
   @Override
   public void returnMemory(ByteBuffer memory) {
-    buffers.put(memory);
+    buffers.putRecent(memory);
     trimLater();
   }
 
