@@ -38,7 +38,7 @@ public final class TierBench {
   private final Distribution kafka;
   private final double bytes;
   private final Path folder = Folders.temporary();
-  private final Path store = folder.resolve("store");
+  private final Path store;
   private final Path data = folder.resolve("data");
   private final InetSocketAddress address = new InetSocketAddress("127.0.0.1", Ports.free());
   private final String servers = "127.0.0.1:" + address.getPort();
@@ -55,7 +55,11 @@ public final class TierBench {
                 "-cp",
                 args[1] + "/*"));
     bytes = 1e9 * (args.length > 3 ? Double.parseDouble(args[3]) : 5);
-    Files.createDirectories(store);
+    // Like a bucket, the store of this row takes none of the disk's bandwidth.
+    store =
+        List.of(args).contains("upload")
+            ? Files.createTempDirectory(Path.of("/dev/shm"), "store")
+            : Files.createDirectories(folder.resolve("store"));
   }
 
   public static void main(String[] args) throws Exception {
@@ -73,6 +77,7 @@ public final class TierBench {
           throw new IllegalArgumentException(
               "the rows are cold, slow, upload, replica and small-disk");
     }
+    Folders.delete(bench.store);
     Folders.delete(bench.folder);
   }
 
@@ -99,7 +104,9 @@ public final class TierBench {
         var slow = new SlowStore(store)) {
       List<BenchTopic> topics = List.of(filled(admin, "remote", 1), filled(admin, "remote", 50));
       node.stop(PATIENCE);
-      node.amend(List.of("remote.log.storage.url=s3://bench"));
+      // Sweeps of the read-only store would fail, and their retries would be counted.
+      node.amend(
+          List.of("remote.log.storage.url=s3://bench", "log.segment.delete.delay.ms=3600000"));
       node.addEnvironment(slow.environment());
       awaitReady(node.start());
       for (BenchTopic topic : topics) {
