@@ -3,6 +3,7 @@ package barnabas.world;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -28,14 +29,16 @@ public interface ObjectStore extends AutoCloseable {
   /// A part of an object; fewer bytes if it ends before.
   ///
   /// @throws MissingObject if there is no such object
-  byte[] get(String name, long position, int length) throws IOException;
+  default byte[] get(String name, long position, int length) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    get(name, position, bytes);
+    return bytes.hasRemaining() ? Arrays.copyOf(bytes.array(), bytes.position()) : bytes.array();
+  }
 
   /// Fills `target` from a position, or up to the object's end, with one request.
   ///
   /// @throws MissingObject if there is no such object
-  default void get(String name, long position, ByteBuffer target) throws IOException {
-    target.put(get(name, position, target.remaining()));
-  }
+  void get(String name, long position, ByteBuffer target) throws IOException;
 
   /// The sizes of the entries of a folder, by their names within it. A subfolder is one entry,
   /// whose size has no meaning.

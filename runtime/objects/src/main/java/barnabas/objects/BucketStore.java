@@ -4,7 +4,6 @@ import barnabas.world.ObjectStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,13 +42,6 @@ public record BucketStore(StoreUrl.InBucket url, Bucket bucket) implements Objec
                     piece.array(), piece.arrayOffset() + piece.position(), piece.remaining()));
     run(call, name, () -> bucket.get(name, 0, Bucket.WHOLE, target));
     return bytes.toByteArray();
-  }
-
-  @Override
-  public byte[] get(String name, long position, int length) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(length);
-    get(name, position, bytes);
-    return bytes.hasRemaining() ? Arrays.copyOf(bytes.array(), bytes.position()) : bytes.array();
   }
 
   @Override

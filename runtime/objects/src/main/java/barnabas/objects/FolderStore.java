@@ -18,7 +18,6 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -74,13 +73,6 @@ record FolderStore(Path root) implements ObjectStore {
     } catch (NoSuchFileException _) {
       throw new MissingObject(root.resolve(name).toString());
     }
-  }
-
-  @Override
-  public byte[] get(String name, long position, int length) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(length);
-    get(name, position, bytes);
-    return bytes.hasRemaining() ? Arrays.copyOf(bytes.array(), bytes.position()) : bytes.array();
   }
 
   @Override

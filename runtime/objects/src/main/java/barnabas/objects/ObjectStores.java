@@ -19,13 +19,27 @@ public final class ObjectStores {
       Map.of(
           "s3", "barnabas.buckets.s3.S3Bucket", "azure", "barnabas.buckets.azure.AzureContainer");
   private static final Map<Path, ClassLoader> LOADERS = new HashMap<>();
+  private static final String COMMAND_TIMEOUT_MS = "600000";
 
   private ObjectStores() {}
 
+  /// Opens a store for a command.
+  ///
   /// @throws MalformedURLException if the text is no [StoreUrl]
   /// @throws UnsupportedOperationException see [#requireInstalled]
   public static ObjectStore open(String url) throws IOException {
-    return open(StoreUrl.parse(url));
+    return open(forCommand(StoreUrl.parse(url)));
+  }
+
+  /// Unlike a broker, a command does not repeat a failed operation. So its time limit outlasts the
+  /// SDK's eight attempts of 30 s, and their backoff.
+  static StoreUrl forCommand(StoreUrl url) {
+    if (!(url instanceof StoreUrl.InBucket given)) {
+      return url;
+    }
+    Map<String, String> options = new HashMap<>(given.options());
+    options.putIfAbsent("timeout-ms", COMMAND_TIMEOUT_MS);
+    return new StoreUrl.InBucket(given.scheme(), given.bucket(), given.prefix(), options);
   }
 
   static ObjectStore open(StoreUrl url) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.MalformedURLException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,5 +44,14 @@ class StoreUrlTest {
     assertThatThrownBy(() -> StoreUrl.parse(text))
         .isInstanceOf(MalformedURLException.class)
         .hasMessageNotContaining("pencil");
+  }
+
+  @Test
+  void aCommandWaitsForAllRetriesUnlessItsUrlHasALimit() throws Exception {
+    StoreUrl limited = StoreUrl.parse("s3://b/p?timeout-ms=5");
+
+    assertThat(ObjectStores.forCommand(limited)).isEqualTo(limited);
+    assertThat(ObjectStores.forCommand(StoreUrl.parse("s3://b/p")))
+        .isEqualTo(StoreUrl.parse("s3://b/p?timeout-ms=600000"));
   }
 }

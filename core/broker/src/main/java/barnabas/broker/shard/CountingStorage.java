@@ -131,14 +131,6 @@ record CountingStorage(RemoteStorage storage, Shard shard, Meter meter) implemen
     }
 
     @Override
-    public byte[] get(String name, long position, int length) throws IOException {
-      tally.begin(tally.get, name);
-      byte[] bytes = store.get(name, position, length);
-      tally.get.succeeded(bytes.length);
-      return bytes;
-    }
-
-    @Override
     public void get(String name, long position, ByteBuffer target) throws IOException {
       tally.begin(tally.get, name);
       int before = target.position();

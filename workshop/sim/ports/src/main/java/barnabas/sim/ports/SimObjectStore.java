@@ -144,6 +144,11 @@ public final class SimObjectStore implements ObjectStore {
   }
 
   @Override
+  public void get(String name, long position, ByteBuffer target) throws IOException {
+    target.put(get(name, position, target.remaining()));
+  }
+
+  @Override
   public SortedMap<String, Long> list(String folder) throws IOException {
     begin(Request.LIST);
     SortedMap<String, Long> sizes = new TreeMap<>();
