@@ -203,11 +203,11 @@ public final class AzureContainer implements Bucket {
           ? new StoreRefusal(text + "; " + advice, null)
           : new IOException(text);
     } catch (ClientAuthenticationException _) {
-      throw new StoreRefusal(
+      // The SDK reports an outage of the identity service like a missing identity.
+      throw new IOException(
           url
               + name
-              + ": no valid credentials were found; set AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, or check the identity of this machine",
-          null);
+              + ": no valid credentials were found; set AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, or check the identity of this machine");
     } catch (RuntimeException e) {
       // The SDK wraps failures of the network in several types.
       throw new IOException(

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.RetryableException;
@@ -29,6 +31,8 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
@@ -302,6 +306,22 @@ public final class S3Bucket implements Bucket {
     }
   }
 
+  /// Whether credentials may come from a service, whose outage the SDK reports like their absence.
+  private static boolean hasCredentialService() {
+    return !Boolean.parseBoolean(
+            SdkSystemSetting.AWS_EC2_METADATA_DISABLED.getStringValue().orElse(""))
+        || Stream.of(
+                SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE,
+                SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_FULL_URI,
+                SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI)
+            .anyMatch(each -> each.getStringValue().isPresent())
+        || ProfileFile.defaultProfileFile()
+            .profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow())
+            .stream()
+            .flatMap(profile -> profile.properties().keySet().stream())
+            .anyMatch(key -> key.matches("role_arn|credential_process|login_session|sso_.*"));
+  }
+
   private static boolean isSet(String variable) {
     return !System.getenv().getOrDefault(variable, "").isBlank();
   }
@@ -325,11 +345,11 @@ public final class S3Bucket implements Bucket {
     } catch (SdkException | UncheckedIOException | IllegalArgumentException e) {
       // The SDK has no types for these two failures.
       if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) {
-        throw new StoreRefusal(
+        String text =
             url
                 + name
-                + ": no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or check your profile with 'aws sts get-caller-identity'",
-            e);
+                + ": no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or check your profile with 'aws sts get-caller-identity'";
+        throw hasCredentialService() ? new IOException(text, e) : new StoreRefusal(text, e);
       } else if (String.valueOf(e.getMessage()).startsWith("Unable to load region")) {
         throw new StoreRefusal(url + ": no region was found; add ?region=REGION to the URL", e);
       }

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -189,6 +190,23 @@ class S3BucketTest {
     try (var store = open("")) {
       assertThat(store.get("cut", 0, 9)).asString(UTF_8).isEqualTo("abcd");
     }
+  }
+
+  @Test
+  void anOutageOfTheCredentialServiceIsNoRefusal() {
+    assertThat(System.getenv().keySet())
+        .as("variables that supply credentials")
+        .noneMatch(name -> name.matches("AWS_(ACCESS|CONTAINER|WEB).*"));
+    System.clearProperty("aws.accessKeyId");
+    assertThatThrownBy(this::put).isInstanceOf(StoreRefusal.class);
+
+    errors.addAll(Collections.nCopies(100, 503));
+    System.setProperty(
+        "aws.containerCredentialsFullUri",
+        "http://127.0.0.1:" + server.getAddress().getPort() + "/credentials");
+
+    assertThatThrownBy(this::put).isExactlyInstanceOf(IOException.class);
+    assertThat(requests).containsOnly("GET /credentials ");
   }
 
   private ObjectStore open(String query) throws IOException {
