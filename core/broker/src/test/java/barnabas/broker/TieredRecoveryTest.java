@@ -7,6 +7,10 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Predecessors;
 import barnabas.quorum.Identity;
 import barnabas.sim.ports.SimObjectStore;
+import barnabas.wire.ActivityScope;
+import barnabas.wire.DescribeActivityRequest;
+import barnabas.wire.DescribeActivityResponse;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -63,8 +67,7 @@ class TieredRecoveryTest {
     topic.assertReadsFrom(0);
     topic.configure("retention.bytes", "0");
     topic.await(() -> !topic.pointer().hasRecords() && isSwept());
-    nodes.submit(new DeleteTopics(List.of(new DeleteTopics.Wanted("t", Uuid.ZERO))));
-    topic.await(() -> nodes.image().remoteLogs().deletedTopics().isEmpty());
+    delete();
 
     assertThat(topic.objects("")).isEqualTo(original);
   }
@@ -91,6 +94,42 @@ class TieredRecoveryTest {
 
     topic.assertReadsFrom(0);
     assertThat(topic.objects("")).doesNotContainAnyElementsOf(forgotten);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRevivedTopicWithoutObjectsIsReportedWithItsRemedies(boolean keeps) {
+    upload(10);
+    cluster.end(1);
+    cluster.awaitInSync("t", 2);
+    delete();
+    cluster.end(2, 3);
+
+    cluster.recover(1);
+    nodes.start(1);
+    cluster.rejoin(2);
+    cluster.rejoin(3);
+    nodes.start(2, 3);
+    nodes.world.runFor(60_000);
+
+    var request = DescribeActivityRequest.DEFAULT.withScope(ActivityScope.NODE.code());
+    assertThat(topic.call(request, 0, DescribeActivityResponse.class).tierProblems().toString())
+        .contains("the store lacks", "delete the topic");
+    if (keeps) {
+      assertThat(topic.configure("remote.log.delete.on.disable", "true")).isEqualTo(ErrorCode.NONE);
+      assertThat(topic.configure("remote.storage.enable", "false")).isEqualTo(ErrorCode.NONE);
+      cluster.awaitInSync("t", 3);
+      topic.write(2);
+      topic.assertReadsFrom(topic.listOffset(-2));
+      topic.await(() -> !topic.pointer().hasRecords());
+    } else {
+      delete();
+    }
+  }
+
+  private void delete() {
+    nodes.submit(new DeleteTopics(List.of(new DeleteTopics.Wanted("t", Uuid.ZERO))));
+    topic.await(() -> nodes.image().remoteLogs().deletedTopics().isEmpty());
   }
 
   private void upload(int records) {

@@ -54,10 +54,10 @@ public record TierMetrics(TierRow row, @Nullable String delay, @Nullable String 
 
   private static @Nullable String delay(Partition partition, TierStatus status, long blockedMs) {
     if (status.problem() != null) {
-      return (partition.isLeading()
-              ? "remote storage can't be updated: "
-              : "the partition is unavailable until remote storage works: ")
-          + status.problem();
+      return partition.isLeading()
+          ? "remote storage can't be updated: " + status.problem()
+          : "the partition is unavailable until remote storage works: %s. Only if its objects are gone for good, as when a recovery brings back a deleted topic: delete the topic, or keep its local records with remote.storage.enable=false and remote.log.delete.on.disable=true"
+              .formatted(status.problem());
     } else if (blockedMs >= OVERDUE_MS) {
       return "an open transaction has blocked uploads at offset %d for %d min; see './barnabas transactions list'"
           .formatted(partition.lastStableOffset(), blockedMs / 60_000);
