@@ -93,6 +93,13 @@ groups:
           severity: critical
         annotations:
           description: 'Consumers stop at a damaged or missing object. `barnabas doctor` names it and its offsets. Put it back, or skip those offsets'
+      - alert: BarnabasStateUploadFailing
+        expr: 'increase(barnabas_remote_state_upload_failures_total[15m]) > 0'
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          description: 'Metadata, offsets or schemas are not copied to remote storage, so a rebuild would lose recent changes. `barnabas doctor` says why'
       - alert: BarnabasRemoteRequestsFailing
         expr: 'rate(barnabas_remote_request_failures_total[5m]) > 0.1 * rate(barnabas_remote_requests_total[5m])'
         for: 10m

@@ -40,6 +40,7 @@ final class StateUploader {
   private static final Logger LOG = LoggerFactory.getLogger(StateUploader.class);
   private static final String INTERVAL = "remote.log.state.interval.ms";
   private static final int TIMEOUT_MS = 15_000;
+  private static final int GROUPS_PER_SLICE = 100;
 
   private final NodeContext node;
   private final NodeServices services;
@@ -47,6 +48,7 @@ final class StateUploader {
   private final String origin;
   private final Randomness randomness;
   private final Map<String, Stored> stored = new HashMap<>();
+  private final Map<String, StateFolder.Draft> unfinished = new HashMap<>();
   private long topicChanges;
   private boolean failing;
 
@@ -147,6 +149,7 @@ final class StateUploader {
       Version version = due.next();
       Runnable done =
           () -> {
+            unfinished.remove(version.kind);
             stored.put(version.kind, new Stored(version, shard.loop().nanos()));
             copyNext(due, failure);
           };
@@ -158,6 +161,13 @@ final class StateUploader {
     } else if (failure == null && failing) {
       LOG.info("the cluster's state is copied to remote storage again");
     }
+    node.ports().meter().counter("remote_state_upload_failures").add(failure == null ? 0 : 1);
+    // A change of leaders may fail one round.
+    shard.reportStateUpload(
+        failure != null && failing
+            ? "The cluster's state can't be copied to remote storage by broker %d, so a rebuild would lose recent changes: %s"
+                .formatted(node.id(), failure.getMessage())
+            : null);
     failing = failure != null;
     checkLater();
   }
@@ -188,14 +198,16 @@ final class StateUploader {
       var folder = new StateFolder(shard.image().clusterId(), origin, version.kind);
       long nowMs = shard.loop().wallMs();
       int nonce = (int) randomness.nextLong();
+      StateFolder.Draft previous = unfinished.get(version.kind);
       run(
-          store -> folder.begin(store, nowMs, nonce),
+          store -> folder.begin(store, nowMs, nonce, previous),
           draft ->
               node.controllerClient(shard.loop())
                   .submit(new ReadIndex(), TIMEOUT_MS, verdict -> read(draft, verdict.code())));
     }
 
     private void read(StateFolder.Draft draft, ErrorCode caughtUp) {
+      unfinished.put(version.kind, draft);
       header =
           new StatePart(shard.loop().wallMs(), shard.imageIndex(), version.id.topicId(), List.of());
       if (caughtUp != ErrorCode.NONE) {
@@ -207,9 +219,22 @@ final class StateUploader {
       } else if (version.kind.equals(StateFolder.SCHEMAS)) {
         readSchemas(draft, SchemaLog.Position.START);
       } else {
-        requireNonNull(groups().loaded(version.id.index()))
-            .positions(events -> write(draft, StatePieces.ofGroups(events), null), this::refused);
+        GroupCoordinator coordinator = requireNonNull(groups().loaded(version.id.index()));
+        coordinator.storedIds(ids -> readGroups(draft, coordinator, ids), this::refused);
       }
+    }
+
+    private void readGroups(
+        StateFolder.Draft draft, GroupCoordinator coordinator, List<String> ids) {
+      int count = Math.min(ids.size(), GROUPS_PER_SLICE);
+      Runnable next =
+          count == ids.size()
+              ? null
+              : () -> readGroups(draft, coordinator, ids.subList(count, ids.size()));
+      coordinator.positions(
+          ids.subList(0, count),
+          events -> write(draft, StatePieces.ofGroups(events), next),
+          this::refused);
     }
 
     private void readSchemas(StateFolder.Draft draft, SchemaLog.Position position) {

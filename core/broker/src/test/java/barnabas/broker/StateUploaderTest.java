@@ -2,10 +2,12 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.command.DeleteTopics;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Predecessors;
 import barnabas.metadata.image.StoredImage;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.replica.remote.StateFolder;
@@ -110,7 +112,7 @@ class StateUploaderTest {
     var own = new SimObjectStore(nodes.world);
     for (long timeMs : List.of(9L, 5L)) {
       folder
-          .begin(own, timeMs, 0)
+          .begin(own, timeMs, 0, null)
           .write(
               own,
               StatePart.DEFAULT.withTimeMs(timeMs),
@@ -126,6 +128,35 @@ class StateUploaderTest {
 
     assertThat(folder.read(own, damaged::add).timeMs()).isEqualTo(9);
     assertThat(damaged).containsExactly(part);
+  }
+
+  @Test
+  void aLateWriterDeletesItsOwnFailedCopyButNotItsSuccessors() throws IOException {
+    var folder = new StateFolder("c", "o", "schemas");
+    var own = new SimObjectStore(nodes.world);
+    List<ByteBuffer> part = List.of(ByteBuffer.allocate(1 << 20));
+    StateFolder.Draft failed = folder.begin(own, 1, 0, null);
+    failed.write(own, StatePart.DEFAULT, part.iterator(), false);
+    StateFolder.Draft successor = folder.begin(own, 2, 0, null);
+    successor.write(own, StatePart.DEFAULT, part.iterator(), false);
+    StateFolder.Draft late = folder.begin(own, 3, 0, failed);
+    successor.write(own, StatePart.DEFAULT, Collections.emptyIterator(), true);
+
+    late.write(own, StatePart.DEFAULT, part.iterator(), false);
+
+    assertThat(folder.read(own, Assertions::fail).pieces()).hasSize(1);
+    assertThat(own.objects()).hasSize(3);
+  }
+
+  @Test
+  void replacingAllConfigsKeepsThePredecessors() {
+    nodes.configure(ConfigResource.ALL_BROKERS, Predecessors.KEY, "old");
+
+    nodes.submit(
+        new AlterConfigs(
+            List.of(new AlterConfigs.Change(ConfigResource.ALL_BROKERS, List.of())), true, false));
+
+    assertThat(Predecessors.of(nodes.image())).containsExactly("old");
   }
 
   private List<StateFolder> folders() throws IOException {

@@ -444,9 +444,14 @@ public final class GroupCoordinator implements Coordinator {
     return isOpen() ? GroupSnapshot.of(context, groups, classicGroups) : List.of();
   }
 
-  /// The events that rebuild all offsets and queues, once they are committed.
-  public void positions(Consumer<List<GroupEvent>> answer, Consumer<ErrorCode> refused) {
-    context.submit(stored -> Decision.answer(stored.positions()), answer, refused);
+  public void storedIds(Consumer<List<String>> answer, Consumer<ErrorCode> refused) {
+    context.submit(stored -> Decision.answer(List.copyOf(stored.groupIds())), answer, refused);
+  }
+
+  /// The events that rebuild these groups' offsets and queues, once they are committed.
+  public void positions(
+      List<String> ids, Consumer<List<GroupEvent>> answer, Consumer<ErrorCode> refused) {
+    context.submit(stored -> Decision.answer(stored.positions(ids)), answer, refused);
   }
 
   /// Removes a group that has no members: NONE, or why not.

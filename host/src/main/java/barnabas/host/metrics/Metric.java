@@ -53,6 +53,8 @@ enum Metric {
       "operation",
       "Requests to remote storage, without the SDK's retries: put, get, list or delete."),
   REMOTE_REQUEST_FAILURES(METER_COUNTER, "operation", "Requests to remote storage that failed."),
+  REMOTE_STATE_UPLOAD_FAILURES(
+      METER_COUNTER, "Rounds in which the cluster's state could not be copied to remote storage."),
   REMOTE_TRANSFERRED_BYTES(
       METER_COUNTER, "operation", "Bytes uploaded (put) and downloaded (get)."),
   PARTITION_TROUBLE(

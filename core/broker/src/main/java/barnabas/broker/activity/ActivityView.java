@@ -75,7 +75,7 @@ public record ActivityView(
             .withNode(node)
             .withTopics(busiest)
             .withGroups(endangered)
-            .withTierProblems(tierProblems(this::seesTopic)),
+            .withTierProblems(tierProblems(topic -> topic.isEmpty() || seesTopic(topic))),
         snapshot.nodeHistory);
   }
 

@@ -33,6 +33,9 @@ final class ShardReading {
     this.samples = sampler.read();
     this.produceLatency = shard.requests().latency(ApiKey.PRODUCE);
     this.connections = connections;
+    if (shard.stateUploadProblem() instanceof String problem) {
+      tierProblems.add(new TierProblem("", -1, false, problem, 0));
+    }
   }
 
   /// Sums the bytes that a shard's leaders and followers have appended.

@@ -57,6 +57,7 @@ public final class Shard {
   private final Placement placement;
   private final Partitions partitions;
   private final ShardLogs logs;
+  private @Nullable String stateUploadProblem;
   private long backupEndNanos = Long.MIN_VALUE;
   private final BufferPool buffers;
   private final WriterPool writers;
@@ -303,6 +304,15 @@ public final class Shard {
 
   public RemoteRequestCounts remoteRequests() {
     return remoteRequests;
+  }
+
+  /// Why this loop can't copy the cluster's state to remote storage; null if it can.
+  public @Nullable String stateUploadProblem() {
+    return stateUploadProblem;
+  }
+
+  public void reportStateUpload(@Nullable String problem) {
+    stateUploadProblem = problem;
   }
 
   /// The shard that owns a partition.

@@ -153,10 +153,11 @@ public final class StoredGroups implements Machine<GroupEvent> {
     memory.store(more);
   }
 
-  /// The events that rebuild all offsets and queues, without members and open transactions.
-  public List<GroupEvent> positions() {
+  /// The events that rebuild these groups' offsets and queues, without members and open
+  /// transactions.
+  public List<GroupEvent> positions(List<String> ids) {
     List<GroupEvent> events = new ArrayList<>();
-    for (String id : groupIds()) {
+    for (String id : ids) {
       for (String topic : offsets(id).topics()) {
         offsets(id)
             .partitions(topic)

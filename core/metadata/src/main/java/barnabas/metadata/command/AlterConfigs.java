@@ -19,6 +19,7 @@ import barnabas.metadata.image.Features;
 import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.Requester;
+import barnabas.metadata.image.TierConfigs;
 import barnabas.metadata.image.Topic;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
@@ -177,7 +178,8 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
   private Verdict alter(Situation situation, Change change, List<Event> events) {
     Verdict refusal = resource(situation, change.resource(), events);
     SortedMap<String, String> before = new TreeMap<>(situation.image().configs(change.resource()));
-    SortedMap<String, String> after = replaceAll ? new TreeMap<>() : new TreeMap<>(before);
+    SortedMap<String, String> after = new TreeMap<>(before);
+    after.keySet().removeIf(key -> replaceAll && !TierConfigs.isClusterState(key));
     SortedSet<String> named = new TreeSet<>();
     Configs configs =
         refusal.refused() || change.resource().kind() != ConfigResource.Kind.BROKER

@@ -4,17 +4,26 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.Verdict;
 import barnabas.wire.ErrorCode;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Resolves and validates a topic's configs for tiered storage (KIP-405, KIP-950, KIP-1241).
 ///
 /// @param own the topic's own configs
 public record TierConfigs(Configs configs, ClusterImage image, Map<String, String> own) {
   public static final String URL = "remote.log.storage.url";
+
   public static final String ENABLE = "remote.storage.enable";
 
   /// The value of a local retention that equals the total one.
   private static final long AS_TOTAL = -2;
+
+  /// Whether a config of all brokers says where this cluster's objects are. It is not copied to
+  /// other clusters, and stays when a client replaces all configs.
+  public static boolean isClusterState(String key) {
+    return key.startsWith(Predecessors.KEY);
+  }
 
   /// Whether an existing topic is tiered.
   public static boolean isEnabled(ClusterImage image, String topic) {
@@ -44,6 +53,23 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
   public long copyLag(String unit) {
     long lag = number("remote.copy.lag." + unit);
     return lag < 0 || exceeds(lag, localRetention(unit)) ? localRetention(unit) : lag;
+  }
+
+  /// The changes that make the limits valid again, with the same effect. A lowered default of the
+  /// brokers is not checked against the topics' configs.
+  public Map<String, String> correctedLimits() {
+    Map<String, String> changes = new TreeMap<>();
+    for (String unit : List.of("ms", "bytes")) {
+      long local = number("local.retention." + unit);
+      if (local != AS_TOTAL && local != localRetention(unit)) {
+        changes.put("local.retention." + unit, Long.toString(AS_TOTAL));
+      }
+      long lag = number("remote.copy.lag." + unit);
+      if (lag > 0 && lag != copyLag(unit)) {
+        changes.put("remote.copy.lag." + unit, Long.toString(copyLag(unit)));
+      }
+    }
+    return changes;
   }
 
   public long number(String key) {
@@ -88,7 +114,7 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
             || (!own.containsKey("cleanup.policy") && !pointer.compaction().isNone()));
   }
 
-  private boolean hasPolicy(String policy) {
+  public boolean hasPolicy(String policy) {
     return configs.topic(image, own, "cleanup.policy").contains(policy);
   }
 

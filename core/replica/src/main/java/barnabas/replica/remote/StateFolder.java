@@ -55,16 +55,27 @@ public record StateFolder(String clusterId, String origin, String kind) {
   }
 
   /// Names a new copy, which follows all stored ones. Its state must be read after this call.
-  public Draft begin(ObjectStore store, long nowMs, int nonce) throws IOException {
+  ///
+  /// @param failed this writer's previous attempt, unless that has succeeded
+  public Draft begin(ObjectStore store, long nowMs, int nonce, @Nullable Draft failed)
+      throws IOException {
     List<String> files = files(store);
     long number =
         files.isEmpty() ? 0 : HexFormat.fromHexDigitsToLong(files.getLast(), 0, NUMBER_END);
-    List<String> kept =
-        copies(files).stream().filter(files::containsAll).findFirst().orElse(List.of());
+    String kept =
+        copies(files).stream()
+            .filter(files::containsAll)
+            .findFirst()
+            .map(List::getFirst)
+            .orElse("");
     return new Draft(
         this,
         HEX.toHexDigits(Math.max(nowMs, number + 1)) + "-" + HEX.toHexDigits(nonce) + "-",
-        files.stream().filter(file -> !kept.contains(file)).map(this::path).toList());
+        files.stream()
+            .filter(
+                file -> file.compareTo(kept) < 0 || (failed != null && failed.hasAbandoned(file)))
+            .map(this::path)
+            .toList());
   }
 
   /// The newest readable copy, as one part; null if there is none.
@@ -129,8 +140,9 @@ public record StateFolder(String clusterId, String origin, String kind) {
     return clusterId + "/state/" + origin + "/" + kind + "/" + file;
   }
 
-  /// A copy that is being written. It first deletes all but the newest complete one, so that failed
-  /// attempts don't pile up. Owned by one store task at a time.
+  /// A copy that is being written. It first deletes those before the newest complete one, and its
+  /// writer's failed attempts. Any other may be finished before a late deletion arrives. Owned by
+  /// one store task at a time.
   public static final class Draft {
     private final StateFolder folder;
     private final String copy;
@@ -138,6 +150,7 @@ public record StateFolder(String clusterId, String origin, String kind) {
     private final List<StatePart.Piece> pieces = new ArrayList<>();
     private long bytes;
     private int index;
+    private boolean mayBeFinished;
 
     private Draft(StateFolder folder, String copy, List<String> obsolete) {
       this.folder = folder;
@@ -156,11 +169,16 @@ public record StateFolder(String clusterId, String origin, String kind) {
         }
       }
       if (ends) {
+        mayBeFinished = true;
         put(store, header, true);
         if (index > 1 && !folder.files(store).containsAll(filesOf(copy, index - 1))) {
           throw new IOException("another broker has deleted parts of " + folder.path(copy));
         }
       }
+    }
+
+    private boolean hasAbandoned(String file) {
+      return (file.startsWith(copy) && !mayBeFinished) || obsolete.contains(folder.path(file));
     }
 
     private void put(ObjectStore store, StatePart header, boolean isLast) throws IOException {

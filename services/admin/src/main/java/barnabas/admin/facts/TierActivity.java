@@ -75,8 +75,12 @@ public record TierActivity(
         "Consumers stop at those offsets. Put the object back from the bucket's versions or a copy. Otherwise move groups past them with './barnabas groups reset', or delete all records up to there with './barnabas topics trim'.");
     add(
         lines,
-        all.stream().filter(each -> !each.damaged()).toList(),
+        all.stream().filter(each -> !each.damaged() && !each.topic().isEmpty()).toList(),
         "Records stay on the brokers' disks until they are uploaded, whatever the local retention. Remove the cause before the disks are full.");
+    all.stream()
+        .filter(each -> each.topic().isEmpty())
+        .limit(1)
+        .forEach(each -> lines.add(each.reason() + "."));
     return lines;
   }
 
