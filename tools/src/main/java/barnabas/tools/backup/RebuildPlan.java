@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.text.Counts;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.config.InternalTopic;
-import barnabas.record.RecordBatch;
 import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.StatePart;
 import barnabas.tools.output.Json;
@@ -51,14 +50,9 @@ record RebuildPlan(
     SortedMap<String, RemoteTopics.Found> topics =
         new RemoteTopics(store, cluster).find(missing::add, damaged::add);
     select(topics, copies, hasConnect, missing);
-    List<RecordBatch> batches =
-        copies.entrySet().stream()
-            .filter(each -> each.getKey().startsWith(StateFolder.GROUPS))
-            .flatMap(each -> StoredCluster.pieces(each.getValue()).stream())
-            .map(RecordBatch::at)
-            .toList();
-    var offsets =
-        new OffsetReplay(topics.values().stream().map(RebuildPlan::withEpochs).toList(), batches);
+    OffsetReplay offsets =
+        StoredCluster.offsets(
+            copies, topics.values().stream().map(RebuildPlan::withEpochs).toList());
     var plan = new RebuildPlan(cluster, topics, copies, offsets, missing, damaged);
     plan.logs()
         .forEach(
@@ -91,7 +85,7 @@ record RebuildPlan(
             partitions.add(
                 each.topic(),
                 each.partition(),
-                requireNonNull(topics.get(each.topic())).isTiered(),
+                requireNonNull(topics.get(each.topic())).definition().isTiered(),
                 log.startOffset(),
                 log.endOffset(),
                 log.manifest().uploadedMs() == 0
@@ -173,7 +167,7 @@ record RebuildPlan(
         missing,
         "all records of the topics that were not tiered",
         topics.values().stream()
-            .filter(each -> !each.isTiered())
+            .filter(each -> !each.definition().isTiered())
             .map(each -> each.definition().name())
             .filter(name -> !name.equals(InternalTopic.SCHEMAS)));
     note(

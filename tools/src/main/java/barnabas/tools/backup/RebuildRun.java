@@ -152,11 +152,19 @@ record RebuildRun(Endpoint target, RebuildPlan plan, TargetTopics topics, Notes 
         new Configs(defaults.catalogue(), 0, plan.cluster().image().configs(StateFolder.DEFAULTS));
     SortedMap<String, String> configs = new TreeMap<>(topic.configs());
     for (String key : defaults.catalogue().topicKeys().keySet()) {
-      if (TopicDefinition.INHERITED_KEYS.contains(key) || key.startsWith("local.retention.")) {
+      if (TopicDefinition.INHERITED_KEYS.contains(key)) {
         String value = former.topic(ClusterImage.EMPTY, configs, key);
         if (!value.equals(defaults.topic(ClusterImage.EMPTY, configs, key))) {
           configs.put(key, value);
         }
+      }
+    }
+    var tier = new TierConfigs(defaults, ClusterImage.EMPTY, configs);
+    if (tier.isEnabled()) {
+      configs.putAll(tier.correctedLimits());
+      if (tier.hasPolicy("compact") && !tier.isCopying()) {
+        configs.remove("remote.log.copy.disable");
+        notes.add(topic.name() + " is compacted, so it uploads its records again");
       }
     }
     configs.keySet().removeIf(key -> key.endsWith(".throttled.replicas"));

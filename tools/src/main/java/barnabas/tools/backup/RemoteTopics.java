@@ -8,7 +8,6 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Predecessors;
 import barnabas.metadata.image.RemotePointer;
-import barnabas.metadata.image.TierConfigs;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.remote.DamagedObject;
 import barnabas.replica.remote.NewestManifest;
@@ -41,11 +40,7 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
 
   /// @param leaderEpoch the highest known one
   /// @param changedMs the time of the metadata or manifest that defines the topic
-  record Found(TopicDefinition definition, int leaderEpoch, long changedMs, List<Log> logs) {
-    boolean isTiered() {
-      return Boolean.parseBoolean(definition.config(TierConfigs.ENABLE).strip());
-    }
-  }
+  record Found(TopicDefinition definition, int leaderEpoch, long changedMs, List<Log> logs) {}
 
   /// A partition's records in the store.
   ///
@@ -119,7 +114,7 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
         missing.accept(
             "the objects in "
                 + RemotePrefix.ofTopic(cluster.clusterId(), id)
-                + ", whose topic was deleted");
+                + ", which are older than the metadata that lacks their topic");
       }
     }
     return topics;
@@ -130,6 +125,8 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
     ClusterImage image = cluster.image();
     long storedMs = cluster.metadata().timeMs();
     Topic known = image.topic(id);
+    long skewMs = known == null ? CLOCK_SKEW_MS : 0;
+    boolean anyIsNewer = known != null && hasNoUploads(known);
     Manifest newer =
         logs.entrySet().stream()
             .filter(
@@ -137,7 +134,7 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
                     each.getValue().number
                         > image.remoteLogs().pointer(new PartitionId(id, each.getKey())).number())
             .map(each -> each.getValue().manifest)
-            .filter(each -> each.uploadedMs() > storedMs - (known == null ? CLOCK_SKEW_MS : 0))
+            .filter(each -> anyIsNewer || each.uploadedMs() + skewMs > storedMs)
             .max(Comparator.comparingLong(Manifest::uploadedMs))
             .orElse(null);
     SortedMap<String, String> configs = new TreeMap<>();
@@ -156,7 +153,7 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
         logs.values().stream()
             .mapToInt(each -> each.manifest.partitionCount())
             .reduce(states.size(), Math::max);
-    boolean isTiered = Boolean.parseBoolean(configs.getOrDefault(TierConfigs.ENABLE, "").strip());
+    boolean isTiered = TopicDefinition.isTiered(configs);
     Log empty = Log.empty(0, null);
     return new Found(
         new TopicDefinition(
@@ -174,10 +171,21 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
                 logs.values().stream().mapToInt(Log::leaderEpoch))
             .max()
             .orElse(0),
-        newer == null ? storedMs : newer.uploadedMs(),
+        newer == null ? storedMs : newer.uploadedMs() + skewMs,
         IntStream.range(0, count)
             .mapToObj(index -> isTiered ? logs.getOrDefault(index, empty) : empty)
             .toList());
+  }
+
+  /// Whether a topic was not tiered, and no upload from before a switch-off can have been left. A
+  /// further manifest is then newer than the metadata, whatever the clocks say.
+  private boolean hasNoUploads(Topic topic) {
+    Map<String, String> configs = cluster.image().configs(ConfigResource.topic(topic.name()));
+    Map<Integer, RemotePointer> pointers = cluster.image().remoteLogs().of(topic.id());
+    return !TopicDefinition.isTiered(configs)
+        && pointers.values().stream().allMatch(each -> each.manifest().bytes() == 0)
+        && (pointers.size() == topic.partitions().size()
+            || !configs.containsKey("remote.log.delete.on.disable"));
   }
 
   private Log read(PartitionId id) throws IOException {

@@ -5,7 +5,7 @@ import barnabas.client.ConfigAdmin;
 import barnabas.client.Topology;
 import barnabas.client.UserAdmin;
 import barnabas.metadata.image.Configs;
-import barnabas.metadata.image.Predecessors;
+import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.transfer.ClusterSettings;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
@@ -76,7 +76,7 @@ record SettingsRestore(
             key ->
                 !keys.test(key)
                     || key.endsWith(".throttled.rate")
-                    || key.startsWith(Predecessors.KEY)
+                    || TierConfigs.isClusterState(key)
                     || key.equals(Configs.BACKUP_MARKS));
     present.configs().forEach(config -> changes.remove(config.name()));
     if (changes.get(SQL_NODE) instanceof String node) {

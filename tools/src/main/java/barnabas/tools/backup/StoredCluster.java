@@ -11,6 +11,7 @@ import barnabas.metadata.image.StoredImage;
 import barnabas.metadata.schema.AclSet;
 import barnabas.metadata.schema.QuotaSet;
 import barnabas.metadata.schema.ScramCredentialSet;
+import barnabas.record.RecordBatch;
 import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.StatePart;
 import barnabas.tools.transfer.ClusterSettings;
@@ -21,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -35,17 +37,7 @@ record StoredCluster(String clusterId, String origin, StatePart metadata, Cluste
   /// @param wanted a cluster id or a [#name]; null if the store has only one cluster with topics
   static StoredCluster choose(ObjectStore store, @Nullable String wanted, Consumer<String> problems)
       throws IOException {
-    List<StoredCluster> all = new ArrayList<>();
-    for (String id :
-        store.list("").keySet().stream().filter(name -> !name.startsWith("store.")).toList()) {
-      for (String origin : StateFolder.origins(store, id)) {
-        if ((wanted == null || wanted.equals(id) || wanted.equals(id + "/" + origin))
-            && read(store, new StateFolder(id, origin, StateFolder.METADATA), problems)
-                instanceof StatePart copy) {
-          all.add(new StoredCluster(id, origin, copy, StoredImage.of(pieces(copy))));
-        }
-      }
-    }
+    List<StoredCluster> all = all(store, wanted, problems);
     if (all.stream().anyMatch(StoredCluster::isInUse)) {
       all.removeIf(each -> !each.isInUse());
     }
@@ -68,6 +60,33 @@ record StoredCluster(String clusterId, String origin, StatePart metadata, Cluste
                       ", ", "the store has several clusters; give --from with one of ", "")));
     }
     return all.getFirst();
+  }
+
+  static List<StoredCluster> all(
+      ObjectStore store, @Nullable String wanted, Consumer<String> problems) throws IOException {
+    List<StoredCluster> all = new ArrayList<>();
+    for (String id :
+        store.list("").keySet().stream().filter(name -> !name.startsWith("store.")).toList()) {
+      for (String origin : StateFolder.origins(store, id)) {
+        if ((wanted == null || wanted.equals(id) || wanted.equals(id + "/" + origin))
+            && read(store, new StateFolder(id, origin, StateFolder.METADATA), problems)
+                instanceof StatePart copy) {
+          all.add(new StoredCluster(id, origin, copy, StoredImage.of(pieces(copy))));
+        }
+      }
+    }
+    return all;
+  }
+
+  /// @param copies see [#otherCopies]
+  static OffsetReplay offsets(Map<String, StatePart> copies, List<Manifest.StoredTopic> topics) {
+    return new OffsetReplay(
+        topics,
+        copies.entrySet().stream()
+            .filter(each -> each.getKey().startsWith(StateFolder.GROUPS))
+            .flatMap(each -> pieces(each.getValue()).stream())
+            .map(RecordBatch::at)
+            .toList());
   }
 
   static List<ByteBuffer> pieces(StatePart copy) {

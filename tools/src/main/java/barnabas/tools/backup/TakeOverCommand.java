@@ -71,7 +71,7 @@ public final class TakeOverCommand implements Callable<Integer> {
         Endpoint target = Endpoint.patient(connecting, notes::add)) {
       Topology cluster = target.describe();
       String id = requireNonNull(cluster.clusterId());
-      List<String> predecessors = predecessors(store, target, id, notes);
+      List<String> predecessors = new StateCheck(store, target, cluster, notes).require();
       Set<Uuid> topics =
           cluster.topics().values().stream().map(Topology.Topic::id).collect(Collectors.toSet());
       Set<RemotePrefix> inherited = new HashSet<>();
@@ -102,21 +102,6 @@ public final class TakeOverCommand implements Callable<Integer> {
       terminal.println(execute ? "done" : "nothing was changed; add --execute to do it");
     }
     return 0;
-  }
-
-  /// The old state is deleted only once the store has the new one.
-  private static List<String> predecessors(
-      ObjectStore store, Endpoint target, String clusterId, Notes notes) throws IOException {
-    if (!RebuildRun.configs(target, ConfigAdmin.Resource.allBrokers())
-        .containsKey(Predecessors.KEY)) {
-      throw new ToolFailure("this cluster was not rebuilt from another one");
-    }
-    StoredCluster own = StoredCluster.choose(store, clusterId, notes::add);
-    if (!own.isInUse()) {
-      throw new ToolFailure(
-          "the rebuild is unfinished, or this cluster has not stored its state since; that takes remote.log.state.interval.ms");
-    }
-    return Predecessors.of(own.image());
   }
 
   private static void requireAllInherited(

@@ -53,7 +53,7 @@ public record GroupOffsets(
   }
 
   /// Without offsets if there is no such group.
-  static GroupOffsets of(Endpoint cluster, String group, boolean isQueue) {
+  public static GroupOffsets of(Endpoint cluster, String group, boolean isQueue) {
     SortedMap<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
     try {
       if (isQueue) {

@@ -11,6 +11,8 @@ import barnabas.client.TopicPartition;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
@@ -174,6 +176,9 @@ public final class TargetTopics {
     wanted = supported(wanted);
     // Switching a copy's tiering off would delete records, so only its limits follow the source.
     boolean tiered = source.isTiered() && copy.isTiered();
+    if (tiered) {
+      wanted.putAll(correctedLimits(source));
+    }
     wanted.keySet().removeIf(key -> isOfTiering(key) && !(tiered && isLimit(key)));
     wanted.entrySet().removeIf(each -> copy.config(each.getKey()).equals(each.getValue()));
     return wanted;
@@ -197,11 +202,20 @@ public final class TargetTopics {
     SortedMap<String, String> configs = new TreeMap<>(source.inherited());
     configs.keySet().removeIf(key -> !key.startsWith("retention.") && !isOfTiering(key));
     configs.putAll(source.configs());
+    configs.putAll(correctedLimits(source));
     if (whyNotTiered(source.name()) instanceof String reason) {
       notes.add("not copied: tiered storage, so the disks here must hold all records; " + reason);
       configs.keySet().removeIf(TargetTopics::isOfTiering);
     }
     return supported(configs);
+  }
+
+  private static synchronized Map<String, String> correctedLimits(TopicDefinition source) {
+    Map<String, String> configs = new TreeMap<>(source.inherited());
+    configs.putAll(source.configs());
+    configs.entrySet().removeIf(each -> whyUnsupported(each.getKey(), each.getValue()) != null);
+    return new TierConfigs(new Configs(CATALOGUE, 0, new TreeMap<>()), ClusterImage.EMPTY, configs)
+        .correctedLimits();
   }
 
   /// Needs only the permission to create the topic, unlike a look at the brokers' settings.

@@ -108,11 +108,11 @@ public record TopicDefinition(
     return !configs.isEmpty() || !inherited.isEmpty();
   }
 
-  boolean isTiered() {
+  public boolean isTiered() {
     return isTiered(configs);
   }
 
-  private static boolean isTiered(Map<String, String> configs) {
+  public static boolean isTiered(Map<String, String> configs) {
     return Boolean.parseBoolean(configs.getOrDefault(TierConfigs.ENABLE, "").strip());
   }
 

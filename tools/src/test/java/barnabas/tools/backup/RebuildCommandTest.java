@@ -2,6 +2,7 @@ package barnabas.tools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.client.CommittedOffset;
 import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.image.TierConfigs;
@@ -206,6 +207,92 @@ class RebuildCommandTest {
         .contains("2 topics, 1 group", "1 quota")
         .containsPattern("readers +typed +0 +1 +0")
         .doesNotContain("damaged", "all schemas");
+  }
+
+  @Test
+  void aTakeOverWaitsForTheCopiesOfOffsetsAndSchemas() throws Exception {
+    TestCluster old = start("old", 1, REGISTRY, "127.0.0.1:0");
+    upload(old, "t", "a:1");
+    old.run("schemas register s " + Files.writeString(folder.resolve("int.avsc"), "\"int\""))
+        .done();
+    for (int i = 0; i < 101; i++) {
+      String group = "readers" + i;
+      old.endpoint()
+          .<String>ask(
+              (one, reply) ->
+                  one.groups()
+                      .commit(
+                          group, Map.of(new TopicPartition("t", 0), CommittedOffset.of(1)), reply));
+    }
+    old.await(
+        "the state",
+        () -> rebuild(old, "").out().contains("101 groups") && plan().contains("\"schemas\""));
+    old.close();
+    TestCluster copy = start("new", 1);
+    copy.await("its state", () -> !objects("new", ".last").isEmpty());
+    Path metadata = objects("new", ".last").getFirst().getParent();
+    Path groups = Files.createFile(metadata.resolveSibling("groups-0"));
+    Path schemas = Files.createFile(metadata.resolveSibling("schemas"));
+    rebuild(copy, " --execute").done();
+    String takeOver = "cluster take-over " + store() + " --execute --force";
+
+    copy.await("the refusal", () -> copy.run(takeOver).refused().contains("group readers"));
+    copy.await("the warning", () -> copy.run("doctor").out().contains("state can't be copied"));
+    Files.delete(groups);
+    copy.await("the refusal", () -> copy.run(takeOver).refused().contains("its schemas"));
+    Files.delete(schemas);
+    copy.await("the take-over", () -> copy.run(takeOver).code() == 0);
+
+    assertThat(rebuild(copy, "").out()).contains("cluster new", "101 groups");
+  }
+
+  @Test
+  void limitsAboveALoweredDefaultAreRebuiltAndRestored() throws Exception {
+    TestCluster old = start("old", 1);
+    old.run(
+            "topics create t --config remote.storage.enable=true --config local.retention.ms=9000000 --config remote.copy.lag.ms=8000000")
+        .done();
+    old.restart(() -> old.set("log.retention.ms", "7000000"));
+    old.run("topics create last").done();
+    old.await("the state", () -> plan().contains("\"last\""));
+    old.run("backup " + folder.resolve("backup")).done();
+    TestCluster copy = start("new", 1);
+
+    rebuild(copy, " --execute").done();
+    copy.run("restore --topics t --prefix r " + folder.resolve("backup")).done();
+
+    for (String topic : List.of("t", "rt")) {
+      assertThat(copy.run("topics describe " + topic).out())
+          .containsPattern("remote.copy.lag.ms +7000000");
+    }
+  }
+
+  @Test
+  void aNewlyTieredTopicIsFoundAlthoughTheStateHasALaterTime() throws Exception {
+    TestCluster old = start("old", 1);
+    old.produce("early", "a:1");
+    old.await("the state", () -> plan().contains("early"));
+    try (var store = RepositoryOptions.store(store().toString())) {
+      StoredCluster before = StoredCluster.choose(store, null, _ -> {});
+      old.run("topics alter early" + TIERED).done();
+      awaitUpload(old, "early", 1);
+
+      var skewed =
+          new StoredCluster(
+              "old",
+              before.origin(),
+              before.metadata().withTimeMs(before.metadata().timeMs() + 3_600_000),
+              before.image());
+
+      assertThat(
+              new RemoteTopics(store, skewed)
+                  .find(_ -> {}, _ -> {})
+                  .get("early")
+                  .logs()
+                  .getFirst()
+                  .endOffset())
+          .isOne();
+    }
   }
 
   private void fill(TestCluster old) throws IOException {

@@ -141,6 +141,11 @@ final class TestCluster implements AutoCloseable {
         .done();
   }
 
+  /// Changes a setting for the nodes that start later.
+  void set(String key, String value) {
+    settings.put(key, value);
+  }
+
   void stop(int nodeId) {
     running.remove(nodeId).stopWithCluster();
   }
