@@ -209,7 +209,12 @@ public record CopyAdmin(Admin admin) {
         parts.add(
             new LeaderRequest.Part<>(
                 new TopicPartition(String.valueOf(name), data.partitionIndex()),
-                code == ErrorCode.OFFSET_OUT_OF_RANGE ? ErrorCode.NONE : code,
+                switch (code) {
+                  case OFFSET_OUT_OF_RANGE -> ErrorCode.NONE;
+                  // Kafka reports a failed read of its remote storage this way.
+                  case UNKNOWN_SERVER_ERROR -> ErrorCode.KAFKA_STORAGE_ERROR;
+                  default -> code;
+                },
                 new Fetched(data)));
       }
     }

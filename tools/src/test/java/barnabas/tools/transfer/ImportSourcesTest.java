@@ -69,6 +69,21 @@ class ImportSourcesTest extends TwoClusters {
         .containsPattern("retention.ms +-1");
   }
 
+  @Test
+  void aFailedReadOfKafkasRemoteStorageIsRetried() throws Exception {
+    try (var limited = new LimitedSource(folder.resolve("limited"), Set.of())) {
+      limited.broker.input("1\n", "produce", "orders").done();
+
+      for (String step : new String[] {"--once", "--verify"}) {
+        limited.failsFetch.set(true);
+        notes(target, step, limited.address());
+        assertThat(limited.failsFetch).isFalse();
+      }
+    }
+
+    assertThat(run(target, "consume orders").done()).containsExactly("1");
+  }
+
   private static String notes(Broker into, String step, String from) {
     CommandResult result = run(into, "import " + step + " --from " + from);
     result.done();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import barnabas.host.config.LocalNodes;
 import barnabas.tools.Broker;
+import barnabas.wire.ErrorCode;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,9 +14,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A broker behind a proxy that hides some of its APIs, like a hosted service, or damages records.
 final class LimitedSource implements AutoCloseable {
+  private static final short FETCH = 1;
   private static final short API_VERSIONS = 18;
 
   /// In a flexible response, after the size, the correlation id, the error code and the count.
@@ -23,10 +26,16 @@ final class LimitedSource implements AutoCloseable {
 
   private static final int API_BYTES = 7;
 
+  /// Of the first partition, in version 13.
+  private static final int FETCH_ERROR_POSITION = 41;
+
   final Broker broker;
 
   /// A text in which each response has one wrong bit.
   volatile String damagedText = "";
+
+  /// Whether the next fetch fails, as in Kafka when its remote storage does.
+  final AtomicBoolean failsFetch = new AtomicBoolean();
 
   private final ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Set<Integer> hiddenKeys;
@@ -66,6 +75,8 @@ final class LimitedSource implements AutoCloseable {
         ByteBuffer response = frame(server);
         if (request.getShort(Integer.BYTES) == API_VERSIONS) {
           hide(response);
+        } else if (request.getShort(Integer.BYTES) == FETCH && failsFetch.getAndSet(false)) {
+          response.putShort(FETCH_ERROR_POSITION, ErrorCode.UNKNOWN_SERVER_ERROR.code());
         }
         int position = new String(response.array(), ISO_8859_1).indexOf(damagedText);
         if (position > 0) {
