@@ -6,10 +6,12 @@ import barnabas.broker.api.common.PartitionCalls;
 import barnabas.broker.session.LargeRequests;
 import barnabas.broker.session.Permissions;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.Shard;
 import barnabas.coordinator.transaction.PartitionName;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.TierConfigs;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.model.ListedOffset;
 import barnabas.wire.ErrorCode;
@@ -26,7 +28,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// ListOffsets, key 2, versions 1 to 11: finds the offset for a timestamp, or the first and last
@@ -39,12 +43,13 @@ import org.jspecify.annotations.Nullable;
 /// - 7 supports -3, the largest timestamp (KIP-734).
 /// - 8 supports -4, the earliest local offset (KIP-405).
 /// - 9 supports -5, the latest tiered offset (KIP-1005).
-/// - 10 adds a timeout (KIP-1075).
+/// - 10 adds a timeout (KIP-1075), which can only shorten the broker's own.
 /// - 11 supports -6, the earliest offset that is to be tiered (KIP-1023).
 ///
 /// The replica id is ignored: kafka-python 3 sends 0. All versions support `OwnTimestamps`.
 record ListOffsetsHandler(ApiContext apis) implements Handler {
   private static final short NOT_AVAILABLE_SINCE = 5;
+  private static final long MAX_TIMESTAMP = -3;
   private static final long[] LOWEST_TIMESTAMP_BY_VERSION = {
     -2, -2, -2, -2, -2, -2, -2, -3, -4, -5, -5, -6
   };
@@ -129,10 +134,43 @@ record ListOffsetsHandler(ApiContext apis) implements Handler {
             wanted.partitionIndex(),
             (partition, answer) ->
                 partition.listOffset(
-                    wanted.timestamp(), wanted.currentLeaderEpoch(), stable, answer));
+                    wanted.timestamp(),
+                    wanted.currentLeaderEpoch(),
+                    stable,
+                    withTimeout(query, checked.request().timeoutMs(), answer)));
       }
     }
     calls.go();
+  }
+
+  /// Limits the wait for a search of remote storage. Runs on the partition's loop.
+  private Consumer<ListedOffset> withTimeout(
+      Query query, int timeoutMs, Consumer<ListedOffset> answer) {
+    long timestampMs = query.partition().timestamp();
+    if (timeoutMs <= 0 || (timestampMs < 0 && timestampMs != MAX_TIMESTAMP)) {
+      return answer;
+    }
+    Topic topic = Objects.requireNonNull(query.topic());
+    Shard owner = apis.shard().owner(topic.id(), query.partition().partitionIndex());
+    if (!TierConfigs.isEnabled(owner.image(), topic.name())) {
+      return answer;
+    }
+    boolean[] timedOut = {false};
+    var timer =
+        owner
+            .loop()
+            .after(
+                timeoutMs,
+                () -> {
+                  timedOut[0] = true;
+                  answer.accept(ListedOffset.refused(ErrorCode.REQUEST_TIMED_OUT));
+                });
+    return listed -> {
+      if (!timedOut[0]) {
+        timer.cancel();
+        answer.accept(listed);
+      }
+    };
   }
 
   private void endRound(RequestContext context, Checked checked, List<ListedOffset> answers) {
