@@ -3,6 +3,7 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.command.AlterConfigs;
+import barnabas.metadata.command.ClaimStore;
 import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.command.DeleteTopics;
 import barnabas.metadata.config.ConfigResource;
@@ -14,6 +15,7 @@ import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.StatePart;
 import barnabas.sim.ports.SimObjectStore;
 import barnabas.sim.ports.SimWorld;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -157,6 +159,25 @@ class StateUploaderTest {
             List.of(new AlterConfigs.Change(ConfigResource.ALL_BROKERS, List.of())), true, false));
 
     assertThat(Predecessors.of(nodes.image())).containsExactly("old");
+  }
+
+  @Test
+  void theStoreChangesOnlyOnceItsWritersAreFenced() {
+    assertThat(claim(3, "first")).isEqualTo(ErrorCode.NONE);
+    assertThat(claim(2, "second")).isEqualTo(ErrorCode.INVALID_CONFIG);
+
+    nodes.isolate(3);
+    nodes.world.runFor(10 * ROUND_MS);
+
+    assertThat(claim(2, "second")).isEqualTo(ErrorCode.NONE);
+    assertThat(claim(1, "second")).isEqualTo(ErrorCode.NONE);
+    assertThat(claim(3, "first")).isEqualTo(ErrorCode.INVALID_CONFIG);
+  }
+
+  private ErrorCode claim(int broker, String storeId) {
+    return nodes
+        .submit(new ClaimStore(nodes.image().brokers().get(broker).epoch(), storeId))
+        .code();
   }
 
   private List<StateFolder> folders() throws IOException {

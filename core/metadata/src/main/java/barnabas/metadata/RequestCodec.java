@@ -8,6 +8,7 @@ import barnabas.metadata.command.AlterRemoteLogs;
 import barnabas.metadata.command.AlterUsers;
 import barnabas.metadata.command.BeginCluster;
 import barnabas.metadata.command.ChangeBrokerState;
+import barnabas.metadata.command.ClaimStore;
 import barnabas.metadata.command.Command;
 import barnabas.metadata.command.ControllerRequest;
 import barnabas.metadata.command.CreateAcls;
@@ -84,7 +85,8 @@ final class RequestCodec {
           ResignFromIsr.WithLog.class,
           AlterRemoteLogs.class,
           AlterRemoteLogs.Purged.class,
-          AdoptTopic.class);
+          AdoptTopic.class,
+          ClaimStore.class);
 
   private RequestCodec() {}
 

@@ -32,7 +32,7 @@ public record StoreCheck(String id, String fault, boolean refused) {
 
   /// Checks a broker's store on a new thread, since all of its pools' threads may hang.
   public static CompletableFuture<StoreCheck> start(TierStore store) {
-    return start(store.url(), () -> store.run(StoreCheck::probe));
+    return start(store.url(), () -> probe(store.verified(false)));
   }
 
   private static CompletableFuture<StoreCheck> start(StoreUrl url, IoCall<String> probe) {

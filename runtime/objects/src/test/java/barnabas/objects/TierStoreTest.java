@@ -17,8 +17,10 @@ class TierStoreTest {
   @Test
   void anUnmountedFolderIsNotAnEmptyStore() throws IOException {
     Path root = folder.resolve("store");
-    var running = new TierStore(new StoreUrl.InFolder(root), () -> false);
-    var restarted = new TierStore(new StoreUrl.InFolder(root), () -> true);
+    var running = new TierStore(new StoreUrl.InFolder(root), (_, _) -> null);
+    var restarted =
+        new TierStore(
+            new StoreUrl.InFolder(root), (id, _) -> id.isEmpty() ? "it has records" : null);
     assertThat(list(running)).containsOnlyKeys(TierStore.ID);
 
     Files.move(root, folder.resolve("unmounted"));
@@ -26,6 +28,8 @@ class TierStoreTest {
 
     for (TierStore store : List.of(running, restarted)) {
       assertThatThrownBy(() -> list(store)).hasMessageContaining("mount it");
+      assertThatThrownBy(() -> store.read(objects -> objects.get("a")))
+          .hasMessageContaining("mount it");
     }
     Files.delete(root);
     Files.move(folder.resolve("unmounted"), root);
@@ -34,7 +38,7 @@ class TierStoreTest {
 
   @Test
   void anotherStoreAtTheSamePathIsRefused() throws IOException {
-    var store = new TierStore(new StoreUrl.InFolder(folder), () -> false);
+    var store = new TierStore(new StoreUrl.InFolder(folder), (_, _) -> null);
     list(store);
 
     Files.writeString(folder.resolve(TierStore.ID), "another");

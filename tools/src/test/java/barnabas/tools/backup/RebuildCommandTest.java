@@ -295,6 +295,31 @@ class RebuildCommandTest {
     }
   }
 
+  @Test
+  void aBrokerWithAnotherStoreUploadsNothingUntilTheStoreIsMoved() throws Exception {
+    Path other = folder.resolve("other");
+    TestCluster cluster = start("old", 1, TierConfigs.URL, other.toString());
+    cluster.run("topics create t" + TIERED).done();
+    cluster.await("the state", () -> Files.exists(other.resolve("old")));
+    cluster.restart(() -> cluster.set(TierConfigs.URL, store().toString()));
+    cluster.produce("t", "a:1");
+    awaitUpload(cluster, "t", 1);
+
+    cluster.restart(() -> cluster.set(TierConfigs.URL, other.toString()));
+    cluster.produce("t", "b:2");
+
+    cluster.await(
+        "the warning", () -> cluster.run("cluster").out().contains("state can't be copied"));
+    assertThat(cluster.run("doctor").out())
+        .contains("has another store.id", Files.readString(store().resolve("store.id")).strip());
+    assertThat(walk(other.toFile())).noneMatch(each -> each.toString().endsWith(".data"));
+    cluster.restart(
+        () ->
+            cluster.set(TierConfigs.URL, Files.move(store(), folder.resolve("moved")).toString()));
+    awaitUpload(cluster, "t", 2);
+    assertThat(cluster.records("t")).containsExactly("a:1", "b:2");
+  }
+
   private void fill(TestCluster old) throws IOException {
     upload(old, "deleted", "a:1");
     old.run("topics delete deleted").done();

@@ -59,6 +59,7 @@ public sealed interface Command<A> extends ControllerRequest<A>
           AlterRemoteLogs.Purged,
           BeginCluster,
           ChangeBrokerState,
+          ClaimStore,
           CreateToken,
           FenceAllBrokers,
           FinishMoves,

@@ -272,7 +272,10 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
               .toList();
       entries.add(entry(brokerKey(name), synonyms, false));
     }
-    entries.removeIf(each -> each.key().name().equals(BACKUP_MARKS));
+    entries.removeIf(
+        each ->
+            each.key().name().equals(BACKUP_MARKS)
+                || each.key().name().startsWith(TierConfigs.STORE_ID));
     return entries;
   }
 

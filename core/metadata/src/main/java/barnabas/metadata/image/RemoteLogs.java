@@ -32,6 +32,12 @@ public record RemoteLogs(
     return pointers.getOrDefault(topicId, IntTreePMap.empty());
   }
 
+  public boolean hasRecords() {
+    return pointers.values().stream()
+        .flatMap(topic -> topic.values().stream())
+        .anyMatch(RemotePointer::hasRecords);
+  }
+
   RemoteLogs with(RemotePointerSet event) {
     return new RemoteLogs(
         pointers.plus(

@@ -16,13 +16,16 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
 
   public static final String ENABLE = "remote.storage.enable";
 
+  /// The hidden config with the id of the cluster's store.
+  public static final String STORE_ID = "remote.log.store.id";
+
   /// The value of a local retention that equals the total one.
   private static final long AS_TOTAL = -2;
 
   /// Whether a config of all brokers says where this cluster's objects are. It is not copied to
   /// other clusters, and stays when a client replaces all configs.
   public static boolean isClusterState(String key) {
-    return key.startsWith(Predecessors.KEY);
+    return key.startsWith(STORE_ID) || key.startsWith(Predecessors.KEY);
   }
 
   /// Whether an existing topic is tiered.

@@ -3,11 +3,14 @@ package barnabas.host.node;
 import barnabas.broker.Node;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.disk.IoBudget;
+import barnabas.metadata.command.ClaimStore;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
-import barnabas.metadata.image.RemotePointer;
 import barnabas.objects.StoreCheck;
 import barnabas.objects.TierStore;
+import barnabas.wire.ErrorCode;
 import barnabas.world.Disk;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
@@ -20,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,18 +34,20 @@ import org.slf4j.LoggerFactory;
 public final class HostRemoteStorage implements RemoteStorage {
   private static final Logger LOG = LoggerFactory.getLogger(HostRemoteStorage.class);
   private static final int THREAD_IDLE_SECONDS = 60;
-  private static final int IMAGE_TIMEOUT_SECONDS = 10;
+  private static final int CLAIM_TIMEOUT_MS = 10_000;
 
   private final ThreadPoolExecutor readers = threads("remote-reader-");
   private final ThreadPoolExecutor copiers = threads("remote-copier-");
   private final CompletableFuture<Node> node = new CompletableFuture<>();
   private final Loop quorumLoop;
+  private final int brokerId;
   private final TierStore store;
   private @Nullable CompletableFuture<StoreCheck> check;
 
   public HostRemoteStorage(ServerSettings settings, Loop quorumLoop) {
     this.quorumLoop = quorumLoop;
-    this.store = new TierStore(Objects.requireNonNull(settings.store()), this::hasRecords);
+    this.store = new TierStore(Objects.requireNonNull(settings.store()), this::refusal);
+    this.brokerId = settings.nodeId();
   }
 
   /// Subscribes to a node's config changes. Call before the node starts.
@@ -53,7 +59,8 @@ public final class HostRemoteStorage implements RemoteStorage {
 
   @Override
   public <T> void run(Loop owner, Pool pool, Task<T> task, Outcome<T> outcome) {
-    (pool == Pool.READER ? readers : copiers).execute(() -> owner.post(attempt(task, outcome)));
+    (pool == Pool.READER ? readers : copiers)
+        .execute(() -> owner.post(attempt(pool, task, outcome)));
   }
 
   /// Tests the store. Concurrent callers share one test.
@@ -74,9 +81,12 @@ public final class HostRemoteStorage implements RemoteStorage {
   }
 
   /// Returns the delivery of the outcome.
-  private <T> Runnable attempt(Task<T> task, Outcome<T> outcome) {
+  private <T> Runnable attempt(Pool pool, Task<T> task, Outcome<T> outcome) {
     try {
-      T value = IoBudget.with(Disk.Priority.BACKGROUND, () -> store.run(task));
+      T value =
+          IoBudget.with(
+              Disk.Priority.BACKGROUND,
+              () -> pool == Pool.READER ? store.read(task) : store.run(task));
       return () -> outcome.done(value);
     } catch (AccessDeniedException e) {
       return () -> outcome.failed(new IOException(e.getFile() + ": permission denied", e));
@@ -90,16 +100,34 @@ public final class HostRemoteStorage implements RemoteStorage {
     }
   }
 
-  /// True if in doubt.
-  private boolean hasRecords() {
-    return CompletableFuture.supplyAsync(() -> node.join().image(), quorumLoop::post)
-        .thenApply(
-            image ->
-                image.remoteLogs().pointers().values().stream()
-                    .flatMap(topic -> topic.values().stream())
-                    .anyMatch(RemotePointer::hasRecords))
-        .completeOnTimeout(true, IMAGE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .join();
+  /// See [TierStore.Cluster].
+  private @Nullable String refusal(String storeId, boolean writes) throws IOException {
+    var answer = new CompletableFuture<Verdict>();
+    quorumLoop.post(() -> claim(storeId, writes, answer::complete));
+    Verdict verdict =
+        answer
+            .completeOnTimeout(
+                Verdict.of(ErrorCode.REQUEST_TIMED_OUT, "no answer"),
+                CLAIM_TIMEOUT_MS,
+                TimeUnit.MILLISECONDS)
+            .join();
+    if (verdict.refused() && verdict.code() != ErrorCode.INVALID_CONFIG) {
+      throw new IOException("the controller has not confirmed the store's id: " + verdict.code());
+    }
+    return verdict.refused() ? verdict.message() : null;
+  }
+
+  /// Only the first write of a broker epoch needs the controller.
+  private void claim(String storeId, boolean writes, Consumer<Verdict> answer) {
+    ClusterImage image = node.join().image();
+    var claim =
+        new ClaimStore(
+            image.brokers().get(brokerId) instanceof Broker own ? own.epoch() : -1, storeId);
+    if (writes && !claim.isGranted(image)) {
+      node.join().submit(claim, CLAIM_TIMEOUT_MS, answer);
+    } else {
+      answer.accept(ClaimStore.checkReading(image, storeId));
+    }
   }
 
   private void configure(Configs configs, ClusterImage image) {
