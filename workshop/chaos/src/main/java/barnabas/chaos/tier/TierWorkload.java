@@ -23,6 +23,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -115,6 +116,11 @@ final class TierWorkload {
         }
         return nextId;
       } catch (KafkaException | ExecutionException e) {
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+          if (cause instanceof InvalidTxnStateException) {
+            throw new Violation("a correct producer gets no INVALID_TXN_STATE", cause.toString());
+          }
+        }
         System.out.println("the producer is replaced: " + e);
       }
     }

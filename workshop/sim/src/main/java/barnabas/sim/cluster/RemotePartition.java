@@ -89,7 +89,7 @@ public final class RemotePartition {
         : Collections.emptySortedMap();
   }
 
-  /// How often its tiering has ended, or the quorum was recovered.
+  /// Counts switch-offs, deletions and recoveries of the quorum.
   public int interruptions() {
     return interruptions;
   }
