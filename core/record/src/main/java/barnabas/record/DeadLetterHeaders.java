@@ -21,6 +21,10 @@ public final class DeadLetterHeaders {
   /// does not have.
   public static final String TOPIC_ID = OWN + "topic.id";
 
+  /// For such a letter, the leader epoch of the record's partition. A record of a later epoch has
+  /// only reused the offset.
+  public static final String LEADER_EPOCH = OWN + "leader.epoch";
+
   /// Why the letter has no copy of its record, although its group wants one.
   public static final String OMITTED = OWN + "omitted";
 

@@ -320,6 +320,28 @@ class RebuildCommandTest {
     assertThat(cluster.records("t")).containsExactly("a:1", "b:2");
   }
 
+  @Test
+  void aDeadLetterDoesNotTakeTheRecordThatHasReusedItsOffset() throws Exception {
+    TestCluster old = start("old", 1);
+    old.produce("jobs", "a:lost");
+    old.run("queues set q --from earliest --dead-letters").done();
+    old.run("configs set --group q errors.deadletterqueue.copy.record.enable=false").done();
+    old.run("topics alter dlq.q" + TIERED).done();
+    old.run("consume jobs --queue q --follow -n 1 --reject").done();
+    awaitUpload(old, "dlq.q", 1);
+    old.run("topics create last").done();
+    old.await("the state", () -> plan().contains("\"last\""));
+    old.close();
+    TestCluster copy = start("new", 1);
+    rebuild(copy, " --execute").done();
+    copy.produce("jobs", "b:other");
+
+    CommandResult resent = copy.run("queues resend q --topic jobs --execute");
+
+    assertThat(resent.err()).contains("1 dead letter could not be sent");
+    assertThat(copy.records("jobs")).containsExactly("b:other");
+  }
+
   private void fill(TestCluster old) throws IOException {
     upload(old, "deleted", "a:1");
     old.run("topics delete deleted").done();

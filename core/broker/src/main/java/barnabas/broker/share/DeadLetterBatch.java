@@ -77,6 +77,8 @@ final class DeadLetterBatch {
     headers.add(header(DeadLetterHeaders.LAST_FAILURE, failure.text()));
     if (copied == null) {
       headers.add(header(DeadLetterHeaders.TOPIC_ID, scope.id.topicId()));
+      headers.add(
+          header(DeadLetterHeaders.LEADER_EPOCH, scope.partition.leadership().leaderEpoch()));
     }
     String reason =
         tooLarge

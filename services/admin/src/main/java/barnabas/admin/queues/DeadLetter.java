@@ -67,6 +67,14 @@ public record DeadLetter(
         resent.test(id));
   }
 
+  /// See [DeadLetterHeaders#LEADER_EPOCH]; the largest value if the letter has none.
+  static long leaderEpoch(Record record) {
+    return lastOwnHeader(record, DeadLetterHeaders.LEADER_EPOCH) instanceof String epoch
+            && LONG.matcher(epoch).matches()
+        ? Long.parseLong(epoch)
+        : Long.MAX_VALUE;
+  }
+
   /// The last header of that name; empty if there is none.
   static String header(Record record, String name) {
     for (Header header : record.headers().reversed()) {

@@ -220,6 +220,10 @@ public final class DeadLetters {
               new TopicPartition(letter.topic(), letter.partition()),
               letter.offset(),
               letter.offset() + 1,
+              // A copy of the topic has leader epochs of its own.
+              originId.equals(origin.id().toString())
+                  ? DeadLetter.leaderEpoch(record)
+                  : Long.MAX_VALUE,
               (_, found) -> original.add(copy(letter, found)));
     } catch (ToolFailure e) {
       if (e.code() != ErrorCode.OFFSET_OUT_OF_RANGE) {

@@ -31,21 +31,28 @@ record TopicScan(BlockingAdmin admin) {
     SortedMap<TopicPartition, Long> ends = Lookups.offsets(admin, topic, Admin.LATEST);
     for (var start : Lookups.offsets(admin, topic, Admin.EARLIEST).entrySet()) {
       if (!range(
-          start.getKey(), start.getValue(), ends.getOrDefault(start.getKey(), 0L), visitor)) {
+          start.getKey(),
+          start.getValue(),
+          ends.getOrDefault(start.getKey(), 0L),
+          Long.MAX_VALUE,
+          visitor)) {
         return;
       }
     }
   }
 
+  /// @param leaderEpochMax later batches are skipped
   /// @return false if the visitor has stopped it
-  boolean range(TopicPartition partition, long from, long until, Visitor visitor) {
+  boolean range(
+      TopicPartition partition, long from, long until, long leaderEpochMax, Visitor visitor) {
     var buffer = new FetchBuffer(HeapBudget.Share.LARGE_BATCH.of(HEAP_BYTES));
     var cursor =
         new PartitionCursor(PartitionCursor.Source.of(admin, partition, true, buffer), from, until);
     while (cursor.hasNext()) {
       int bytesMax = (int) Math.min(FETCH_BYTES, (until - cursor.offset()) * 1_024);
       for (RecordBatch batch : cursor.next(bytesMax).visible()) {
-        if (!cursor.visit(batch, RECORD_BYTES_MAX, record -> visitor.visit(partition, record))) {
+        if (batch.partitionLeaderEpoch() <= leaderEpochMax
+            && !cursor.visit(batch, RECORD_BYTES_MAX, record -> visitor.visit(partition, record))) {
           return false;
         }
       }
