@@ -221,6 +221,8 @@ public final class AzureContainer implements Bucket {
   /// The mistake that the operator must correct; null if a retry may succeed.
   private static @Nullable String advice(String code, String permission) {
     return switch (code) {
+      case "BlobArchived" -> "rehydrate the archived blob";
+      case "SnapshotsPresent" -> "delete the blob's snapshots";
       case "ContainerNotFound" -> "create the container";
       case "AuthorizationPermissionMismatch" ->
           "this needs the permission to "

@@ -371,6 +371,7 @@ public final class S3Bucket implements Bucket {
                       .sdkHttpResponse()
                       .firstMatchingHeader("x-amz-bucket-region")
                       .orElse("REGION"));
+      case "InvalidObjectState" -> "restore the archived object";
       case "NoSuchBucket" -> "create the bucket";
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
           "check the credentials";
