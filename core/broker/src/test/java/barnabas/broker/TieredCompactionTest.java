@@ -269,6 +269,42 @@ class TieredCompactionTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void objectsThatARecoveryHasForgottenDoNotRestoreADeletedKey(boolean trimmed) {
+    create(3, "remote.storage.enable", "false");
+    var cluster = new LostQuorum(topic.nodes);
+    write(1, 600_000);
+    write(2, 600_000);
+    cluster.end(1);
+    cluster.awaitInSync("t", 2);
+    set("remote.storage.enable", "true");
+    topic.awaitOnlyRemote();
+    cluster.end(2, 3);
+    cluster.recover(1);
+    topic.nodes.start(1);
+    cluster.rejoin(2);
+    cluster.rejoin(3);
+    topic.nodes.start(2, 3);
+    cluster.awaitInSync("t", 3);
+    if (trimmed) {
+      set("cleanup.policy", "compact,delete");
+      topic.deleteRecords(1);
+    }
+    write(1, DELETE);
+    write(3, 600_000);
+    topic.await(() -> topic.listOffset(OwnTimestamps.PURGED) == 3);
+
+    set("remote.storage.enable", "true");
+    topic.await(
+        () ->
+            trimmed
+                ? String.valueOf(topic.status().problem()).contains("keys would return")
+                : topic.listOffset(-4) == topic.end);
+
+    assertThat(read()).isEqualTo(2);
+  }
+
   private void create(int brokers, String... configs) {
     topic =
         new TieredTopic(

@@ -2,6 +2,7 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.metadata.command.ClaimStore;
 import barnabas.metadata.command.DeleteTopics;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Predecessors;
@@ -125,6 +126,18 @@ class TieredRecoveryTest {
     } else {
       delete();
     }
+  }
+
+  @Test
+  void anotherStoreIsRefusedUntilTheForgottenManifestsAreLookedFor() {
+    nodes.submit(new ClaimStore(nodes.image().brokers().get(1).epoch(), "first"));
+    cluster.end(1, 2, 3);
+    topic.store.faults(SimObjectStore.Faults.OUTAGE);
+
+    cluster.recover(1);
+    nodes.start(1);
+
+    assertThat(ClaimStore.checkReading(nodes.image(), "second").refused()).isTrue();
   }
 
   private void delete() {

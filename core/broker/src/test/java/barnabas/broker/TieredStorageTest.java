@@ -328,6 +328,21 @@ class TieredStorageTest {
     assertThat(topic.listOffset(SimNode.WALL_START_MS + 110)).isEqualTo(110);
   }
 
+  @Test
+  void switchingOffEndsTheRequestsToAStoreThatNeverWorked() {
+    var topic = new TieredTopic(1, "remote.log.delete.on.disable", "true");
+    topic.store.faults(Faults.OUTAGE);
+    topic.write(10);
+    topic.nodes.world.runFor(2_000);
+
+    topic.configure("remote.storage.enable", "false");
+    topic.nodes.world.runFor(90_000);
+    long requests = requests(topic);
+    topic.nodes.world.runFor(30_000);
+
+    assertThat(requests(topic)).isEqualTo(requests);
+  }
+
   private static TieredTopic remote(int brokers, int records) {
     var topic = new TieredTopic(brokers);
     topic.write(records);

@@ -6,7 +6,11 @@ import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.ImageEvents;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.RecoveredImage;
+import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.TierConfigs;
+import barnabas.metadata.image.Topic;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.StringJoiner;
@@ -60,12 +64,29 @@ public record ClaimStore(long brokerEpoch, String storeId) implements Command.Wi
   public static Verdict checkReading(ClusterImage image, String storeId) {
     String known = config(image, TierConfigs.STORE_ID);
     boolean differs = storeId.isEmpty() || !(known.isEmpty() || known.equals(storeId));
-    return differs && image.remoteLogs().hasRecords()
+    return differs
+            && (image.remoteLogs().hasRecords() || (!known.isEmpty() && awaitsAdoption(image)))
         ? Verdict.of(
             ErrorCode.INVALID_CONFIG,
             "the cluster's records are in %s",
             known.isEmpty() ? "another store" : "the store with the id " + known)
         : Verdict.NONE;
+  }
+
+  /// Whether the store may have records that a recovery of the quorum has forgotten.
+  private static boolean awaitsAdoption(ClusterImage image) {
+    for (Topic topic : image.topics().values()) {
+      for (int i = 0;
+          i < topic.partitions().size() && TierConfigs.isEnabled(image, topic.name());
+          i++) {
+        RemotePointer pointer = image.remoteLogs().pointer(new PartitionId(topic.id(), i));
+        if (RecoveredImage.isRecoveryBetween(
+            pointer.manifest().leaderEpoch(), topic.partitions().get(i).leaderEpoch())) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private Verdict checkWriting(ClusterImage image) {

@@ -49,7 +49,14 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
   /// The local records before it are outdated by compaction in the store: a consumer that got one
   /// might not get its tombstone.
   public long rewrittenOffset() {
-    return hasRemoteRecords() ? pointer().compaction().rewrittenOffset() : 0;
+    return hasRemoteRecords() && !hasPurgedTail() ? pointer().compaction().rewrittenOffset() : 0;
+  }
+
+  /// Whether the local log is whole, and may lack the tombstones or markers of remote records,
+  /// since a recovery had forgotten those records. It then replaces them if it leads (ADR 37).
+  public boolean hasPurgedTail() {
+    return Math.min(log.purgedOffset(), log.endOffset()) > pointer().endOffset()
+        && log.startOffset() <= startOffset();
   }
 
   /// Where the next upload begins.
@@ -62,7 +69,7 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
     if (!settings.copying() && !hasRemoteRecords()) {
       return -1;
     }
-    return knowsEpochs() && diverges() ? 0 : pointer().endOffset();
+    return hasPurgedTail() || (knowsEpochs() && diverges()) ? 0 : pointer().endOffset();
   }
 
   /// Whether the log's producers lack uploaded batches that its recovery could not read. The

@@ -18,7 +18,7 @@ record TailCopy(Tiers tiers) {
       Poll.Open follower,
       boolean complete,
       long restartOffset) {
-    if (!tiers.hasRemoteRecords()) {
+    if (!tiers.hasRemoteRecords() || tiers.hasPurgedTail()) {
       return local;
     }
     long tail = tiers.settings().copiesTail() ? tiers.pendingOffset() : tiers.log().startOffset();

@@ -33,6 +33,9 @@ final class Compactions {
   /// again.
   private static final int FAILED_PAUSE_FACTOR = 5;
 
+  /// Each further failed pass doubles the pause, up to a day.
+  private static final long DOUBLED_PAUSE_MS_MAX = 86_400_000;
+
   private static final int HEAP_BYTES_PER_KEY = 32;
 
   private final TierContext context;
@@ -115,7 +118,10 @@ final class Compactions {
       return false;
     }
     Tiers tiers = Tiers.of(replica, replica.log());
-    return tiers.settings().copying() && tiers.hasRemoteRecords() && !tiers.mustAdopt();
+    return tiers.settings().copying()
+        && tiers.hasRemoteRecords()
+        && !tiers.hasPurgedTail()
+        && !tiers.mustAdopt();
   }
 
   private static CompactionConfig config(LocalReplica replica) {
@@ -123,7 +129,8 @@ final class Compactions {
   }
 
   /// No pass begins until a time, unless the configs change.
-  private record Pause(long untilMs, CompactionConfig config, @Nullable String problem) {}
+  private record Pause(
+      long untilMs, long lengthMs, CompactionConfig config, @Nullable String problem) {}
 
   /// The running pass.
   final class Pass {
@@ -174,8 +181,12 @@ final class Compactions {
         over = true;
         String problem = "remote storage can't be compacted: " + failure.getMessage();
         LOG.warn("{}: {}", replica.name(), problem);
-        long pauseMs = FAILED_PAUSE_FACTOR * (context.nowMs() - beganMs);
-        pauses.put(replica, new Pause(context.nowMs() + pauseMs, config, problem));
+        long lastMs = pauses.get(replica) instanceof Pause last ? last.lengthMs : 0;
+        long pauseMs =
+            Math.max(
+                FAILED_PAUSE_FACTOR * (context.nowMs() - beganMs),
+                Math.min(2 * lastMs, DOUBLED_PAUSE_MS_MAX));
+        pauses.put(replica, new Pause(context.nowMs() + pauseMs, pauseMs, config, problem));
       }
       proceed();
     }
@@ -183,7 +194,7 @@ final class Compactions {
     private void finish() {
       over = true;
       if (work.nextDueMs() > 0) {
-        pauses.put(replica, new Pause(work.nextDueMs(), config, null));
+        pauses.put(replica, new Pause(work.nextDueMs(), 0, config, null));
         return;
       }
       pauses.remove(replica);

@@ -185,7 +185,8 @@ final class TierJob {
     boolean partial =
         whole != null
             && !whole.isCompleteAt(content.endOffset())
-            && WholeUpload.isNeeded(context, replica, policy.tiers());
+            && (policy.tiers().hasRemoteRecords()
+                || WholeUpload.isNeeded(context, replica, policy.tiers()));
     Edit edit =
         draft -> {
           draft.deleteBefore(startOffset);
@@ -259,6 +260,10 @@ final class TierJob {
           RemoteLog.empty(prefix, found.name()),
           NUMBER_SKIP,
           draft -> draft.deleteBefore(startOffset));
+    } else if (wouldRestoreKeys(found.manifest())) {
+      end(
+          new IOException(
+              "tombstones were removed while a recovery had forgotten the remote records, so deleted keys would return; set remote.storage.enable=false, and read those records with 'cluster rebuild'"));
     } else if (leading && found.manifest().endOffset() > log.committedHint()) {
       end(new IOException("the high watermark has not reached the end of the remote records"));
     } else {
@@ -270,12 +275,18 @@ final class TierJob {
     }
   }
 
-  /// Whether a log that was not tiered for a while has the records and tombstones after a manifest.
+  /// Whether a log that was not tiered for a while continues a manifest.
   private boolean continues(RemotePointer.Summary found) {
     long end = found.endOffset();
     return end <= log.endOffset()
-        && log.purgedOffset() <= end
         && (log.startOffset() >= end || log.epochs().epochAt(end - 1) == found.lastEpoch());
+  }
+
+  private boolean wouldRestoreKeys(Manifest found) {
+    return !pointer.hasRecords()
+        && log.purgedOffset() > found.endOffset()
+        && log.startOffset() <= found.endOffset()
+        && log.startOffset() > Math.max(pointer.startOffset(), found.startOffset());
   }
 
   private void restartUnlessMatching() {

@@ -22,6 +22,9 @@ final class TierJobs {
   private static final Backoff BACKOFF = new Backoff(200, 10_000);
   private static final long WARNING_PAUSE_NANOS = 60_000_000_000L;
 
+  /// Uploads may have been switched off because the store never accepted one.
+  private static final int CLEAN_UP_FAILURES_MAX = 10;
+
   private final TierContext context;
   private final int brokerId;
 
@@ -80,13 +83,13 @@ final class TierJobs {
   /// Frees the memory of the work that can't go on.
   void dropOutdated() {
     List.copyOf(wholeUploads.keySet()).forEach(each -> check(each, false));
+    uploadBases.keySet().removeIf(each -> !each.isLeading());
     wholeUploads.values().removeIf(each -> !each.isValid());
     compactions.proceed();
   }
 
   void forget(LocalReplica replica) {
     compactions.forget(replica);
-    uploadBases.remove(replica);
   }
 
   /// A whole upload goes on as long as there are stable records, since none of it is in force yet.
@@ -188,6 +191,9 @@ final class TierJobs {
 
   private void failed(Backlog backlog, IOException failure) {
     backlog.problem = String.valueOf(failure.getMessage());
+    if (!backlog.replica.settings().tier().copying() && backlog.failures >= CLEAN_UP_FAILURES_MAX) {
+      uploadBases.remove(backlog.replica);
+    }
     long nowNanos = context.loop().nanos();
     if (++backlog.failures > 1 && nowNanos - nextWarningNanos >= 0) {
       nextWarningNanos = nowNanos + WARNING_PAUSE_NANOS;

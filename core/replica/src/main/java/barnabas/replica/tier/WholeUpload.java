@@ -32,8 +32,9 @@ final class WholeUpload {
   }
 
   static boolean isNeeded(TierContext context, LocalReplica leader, Tiers tiers) {
-    return !tiers.hasRemoteRecords()
-        && (new TierAccess(tiers.log()).mayPurge() || context.table().followersMayPurge(leader));
+    return tiers.hasRemoteRecords()
+        ? tiers.hasPurgedTail()
+        : (new TierAccess(tiers.log()).mayPurge() || context.table().followersMayPurge(leader));
   }
 
   /// False once the staged objects may differ from the log, or may have been swept.
