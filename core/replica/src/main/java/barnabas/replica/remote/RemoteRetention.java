@@ -14,7 +14,7 @@ public record RemoteRetention(long retentionMs, long retentionBytes, long nowMs,
   }
 
   /// @param laterBytes the size of all later objects
-  boolean deletes(long retainedFromMs, long laterBytes) {
+  public boolean deletes(long retainedFromMs, long laterBytes) {
     return (retentionMs >= 0 && nowMs - retainedFromMs > retentionMs)
         || (retentionBytes >= 0 && laterBytes + localBytes >= retentionBytes);
   }

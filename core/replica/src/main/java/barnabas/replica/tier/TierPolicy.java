@@ -51,6 +51,28 @@ record TierPolicy(Tiers tiers, long nowMs) {
             || retention(tiers.pendingOffset()).isDue(manifest));
   }
 
+  /// The end of the segments that have passed the total retention before their upload, as have all
+  /// earlier records; -1 if there are none.
+  long expiredOffset() {
+    RemoteRetention total = retention(tiers.log().endOffset());
+    RemotePointer.Summary manifest = tiers.pointer().manifest();
+    // An object without timestamps is as old as its upload.
+    long newestMs =
+        tiers.hasRemoteRecords() ? Math.max(manifest.maxTimestamp(), manifest.uploadedMs()) : 0;
+    long offset = tiers.pendingOffset();
+    while (offset < stableOffset()) {
+      SegmentRetentionInfo segment = tiers.log().retentionInfoOf(offset);
+      newestMs = Math.max(newestMs, segment.newestMs() < 0 ? nowMs : segment.newestMs());
+      if (segment.nextOffset() <= offset
+          || segment.nextOffset() > stableOffset()
+          || !total.deletes(newestMs, segment.bytesBehind())) {
+        break;
+      }
+      offset = segment.nextOffset();
+    }
+    return offset > tiers.pendingOffset() ? offset : -1;
+  }
+
   /// The records before it are committed, and their transactions have ended.
   long stableOffset() {
     return tiers.log().lastStableOffset(tiers.log().committedHint());

@@ -240,7 +240,37 @@ public final class Tiering {
       trimLocal(replica, Tiers.of(replica, log));
       if (periodic) {
         sweeper.check(replica);
+        expireBacklog(replica, Tiers.of(replica, log));
       }
+    }
+  }
+
+  /// Applies the total retention without the store, so that it limits the disks while uploads fail
+  /// or are too slow.
+  private void expireBacklog(LocalReplica replica, Tiers tiers) {
+    if (jobs.overdueMs(replica) == 0
+        || !replica.isLeading()
+        || !tiers.settings().copying()
+        || tiers.mustAdopt()) {
+      return;
+    }
+    long start = tiers.startOffset();
+    long end = new TierPolicy(tiers, context.nowMs()).expiredOffset();
+    if (end > start && trimming.add(replica)) {
+      deleteBefore(
+          replica,
+          end,
+          code -> {
+            trimming.remove(replica);
+            if (code == ErrorCode.NONE) {
+              LOG.info(
+                  "{}: retention deletes offsets {} to {} before all are uploaded",
+                  replica.name(),
+                  start,
+                  end - 1);
+              check(replica, false);
+            }
+          });
     }
   }
 

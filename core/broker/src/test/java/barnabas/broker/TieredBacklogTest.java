@@ -1,0 +1,72 @@
+package barnabas.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.metadata.config.ConfigResource;
+import barnabas.record.BatchBuilder;
+import barnabas.sim.ports.SimNode;
+import barnabas.sim.ports.SimObjectStore.Faults;
+import barnabas.wire.ProduceResponse;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The total retention of records that wait for their upload.
+class TieredBacklogTest {
+  @ParameterizedTest
+  @CsvSource({"retention.ms,100000,400,400", "retention.bytes,3000000,198,250"})
+  void retentionFreesAllDisksDuringAnOutage(String key, String limit, long min, long max) {
+    var topic = new TieredTopic(3, key, limit);
+    topic.write(100);
+    topic.awaitOnlyRemote();
+    topic.store.faults(Faults.OUTAGE);
+    topic.write(300);
+
+    topic.nodes.world.runFor(140_000);
+
+    long start = topic.listOffset(-2);
+    assertThat(start).isBetween(min, max);
+    for (int id = 1; id <= 3; id++) {
+      assertThat(topic.nodes.<Long>poll(id, "t", 0, each -> each.log().startOffset()))
+          .isEqualTo(start);
+    }
+    topic.configure(key, "-1");
+    topic.store.faults(Faults.NONE);
+    topic.write(10);
+    topic.awaitOnlyRemote();
+    topic.assertReadsFrom(start);
+  }
+
+  @Test
+  void slowUploadsSkipExpiredSegments() {
+    var topic = new TieredTopic(1, "retention.bytes", "3000000");
+    topic.nodes.configure(
+        ConfigResource.ALL_BROKERS, "remote.log.manager.copy.max.bytes.per.second", "50000");
+
+    topic.write(600);
+    topic.nodes.world.runFor(5_000);
+
+    assertThat(topic.end - topic.listOffset(-2)).isBetween(150L, 202L);
+    topic.awaitOnlyRemote();
+    topic.assertReadsFrom(topic.listOffset(-2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-1, SimNode.WALL_START_MS + 200_000})
+  void oldLocalRecordsDoNotExpireNewerRemoteOnes(long timestampMs) {
+    var topic = new TieredTopic(1, "retention.ms", "100000");
+    topic.nodes.world.runFor(110_000);
+    var batch = new BatchBuilder();
+    batch.append(timestampMs, null, ByteBuffer.allocate(100_000).putLong(0, topic.end++));
+    topic.call(OneNode.produce("t", 0, batch.build().bytes()), 9, ProduceResponse.class);
+    topic.awaitOnlyRemote();
+    topic.store.faults(Faults.OUTAGE);
+
+    topic.write(100);
+    topic.nodes.world.runFor(timestampMs < 0 ? 10_000 : 120_000);
+
+    assertThat(topic.listOffset(-2)).isZero();
+  }
+}
