@@ -58,9 +58,7 @@ class TieredBacklogTest {
   void oldLocalRecordsDoNotExpireNewerRemoteOnes(long timestampMs) {
     var topic = new TieredTopic(1, "retention.ms", "100000");
     topic.nodes.world.runFor(110_000);
-    var batch = new BatchBuilder();
-    batch.append(timestampMs, null, ByteBuffer.allocate(100_000).putLong(0, topic.end++));
-    topic.call(OneNode.produce("t", 0, batch.build().bytes()), 9, ProduceResponse.class);
+    append(topic, timestampMs);
     topic.awaitOnlyRemote();
     topic.store.faults(Faults.OUTAGE);
 
@@ -68,5 +66,36 @@ class TieredBacklogTest {
     topic.nodes.world.runFor(timestampMs < 0 ? 10_000 : 120_000);
 
     assertThat(topic.listOffset(-2)).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oldRecordsAfterARestartDoNotExpireTheNewerOnesOfTheirSegment(boolean crashes) {
+    var topic = new TieredTopic(1, "retention.ms", "100000");
+    topic.write(10);
+    topic.awaitOnlyRemote();
+    topic.store.faults(Faults.OUTAGE);
+    topic.write(120);
+    append(topic, SimNode.WALL_START_MS + 1_000_000);
+    topic.write(20);
+    topic.nodes.world.runFor(40_000);
+    if (crashes) {
+      topic.nodes.kill(1);
+    } else {
+      topic.nodes.stop(1);
+    }
+    topic.nodes.start(1);
+    topic.await(() -> topic.listOffset(-1) == topic.end);
+
+    topic.write(60);
+    topic.nodes.world.runFor(200_000);
+
+    assertThat(topic.listOffset(-2)).isBetween(100L, 130L);
+  }
+
+  private static void append(TieredTopic topic, long timestampMs) {
+    var batch = new BatchBuilder();
+    batch.append(timestampMs, null, ByteBuffer.allocate(100_000).putLong(0, topic.end++));
+    topic.call(OneNode.produce("t", 0, batch.build().bytes()), 9, ProduceResponse.class);
   }
 }
