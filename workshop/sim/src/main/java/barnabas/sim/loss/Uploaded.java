@@ -21,7 +21,10 @@ public record Uploaded(long startOffset, long endOffset, EpochHistory epochs) {
     }
     var joined = new EpochHistory(epochs.entries());
     joined.cutFrom(log.startOffset());
-    log.epochs().entries().forEach(each -> joined.wrote(each.epoch(), each.startOffset()));
+    // After a crash, an emptied log may have an earlier epoch than its deleted records.
+    if (log.startOffset() < log.endOffset()) {
+      log.epochs().entries().forEach(each -> joined.wrote(each.epoch(), each.startOffset()));
+    }
     return joined;
   }
 
