@@ -1,36 +1,36 @@
-package barnabas.metadata.command;
+package barnabas.metadata.image;
 
 import java.util.Arrays;
 import java.util.List;
 
 /// A set of a few broker ids. A fail-over makes several for each partition, so it is a plain array.
 /// Owned by its creator.
-final class BrokerSet {
+public final class BrokerSet {
   private static final int[] NONE = {};
 
   private int[] ids;
   private int size;
 
-  BrokerSet(List<Integer> members) {
+  public BrokerSet(List<Integer> members) {
     ids = members.isEmpty() ? NONE : new int[members.size()];
     for (int i = 0; i < members.size(); i++) {
       add(members.get(i));
     }
   }
 
-  int size() {
+  public int size() {
     return size;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return size == 0;
   }
 
-  boolean contains(int id) {
+  public boolean contains(int id) {
     return indexOf(id) >= 0;
   }
 
-  void add(int id) {
+  public void add(int id) {
     if (!contains(id)) {
       ids = size < ids.length ? ids : Arrays.copyOf(ids, size + 1);
       ids[size++] = id;
@@ -38,7 +38,7 @@ final class BrokerSet {
   }
 
   /// Returns whether it was a member.
-  boolean remove(int id) {
+  public boolean remove(int id) {
     int index = indexOf(id);
     if (index >= 0) {
       ids[index] = ids[--size];
@@ -46,11 +46,11 @@ final class BrokerSet {
     return index >= 0;
   }
 
-  void clear() {
+  public void clear() {
     size = 0;
   }
 
-  boolean intersects(BrokerSet other) {
+  public boolean intersects(BrokerSet other) {
     for (int i = 0; i < size; i++) {
       if (other.contains(ids[i])) {
         return true;
@@ -60,7 +60,7 @@ final class BrokerSet {
   }
 
   /// The members that are among these replicas, in their order.
-  List<Integer> inOrderOf(List<Integer> replicas) {
+  public List<Integer> inOrderOf(List<Integer> replicas) {
     if (isEmpty()) {
       return List.of();
     }
@@ -74,7 +74,7 @@ final class BrokerSet {
     return List.of(count == size ? members : Arrays.copyOf(members, count));
   }
 
-  boolean isWithin(List<Integer> replicas) {
+  public boolean isWithin(List<Integer> replicas) {
     for (int i = 0; i < size; i++) {
       if (!replicas.contains(ids[i])) {
         return false;
