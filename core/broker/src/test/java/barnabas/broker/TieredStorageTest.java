@@ -131,6 +131,21 @@ class TieredStorageTest {
   }
 
   @Test
+  void clientsThatDoNotReadTheirResponsesDoNotDelayEachBlockOfAnother() {
+    var topic = remote(1, 1_000);
+    for (int offset = 0; offset < 17 * 52; offset += 52) {
+      Caller stalled = topic.nodes.caller(topic.leader());
+      stalled.pause();
+      for (int i = 0; i < 4; i++) {
+        stalled.send(OneNode.fetch("t", 0, offset), 12);
+      }
+    }
+    topic.nodes.world.runFor(5_000);
+
+    topic.assertReadsFrom(0);
+  }
+
+  @Test
   void aDamagedBlockIsReportedWithItsOffsetsUntilItIsRestored() {
     var topic = remote(1, 100);
     byte[] object = topic.store.objects().get(topic.objects(".data").getFirst());

@@ -51,7 +51,7 @@ final class DownloadMemory {
   ///
   /// @param bytesMin the size of the first block
   void request(int bytesMin, int bytes, IntConsumer granted) {
-    waiting.addLast(new Waiter(bytesMin, bytes, loop.nanos(), granted));
+    waiting.addLast(new Waiter(bytesMin, bytes, granted));
     serve();
   }
 
@@ -115,9 +115,7 @@ final class DownloadMemory {
       return waiter.bytes;
     }
     boolean stuck =
-        !arrived.isEmpty()
-            && nowNanos - Math.max(waiter.sinceNanos, arrived.getFirst().arrivedNanos)
-                > 2 * HELD_NANOS;
+        !arrived.isEmpty() && nowNanos - arrived.getFirst().arrivedNanos > 2 * HELD_NANOS;
     return stuck && usedBytes < bytesMax + bytesMax / 2 ? waiter.bytesMin : 0;
   }
 
@@ -134,5 +132,5 @@ final class DownloadMemory {
     return usedBytes + bytes <= bytesMax;
   }
 
-  private record Waiter(int bytesMin, int bytes, long sinceNanos, IntConsumer granted) {}
+  private record Waiter(int bytesMin, int bytes, IntConsumer granted) {}
 }
