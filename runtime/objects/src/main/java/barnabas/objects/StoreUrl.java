@@ -77,6 +77,9 @@ public sealed interface StoreUrl {
             "the URL must begin with a bucket; credentials come from the environment, and a server is named by ?endpoint=URL");
       } else if (path[0].isEmpty()) {
         throw new MalformedURLException(scheme + "://" + pathAndQuery[0] + " names no bucket");
+      } else if (OPTIONS.getOrDefault(scheme, Map.of()).keySet().stream()
+          .anyMatch(name -> pathAndQuery[0].contains("&" + name + "="))) {
+        throw new MalformedURLException("the URL's first option must follow ?, not &");
       }
       String prefix = path.length < 2 ? "" : path[1].replaceAll("^/+|/+$", "");
       if (scheme.equals("azure") && prefix.isEmpty()) {
@@ -104,7 +107,10 @@ public sealed interface StoreUrl {
             || !pair[1].matches(pattern)
             || options.put(pair[0], pair[1]) != null) {
           throw new MalformedURLException(
-              "the URL's option %s needs one value of the form %s".formatted(pair[0], pattern));
+              "the URL's option %s needs one value of the form %s"
+                  .formatted(
+                      pair[0],
+                      pattern.equals(ENDPOINT) ? "http[s]://HOST[:PORT][/PATH]" : pattern));
         }
       }
       if (options.containsKey("kms-key") && !"sse-kms".equals(options.get("encryption"))) {

@@ -33,6 +33,8 @@ class StoreUrlTest {
         "file://host/a",
         "s3://b?encryption=yes",
         "s3://b?kms-key=k",
+        "s3://b/p&endpoint=http://host",
+        "s3://b/p?endpoint=http://host?region=r",
         "s3://id:pencil@b",
         "s3://id:pencil/2@b",
         "s3://b?endpoint=http://id:pencil@host",

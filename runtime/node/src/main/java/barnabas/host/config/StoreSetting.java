@@ -35,6 +35,10 @@ final class StoreSetting {
     try {
       StoreUrl url = StoreUrl.parse(text);
       ObjectStores.requireInstalled(url);
+      if (url instanceof StoreUrl.InFolder(Path root) && !isExplicit(root)) {
+        throw refused(
+            "give s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX, or a folder that begins with / or ./; ~ and variables are not expanded");
+      }
       for (Path directory : directories) {
         if (url instanceof StoreUrl.InFolder(Path root)
             && root.toAbsolutePath()
@@ -47,6 +51,12 @@ final class StoreSetting {
     } catch (MalformedURLException | UnsupportedOperationException e) {
       throw refused(e.getMessage());
     }
+  }
+
+  /// Any mistyped URL is a relative path, which would receive the only copy of old records.
+  private static boolean isExplicit(Path folder) {
+    return (folder.isAbsolute() || folder.startsWith(".") || folder.startsWith(".."))
+        && !folder.toString().matches(".*\\$[{(].*");
   }
 
   private static StartRefused refused(@Nullable String reason) {
