@@ -244,9 +244,23 @@ final class NodeStart {
         .start();
     if (!node.settings().configs().fixed().getOrDefault(TierConfigs.URL, "").isBlank()) {
       StateUploader.start(node, services);
+    } else if (node.settings().cluster().broker()) {
+      warnOfTieredTopics(node.image());
     }
     Outcome<NodeStart> hearing = Objects.requireNonNull(outcome);
     outcome = null;
     hearing.done(this);
+  }
+
+  private static void warnOfTieredTopics(ClusterImage image) {
+    for (String topic : image.topics().keySet()) {
+      if (TierConfigs.isEnabled(image, topic)) {
+        LOG.warn(
+            "{} is not set, so tiered topics such as {} can't upload or read remote records",
+            TierConfigs.URL,
+            topic);
+        return;
+      }
+    }
   }
 }

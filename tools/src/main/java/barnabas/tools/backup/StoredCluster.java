@@ -44,7 +44,9 @@ record StoredCluster(String clusterId, String origin, StatePart metadata, Cluste
     if (all.isEmpty()) {
       throw new ToolFailure(
           "the store has no readable state of "
-              + (wanted == null ? "a cluster" : "cluster " + wanted));
+              + (wanted == null
+                  ? "a cluster; give the brokers' remote.log.storage.url, with its prefix"
+                  : "cluster " + wanted));
     } else if (all.size() > 1) {
       throw new ToolFailure(
           all.stream()

@@ -8,7 +8,6 @@ import barnabas.admin.facts.ClusterSnapshot;
 import barnabas.admin.facts.DiskSnapshot;
 import barnabas.admin.facts.QuorumSnapshot;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.Topology;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,8 +80,11 @@ public final class DoctorCommand implements Callable<Integer> {
               .toList());
       warnings.put("clocks", diagnosis.ofClocks());
       warnings.put("settings", diagnosis.ofSettings());
-      warnings.put("imports", unfinishedImports());
-      if (brokers.stream().anyMatch(StoreDiagnosis::hasStore)) {
+      List<String> unreadable = new ArrayList<>();
+      Collection<TopicDefinition> topics = topics(unreadable);
+      warnings.put("imports", unreadable.isEmpty() ? unfinishedImports(topics) : unreadable);
+      if (brokers.stream().anyMatch(StoreDiagnosis::hasStore)
+          || topics.stream().anyMatch(TopicDefinition::isTiered)) {
         warnings.put("store", StoreDiagnosis.warnings(admin, cluster, brokers));
       }
       Table table = table(warnings, health, brokers.isEmpty() ? "unchecked" : "ok");
@@ -112,19 +115,23 @@ public final class DoctorCommand implements Callable<Integer> {
     return table;
   }
 
-  private List<String> unfinishedImports() {
+  /// @param unreadable gets a line if the topics can't be described
+  private Collection<TopicDefinition> topics(List<String> unreadable) {
     try (Endpoint cluster = Endpoint.of(connecting, "", terminal::message)) {
-      Topology topology = cluster.describe();
-      List<String> closed =
-          TopicDefinition.importing(TopicDefinition.of(cluster, topology, _ -> true).values());
-      return closed.isEmpty()
-          ? List.of()
-          : List.of(
-              "These topics refuse producers until their import or restore is finished: %s."
-                  .formatted(Notes.list(closed)));
+      return TopicDefinition.of(cluster, cluster.describe(), _ -> true).values();
     } catch (ToolFailure failure) {
-      return List.of("The topics can't be checked: " + failure.getMessage());
+      unreadable.add("The topics can't be checked: " + failure.getMessage());
+      return List.of();
     }
+  }
+
+  private static List<String> unfinishedImports(Collection<TopicDefinition> topics) {
+    List<String> closed = TopicDefinition.importing(topics);
+    return closed.isEmpty()
+        ? List.of()
+        : List.of(
+            "These topics refuse producers until their import, restore or rebuild is finished: %s."
+                .formatted(Notes.list(closed)));
   }
 
   /// @param unchecked gets a line for each broker that is up, but can't be asked

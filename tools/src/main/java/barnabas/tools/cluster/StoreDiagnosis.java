@@ -36,7 +36,10 @@ final class StoreDiagnosis {
           warnings.add(
               "Broker %d %s."
                   .formatted(
-                      id, hasStore(broker) ? "can't test its store" : "lacks " + TierConfigs.URL));
+                      id,
+                      hasStore(broker)
+                          ? "can't test its store"
+                          : "lacks " + TierConfigs.URL + ", which tiered topics need"));
         } else if (store.fault().isEmpty()) {
           byStore.computeIfAbsent(store.id(), _ -> new ArrayList<>()).add(id);
         } else {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.host.Server;
 import barnabas.host.config.LocalNodes;
 import barnabas.metadata.image.TierConfigs;
+import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StoreDiagnosisTest {
+  @Test
+  void theDoctorReportsTieredTopicsWithoutAStore(@TempDir Path folder) throws Exception {
+    Path data = folder.resolve("data");
+    try (var broker = new Broker(data, Map.of(TierConfigs.URL, folder + "/store"))) {
+      broker.run("topics", "create", "old", "--config", "remote.storage.enable=true").done();
+    }
+
+    try (var broker = new Broker(data)) {
+      assertThat(broker.run("doctor").out())
+          .containsPattern("store +warning +Broker 1 lacks remote.log.storage.url");
+    }
+  }
+
   @Test
   void theDoctorReportsBrokersThatDoNotShareOneStore(@TempDir Path folder) throws Exception {
     var nodes = LocalNodes.of(3, 0);
