@@ -123,10 +123,16 @@ public final class PagePool {
     return loop;
   }
 
-  /// Whether more pages should be taken only once a slab has arrived. Single pages are freed only
-  /// by a garbage collection, and count against the JVM's limit on direct memory.
-  boolean awaitsSlab() {
-    return allocating && freeInSlabs.isEmpty() && usedSingles >= SINGLE_PAGES_MAX;
+  /// Whether more pages should be taken only once a slab has arrived. A large append requests its
+  /// slabs here. Single pages are freed only by a garbage collection, and count against the JVM's
+  /// limit on direct memory.
+  boolean awaitsSlab(int appendBytes) {
+    int needed = appendBytes / pageBytes > SINGLE_PAGES_MAX ? appendBytes / pageBytes : 0;
+    while (freeInSlabs.size() < needed && !allocating) {
+      allocateSlab();
+    }
+    return freeInSlabs.size() < needed
+        || (allocating && freeInSlabs.isEmpty() && usedSingles >= SINGLE_PAGES_MAX);
   }
 
   long ownedBytes() {

@@ -245,7 +245,7 @@ public final class WriteCache {
     while (pool.ownedBytes() > limit && !evictable.isEmpty()) {
       evict(evictable.getFirst());
     }
-    return pool.ownedBytes() <= limit && !pool.awaitsSlab();
+    return pool.ownedBytes() <= limit && !pool.awaitsSlab(bytes);
   }
 
   private boolean isShortOfMemory() {
