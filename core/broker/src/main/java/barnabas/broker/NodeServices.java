@@ -27,6 +27,7 @@ import barnabas.broker.share.SharePartitions;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.world.Loop;
+import barnabas.world.MemoryQueue;
 import barnabas.world.Meter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -135,7 +136,8 @@ final class NodeServices {
             ports.meter(),
             settings.configs(),
             settings.requestBytesMax() / 2,
-            new HashMap<>());
+            new HashMap<>(),
+            new MemoryQueue(settings.requestBytesMax() / 4));
     for (Shard shard : shards) {
       shard
           .partitions()

@@ -358,6 +358,25 @@ class TieredStorageTest {
     assertThat(requests(topic)).isEqualTo(requests);
   }
 
+  @Test
+  void aBatchAboveTheMemoryWaitsUntilAStalledClientIsDisconnected() {
+    var topic = new TieredTopic(1, "max.message.bytes", "30000000");
+    topic.configure("segment.bytes", "30000000");
+    for (; topic.end < 2; topic.end++) {
+      assertThat(topic.nodes.produce("t", 0, "x".repeat(17 << 20))).isEqualTo(ErrorCode.NONE);
+    }
+    topic.awaitOnlyRemote();
+    Caller stalled = topic.nodes.caller(1);
+    stalled.pause();
+    stalled.send(OneNode.fetch("t", 0, 0), 12);
+    topic.nodes.world.runFor(5_000);
+    assertThat(topic.fetch(1).records().size()).isZero();
+
+    topic.nodes.world.runFor(30_000);
+
+    assertThat(topic.fetch(1).records().size()).isPositive();
+  }
+
   private static TieredTopic remote(int brokers, int records) {
     var topic = new TieredTopic(brokers);
     topic.write(records);

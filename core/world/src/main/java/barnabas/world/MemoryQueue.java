@@ -20,6 +20,10 @@ public final class MemoryQueue {
     beginNext();
   }
 
+  public boolean hasWaiting() {
+    return !waiting.isEmpty();
+  }
+
   /// Releases a reservation.
   public void release(long bytes) {
     heldBytes -= bytes;

@@ -4,9 +4,11 @@ import barnabas.broker.session.BufferCache;
 import barnabas.metadata.command.Command;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
+import barnabas.replica.common.LoopRef;
 import barnabas.replica.tier.TierHost;
 import barnabas.world.HeapAccount;
 import barnabas.world.HeapBudget;
+import barnabas.world.MemoryQueue;
 import barnabas.world.Meter;
 import barnabas.world.Randomness;
 import barnabas.world.RemoteStorage;
@@ -33,13 +35,14 @@ public final class ShardTierHost implements TierHost {
   /// The parts that all loops of a broker have in common.
   ///
   /// @param memoryBytes for the downloads of all loops
-  /// @param quotas by config; owned by the first loop
+  /// @param quotas by config; owned by the first loop, like `largeBlocks`
   public record Shared(
       RemoteStorage storage,
       Meter meter,
       Configs configs,
       long memoryBytes,
-      Map<String, TransferQuota> quotas) {}
+      Map<String, TransferQuota> quotas,
+      MemoryQueue largeBlocks) {}
 
   public ShardTierHost(
       Shard shard, Shared shared, ControllerClient controller, Randomness randomness) {
@@ -120,6 +123,11 @@ public final class ShardTierHost implements TierHost {
   @Override
   public long memoryBytesMax() {
     return shared.memoryBytes / shard.shards().size();
+  }
+
+  @Override
+  public LoopRef<MemoryQueue> largeBlocks() {
+    return new LoopRef<>(shard.shards().getFirst().loop(), shared::largeBlocks);
   }
 
   @Override

@@ -17,4 +17,7 @@ public interface RemoteReads {
       int bytesMax,
       BiConsumer<ReadResult, List<AbortedTransaction>> result,
       @Nullable Runnable downloading);
+
+  /// The release of a payload whose memory other readers may wait for.
+  interface Lease extends Runnable {}
 }

@@ -3,6 +3,7 @@ package barnabas.replica.tier;
 import barnabas.log.ReadResult;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
+import barnabas.replica.common.RemoteReads;
 import barnabas.replica.remote.RemoteObject;
 import barnabas.wire.Payload;
 import barnabas.world.Invariant;
@@ -15,6 +16,10 @@ final class Download {
   final RemoteObject object;
   final int firstBlock;
   final ByteBuffer memory;
+
+  /// See [DownloadMemory].
+  final boolean large;
+
   int endBlock;
   boolean arrived;
   long arrivedNanos;
@@ -26,7 +31,13 @@ final class Download {
   int leases;
 
   Download(
-      RemoteReader reader, RemoteObject object, int firstBlock, int endBlock, ByteBuffer memory) {
+      RemoteReader reader,
+      RemoteObject object,
+      int firstBlock,
+      int endBlock,
+      ByteBuffer memory,
+      boolean large) {
+    this.large = large;
     this.reader = reader;
     this.object = object;
     this.firstBlock = firstBlock;
@@ -47,7 +58,7 @@ final class Download {
   }
 
   /// Leases at least the batch with an offset.
-  ReadResult.Batches read(long offset, int bytesMax, Runnable released) {
+  ReadResult.Batches read(long offset, int bytesMax, RemoteReads.Lease released) {
     int from = position(object.holding(offset));
     int size = 0;
     long nextOffset = offset;

@@ -5,14 +5,18 @@ import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /// Divides one loop's direct memory among [Download]s. Waiting readers are served in order, and
 /// before any read-ahead. Owned by that loop.
+///
+/// A *large* block exceeds the loop's share. It waits for memory of the whole broker instead.
 final class DownloadMemory {
   /// A download that is not consumed stays at least this long, so that readers don't evict each
   /// other's.
@@ -30,6 +34,7 @@ final class DownloadMemory {
   /// In the order of their arrival.
   private final SequencedSet<Download> arrived = new LinkedHashSet<>();
 
+  private final Set<Download> arrivedLarge = new HashSet<>();
   private final ArrayDeque<Waiter> waiting = new ArrayDeque<>();
   private long usedBytes;
   private Loop.Timer retry = Loop.Timer.NONE;
@@ -51,24 +56,41 @@ final class DownloadMemory {
   ///
   /// @param bytesMin the size of the first block
   void request(int bytesMin, int bytes, IntConsumer granted) {
+    if (isLarge(bytesMin)) {
+      requestLarge(bytesMin, granted);
+      return;
+    }
     waiting.addLast(new Waiter(bytesMin, bytes, granted));
     serve();
   }
 
+  boolean isLarge(int bytes) {
+    return bytes > Math.max(bytesMax, ObjectContent.BLOCK_BYTES);
+  }
+
   boolean allowsReadAhead(int bytes) {
-    return waiting.isEmpty() && evict(bytes, each -> each.consumed);
+    return waiting.isEmpty() && !isLarge(bytes) && evict(bytes, each -> each.consumed);
   }
 
   ByteBuffer take(int bytes) {
     ByteBuffer memory = host.takeMemory(bytes);
-    usedBytes += memory.capacity();
+    if (isLarge(bytes)) {
+      host.largeBlocks().post(all -> all.resize(0, memory.capacity()));
+    } else {
+      usedBytes += memory.capacity();
+    }
     return memory;
   }
 
   void arrived(Download download) {
     download.arrived = true;
     download.arrivedNanos = loop.nanos();
-    arrived.add(download);
+    if (download.large) {
+      arrivedLarge.add(download);
+      reviewLater(download);
+    } else {
+      arrived.add(download);
+    }
   }
 
   /// Callable on any loop.
@@ -76,6 +98,9 @@ final class DownloadMemory {
     loop.post(
         () -> {
           download.leases--;
+          if (download.large) {
+            review(download);
+          }
           serve();
         });
   }
@@ -84,13 +109,57 @@ final class DownloadMemory {
   void free(Download download) {
     Invariant.equal(
         download.leases, 0, "memory that is being sent must not be reused", download.object.path());
-    usedBytes -= download.memory.capacity();
+    int bytes = download.memory.capacity();
+    if (download.large) {
+      host.largeBlocks().post(all -> all.release(bytes));
+    } else {
+      usedBytes -= bytes;
+    }
     host.returnMemory(download.memory);
     download.reader.forget(download);
   }
 
   void dropUnused() {
     evict(bytesMax, each -> loop.nanos() - each.arrivedNanos > UNUSED_NANOS);
+  }
+
+  /// The reservation lasts until [#take] has counted the buffer.
+  private void requestLarge(int bytes, IntConsumer granted) {
+    Runnable grant =
+        () -> {
+          granted.accept(bytes);
+          host.largeBlocks().post(all -> all.release(bytes));
+        };
+    host.largeBlocks().post(all -> all.hold(bytes, () -> loop.post(grant)));
+  }
+
+  private void reviewLater(Download large) {
+    if (arrivedLarge.contains(large)) {
+      loop.after(
+          RETRY_MS,
+          () -> {
+            review(large);
+            reviewLater(large);
+          });
+    }
+  }
+
+  /// Evicts a large block like the others.
+  private void review(Download large) {
+    host.largeBlocks()
+        .post(
+            all -> {
+              boolean wanted = all.hasWaiting();
+              loop.post(
+                  () -> {
+                    long keptNanos = !wanted ? UNUSED_NANOS : large.consumed ? 0 : HELD_NANOS;
+                    if (large.leases == 0
+                        && loop.nanos() - large.arrivedNanos >= keptNanos
+                        && arrivedLarge.remove(large)) {
+                      free(large);
+                    }
+                  });
+            });
   }
 
   private void serve() {

@@ -243,8 +243,9 @@ final class RemoteReader implements RemoteReads {
 
   private void start(Cursor cursor, RemoteObject object, int first, int bytesMax) {
     int end = endBlock(object, first, bytesMax);
-    ByteBuffer target = memory.take(object.position(end) - object.position(first));
-    var download = new Download(this, object, first, end, target);
+    int bytes = object.position(end) - object.position(first);
+    ByteBuffer target = memory.take(bytes);
+    var download = new Download(this, object, first, end, target, memory.isLarge(bytes));
     downloads.put(download.baseOffset(), download);
     cursor.planned(download);
     Outcome<Integer> outcome =

@@ -2,7 +2,9 @@ package barnabas.replica.tier;
 
 import barnabas.metadata.command.Command;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.replica.common.LoopRef;
 import barnabas.world.HeapAccount;
+import barnabas.world.MemoryQueue;
 import barnabas.world.Randomness;
 import barnabas.world.RemoteStorage;
 import java.nio.ByteBuffer;
@@ -37,6 +39,9 @@ public interface TierHost {
 
   /// The limit of this loop's direct memory for downloads.
   long memoryBytesMax();
+
+  /// The whole broker's memory for blocks above that limit.
+  LoopRef<MemoryQueue> largeBlocks();
 
   /// A direct buffer of at least this size.
   ByteBuffer takeMemory(int bytesMin);

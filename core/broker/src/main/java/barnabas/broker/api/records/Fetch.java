@@ -7,16 +7,20 @@ import barnabas.broker.api.common.LeaderHints;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.CatchUp;
 import barnabas.broker.shard.Shard;
+import barnabas.log.ReadResult;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
+import barnabas.replica.common.RemoteReads;
 import barnabas.replica.model.ReadAnswer;
 import barnabas.replica.model.ReadRequest;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
+import barnabas.wire.Payload;
 import barnabas.world.Loop;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class Fetch {
   private static final int WAIT_MS_MAX = 300_000;
   private static final int STORAGE_ERROR_VERSION_MIN = 6;
+
+  /// The default request timeout of Kafka's clients.
+  private static final int UNSENT_MS_MAX = 30_000;
 
   /// kafka-python 2.0, with version 4, fails on a partition that has only empty batches.
   private static final int EMPTY_BATCHES_VERSION_MIN = 5;
@@ -334,7 +341,7 @@ final class Fetch {
     long bytes = 0;
     for (int slot = 0; slot < answers.length; slot++) {
       FetchSession.Entry entry = entries.get(slot);
-      ReadAnswer chosen = answer.choose(answer(slot));
+      ReadAnswer chosen = withSendTimeout(answer.choose(answer(slot)));
       answers[slot] = chosen;
       misdirected |= LeaderHints.helpWith(chosen.error());
       refused |= chosen.preferredReplica() >= 0 && chosen.error() != ErrorCode.NONE;
@@ -354,6 +361,31 @@ final class Fetch {
     context.reads(bytes);
     FetchResponse response = answer.response(session == null ? 0 : session.id());
     context.answer(misdirected ? new LeaderHints(shard, context).addTo(response) : response);
+  }
+
+  /// A client that does not read its response must not keep the memory of downloads.
+  private ReadAnswer withSendTimeout(ReadAnswer answer) {
+    if (!(answer.records() instanceof Payload.Memory(ByteBuffer bytes, RemoteReads.Lease lease))) {
+      return answer;
+    }
+    Loop.Timer timeout =
+        shard
+            .loop()
+            .after(
+                UNSENT_MS_MAX,
+                () ->
+                    context.refuse(
+                        "it has not read its remote records for " + UNSENT_MS_MAX + " ms"));
+    Payload timed =
+        Payload.of(
+            bytes,
+            () -> {
+              timeout.cancel();
+              lease.run();
+            });
+    return answer.with(
+        new ReadResult.Batches(timed, answer.recordsEnd(), !answer.onlyEmptyBatches()),
+        answer.aborted());
   }
 
   private void count(@Nullable Topic topic, FetchSession.Entry entry, ReadAnswer chosen) {
