@@ -35,7 +35,11 @@ public interface Folder {
 
   /// Returns the physical memory of a [#contiguousBuffer] to the system, if it supports that. The
   /// buffer stays usable, with undefined content.
-  default void discard(ByteBuffer buffer) {}
+  ///
+  /// @return false if the buffer should be left to the garbage collector
+  default boolean discard(ByteBuffer buffer) {
+    return true;
+  }
 
   /// Whether there is such a file or folder.
   boolean exists(String path) throws IOException;

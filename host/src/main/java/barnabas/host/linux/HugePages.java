@@ -59,13 +59,13 @@ final class HugePages {
     }
   }
 
-  /// Returns the physical memory of a [#buffer] to the system.
-  static void discard(ByteBuffer buffer) {
+  /// Returns the physical memory of a [#buffer] to the system; false if it can't.
+  static boolean discard(ByteBuffer buffer) {
     MemorySegment memory = MemorySegment.ofBuffer(buffer);
     // The advice applies to whole pages, which an ordinary buffer may share with other data.
     if (!"Linux".equals(System.getProperty("os.name"))
         || (memory.address() | memory.byteSize()) % SMALL_PAGE_BYTES != 0) {
-      return;
+      return false;
     }
     try {
       if ((int) madvise().invokeExact(memory, memory.byteSize(), MADV_DONTNEED) != 0) {
@@ -74,6 +74,7 @@ final class HugePages {
     } catch (Throwable unlinked) {
       LOG.debug("unused memory is not returned: {}", unlinked.toString());
     }
+    return true;
   }
 
   private static MethodHandle madvise() throws IOException {

@@ -28,8 +28,8 @@ public final class NativeFileOptimizations implements FileOptimizations {
   }
 
   @Override
-  public void discard(ByteBuffer buffer) {
-    HugePages.discard(buffer);
+  public boolean discard(ByteBuffer buffer) {
+    return HugePages.discard(buffer);
   }
 
   @Override

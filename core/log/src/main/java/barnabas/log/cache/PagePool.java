@@ -207,11 +207,8 @@ public final class PagePool {
     disk.run(
         loop,
         Lanes.MEMORY,
-        folder -> {
-          folder.discard(slab.memory);
-          return slab.memory;
-        },
-        Outcome.of(discarded::addLast, PagePool::failed));
+        folder -> folder.discard(slab.memory) ? List.of(slab.memory) : List.<ByteBuffer>of(),
+        Outcome.<List<ByteBuffer>>of(discarded::addAll, PagePool::failed));
   }
 
   private static void failed(IOException cause) {

@@ -17,7 +17,9 @@ public interface FileOptimizations {
   }
 
   /// See [Folder#discard].
-  default void discard(ByteBuffer buffer) {}
+  default boolean discard(ByteBuffer buffer) {
+    return false;
+  }
 
   /// Runs an operation that takes the name `path` from its file, if there is one.
   default void unlink(Path path, Unlink operation) throws IOException {

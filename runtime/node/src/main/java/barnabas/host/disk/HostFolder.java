@@ -113,8 +113,8 @@ public final class HostFolder implements Folder {
   }
 
   @Override
-  public void discard(ByteBuffer buffer) {
-    means.discard(buffer);
+  public boolean discard(ByteBuffer buffer) {
+    return means.discard(buffer);
   }
 
   @Override
