@@ -43,7 +43,7 @@ public final class Session implements ConnectionHandler {
   private final @Nullable SessionMove move;
   private final @Nullable ImpersonatedUser impersonated;
   private @Nullable SessionState inherited;
-  private @Nullable Connection connection;
+  @Nullable Connection connection;
   private @Nullable Login login;
   private Principal principal = Principal.ANONYMOUS;
   private Redirects redirects = new Redirects();

@@ -41,6 +41,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// One change of a partition's remote log by its elected leader: stores the successor of the
 /// manifest, then has the controller move the pointer to it. Owned by the partition's loop.
@@ -250,7 +251,9 @@ final class TierJob {
               "the store lacks " + prefix.path(empty().name()) + " and its successors"));
     } else if (found == null) {
       change(empty(), NUMBER_SKIP, draft -> draft.deleteBefore(startOffset));
-    } else if (leading && !continues(found.summary())) {
+    } else if ((leading && !continues(found.summary()))
+        || (lacksTombstonesOf(found.manifest())
+            && log.startOffset() <= found.manifest().startOffset())) {
       LOG.warn(
           "{}: deleting the remote offsets {} to {} from before a recovery: the partition has gone on without them",
           replica.name(),
@@ -260,10 +263,10 @@ final class TierJob {
           RemoteLog.empty(prefix, found.name()),
           NUMBER_SKIP,
           draft -> draft.deleteBefore(startOffset));
-    } else if (wouldRestoreKeys(found.manifest())) {
+    } else if (lacksTombstonesOf(found.manifest())) {
       end(
           new IOException(
-              "tombstones were removed while a recovery had forgotten the remote records, so deleted keys would return; set remote.storage.enable=false, and read those records with 'cluster rebuild'"));
+              "tombstones were removed while a recovery had forgotten the remote records, so deleted keys would return; set remote.storage.enable=false before the next election, and read those records with 'cluster rebuild'"));
     } else if (leading && found.manifest().endOffset() > log.committedHint()) {
       end(new IOException("the high watermark has not reached the end of the remote records"));
     } else {
@@ -282,11 +285,11 @@ final class TierJob {
         && (log.startOffset() >= end || log.epochs().epochAt(end - 1) == found.lastEpoch());
   }
 
-  private boolean wouldRestoreKeys(Manifest found) {
+  private boolean lacksTombstonesOf(Manifest found) {
     return !pointer.hasRecords()
         && log.purgedOffset() > found.endOffset()
         && log.startOffset() <= found.endOffset()
-        && log.startOffset() > Math.max(pointer.startOffset(), found.startOffset());
+        && Math.max(pointer.startOffset(), found.startOffset()) < found.endOffset();
   }
 
   private void restartUnlessMatching() {
@@ -333,12 +336,13 @@ final class TierJob {
 
   private void restart(ByteBuffer producers) {
     long offset = policy.tiers().pendingOffset();
-    LOG.warn(
-        "{}: log reset to offset {}, where remote storage ends: the local offsets {} to {} don't continue it",
-        replica.name(),
-        offset,
-        log.startOffset(),
-        log.endOffset());
+    LOG.atLevel(log.endOffset() == 0 ? Level.INFO : Level.WARN)
+        .log(
+            "{}: log reset to offset {}, where remote storage ends: the local offsets {} to {} don't continue it",
+            replica.name(),
+            offset,
+            log.startOffset(),
+            log.endOffset());
     log.restartAt(
         offset,
         producers,

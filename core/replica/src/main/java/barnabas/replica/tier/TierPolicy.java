@@ -16,6 +16,9 @@ record TierPolicy(Tiers tiers, long nowMs) {
   /// Less is uploaded only daily, since each request costs money.
   private static final long HOURLY_BYTES_MIN = 1 << 20;
 
+  /// For one check, since each takes a scan of all segments.
+  private static final int EXPIRED_SEGMENTS_MAX = 500;
+
   enum Step {
     NONE,
     /// Continues from the newest manifest in the store.
@@ -60,7 +63,7 @@ record TierPolicy(Tiers tiers, long nowMs) {
     long newestMs =
         tiers.hasRemoteRecords() ? Math.max(manifest.maxTimestamp(), manifest.uploadedMs()) : 0;
     long offset = tiers.pendingOffset();
-    while (offset < stableOffset()) {
+    for (int i = 0; i < EXPIRED_SEGMENTS_MAX && offset < stableOffset(); i++) {
       SegmentRetentionInfo segment = tiers.log().retentionInfoOf(offset);
       newestMs = Math.max(newestMs, segment.newestMs() < 0 ? nowMs : segment.newestMs());
       if (segment.nextOffset() <= offset

@@ -5,6 +5,7 @@ import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.FetchKey;
 import barnabas.broker.api.common.LeaderHints;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.SendTimeout;
 import barnabas.broker.shard.CatchUp;
 import barnabas.broker.shard.Shard;
 import barnabas.log.ReadResult;
@@ -20,7 +21,6 @@ import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.Payload;
 import barnabas.world.Loop;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 final class Fetch {
   private static final int WAIT_MS_MAX = 300_000;
   private static final int STORAGE_ERROR_VERSION_MIN = 6;
-
-  /// The default request timeout of Kafka's clients.
-  private static final int UNSENT_MS_MAX = 30_000;
 
   /// kafka-python 2.0, with version 4, fails on a partition that has only empty batches.
   private static final int EMPTY_BATCHES_VERSION_MIN = 5;
@@ -365,24 +362,11 @@ final class Fetch {
 
   /// A client that does not read its response must not keep the memory of downloads.
   private ReadAnswer withSendTimeout(ReadAnswer answer) {
-    if (!(answer.records() instanceof Payload.Memory(ByteBuffer bytes, RemoteReads.Lease lease))) {
+    if (!(answer.records() instanceof Payload.Memory records
+        && records.whenReleased() instanceof RemoteReads.Lease)) {
       return answer;
     }
-    Loop.Timer timeout =
-        shard
-            .loop()
-            .after(
-                UNSENT_MS_MAX,
-                () ->
-                    context.refuse(
-                        "it has not read its remote records for " + UNSENT_MS_MAX + " ms"));
-    Payload timed =
-        Payload.of(
-            bytes,
-            () -> {
-              timeout.cancel();
-              lease.run();
-            });
+    Payload timed = SendTimeout.of(context.session(), records);
     return answer.with(
         new ReadResult.Batches(timed, answer.recordsEnd(), !answer.onlyEmptyBatches()),
         answer.aborted());

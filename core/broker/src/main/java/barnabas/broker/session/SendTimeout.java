@@ -1,0 +1,42 @@
+package barnabas.broker.session;
+
+import barnabas.wire.Payload;
+import barnabas.world.Loop;
+
+/// Closes a connection that stops reading while its response holds memory of other clients. Owned
+/// by the session's loop.
+public final class SendTimeout {
+  /// The default request timeout of Kafka's clients.
+  private static final int TIMEOUT_MS = 30_000;
+
+  /// The time in which the socket's buffers fill.
+  private static final int SETTLING_MS = 1_000;
+
+  private final Session session;
+  private Loop.Timer timer;
+
+  private SendTimeout(Session session) {
+    this.session = session;
+    this.timer = session.listenerContext().loop().after(SETTLING_MS, () -> check(-1));
+  }
+
+  /// The same bytes, whose release ends the timeout.
+  public static Payload of(Session session, Payload.Memory payload) {
+    var timeout = new SendTimeout(session);
+    return Payload.of(
+        payload.bytes(),
+        () -> {
+          timeout.timer.cancel();
+          payload.release();
+        });
+  }
+
+  private void check(long queuedBefore) {
+    long queuedBytes = session.connection == null ? 0 : session.connection.queuedBytes();
+    if (queuedBytes == queuedBefore) {
+      session.refuse("it has read nothing for " + TIMEOUT_MS + " ms, and its records take memory");
+    } else {
+      timer = session.listenerContext().loop().after(TIMEOUT_MS, () -> check(queuedBytes));
+    }
+  }
+}
