@@ -20,7 +20,7 @@ console.mode={{ .Values.console.mode }}
 connect.enable={{ .Values.connect.enabled }}
 sql.enable={{ .Values.sql.enabled }}
 {{- with (.Values.tieredStorage).url }}
-{{- if not (or (regexMatch "^(s3|azure)://" .) $.Values.volumeMounts) }}
+{{- if not (or (regexMatch "(?i)^(s3|azure)://" .) $.Values.volumeMounts) }}
 {{- fail "tieredStorage.url: a folder needs a volume that all pods share, in volumes and volumeMounts" }}
 {{- end }}
 remote.log.storage.url={{ . }}

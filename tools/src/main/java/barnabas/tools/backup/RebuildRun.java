@@ -187,6 +187,7 @@ record RebuildRun(Endpoint target, RebuildPlan plan, TargetTopics topics, Notes 
   }
 
   private void restoreGroups(ClusterSettings settings, KeptGroups kept) {
+    notes.add("waiting for the leaders, whose " + TierConfigs.URL + " must name this store");
     Map<TopicPartition, Long> ends;
     try {
       ends = target.endOffsets(plan.logs().keySet());

@@ -353,7 +353,15 @@ public final class S3Bucket implements Bucket {
       } else if (String.valueOf(e.getMessage()).startsWith("Unable to load region")) {
         throw new StoreRefusal(url + ": no region was found; add ?region=REGION to the URL", e);
       }
-      throw new IOException(url + name + ": " + e.getMessage(), e);
+      throw new IOException(
+          url
+              + name
+              + ": "
+              + e.getMessage()
+              + (url.options().get("endpoint") instanceof String endpoint
+                  ? " (endpoint " + endpoint + ")"
+                  : ""),
+          e);
     }
   }
 
@@ -372,6 +380,7 @@ public final class S3Bucket implements Bucket {
                       .firstMatchingHeader("x-amz-bucket-region")
                       .orElse("REGION"));
       case "InvalidObjectState" -> "restore the archived object";
+      case "InvalidBucketName" -> "correct the bucket's name";
       case "NoSuchBucket" -> "create the bucket";
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
           "check the credentials";
