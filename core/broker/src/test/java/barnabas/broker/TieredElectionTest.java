@@ -248,6 +248,7 @@ final class TieredElectionTest {
     SimMedium disk = topic.nodes.machine(1).medium("data");
     if (rescans) {
       disk.lose("checkpoint");
+      disk.lose("clean-shutdown");
     }
     disk.flipBit(id + ".0/00000000000000000000.log", position, 0);
     topic.nodes.start(1);

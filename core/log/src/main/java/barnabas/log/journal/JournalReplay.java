@@ -131,6 +131,11 @@ public final class JournalReplay {
     return head.clean();
   }
 
+  /// Whether groups were released, which a log with files allows only after a checkpoint.
+  public boolean followsCheckpoint() {
+    return head.tailPosition() > 0;
+  }
+
   /// Visits every intact batch since the last checkpoint, across all logs, in write order. This may
   /// include batches that were never acknowledged.
   public void forEach(Visitor visitor) throws IOException {

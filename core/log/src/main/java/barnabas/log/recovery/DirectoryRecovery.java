@@ -80,7 +80,7 @@ public final class DirectoryRecovery {
     LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
     @Nullable Map<LogId, Checkpoint.Entry> stored = Checkpoint.read(folder);
     checkpoint = stored == null ? Map.of() : stored;
-    boolean pointsLost = stored == null && (clean || folder.exists(Checkpoint.NAME));
+
     SummaryRecovery summaries = new SummaryRecovery(folder);
     findLogs(summaries);
     summaries.foldersListed(known.keySet(), lostEnds);
@@ -109,6 +109,8 @@ public final class DirectoryRecovery {
       files.durableEnd = unpacked.getValue();
       known.put(unpacked.getKey(), files);
     }
+    boolean pointsLost =
+        stored == null && (clean || replay.followsCheckpoint() || folder.exists(Checkpoint.NAME));
     Map<LogId, RecoveredLog> logs = recover(stopped, pointsLost, summaries.isDamaged());
     Map<LogId, Checkpoint.Entry> now = new TreeMap<>();
     logs.forEach((log, recovered) -> now.put(log, recovered.checkpoint()));
