@@ -382,7 +382,9 @@ public final class Producer {
     boolean mendable = settings.idempotent() && (transactions == null || !partition.first(batch));
     if (batch.givenUp()) {
       partition.settle(batch);
-    } else if (outcome.code() == ErrorCode.MESSAGE_TOO_LARGE && batch.count() > 1) {
+    } else if ((outcome.code() == ErrorCode.MESSAGE_TOO_LARGE
+            || outcome.code() == ErrorCode.RECORD_LIST_TOO_LARGE)
+        && batch.count() > 1) {
       partition.takeBack(batch, batch.halves(settings));
     } else if (Retrying.isRetriable(outcome.code()) || (gap && mendable)) {
       retry(partition, batch, outcome, gap);
