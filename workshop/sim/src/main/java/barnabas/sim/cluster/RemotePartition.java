@@ -144,6 +144,10 @@ public final class RemotePartition {
         && (!awaitsAdoption
             || RecoveredImage.isRecoveryBetween(0, next.manifest().leaderEpoch()))) {
       commit(next, enabled);
+    } else if (next.number() > pointer.number()) {
+      // A recovery also keeps the entries that were not committed yet.
+      commit(next, enabled);
+      awaitsAdoption = true;
     }
 
     tiered = enabled;
