@@ -345,7 +345,10 @@ public final class Leader {
         && request.offset() >= committed.readableEnd(request.readCommitted())) {
       return ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
-    FollowerState near = followers == null ? null : followers.nearTo(request);
+    // A follower without the epochs of the store would send the consumer back.
+    boolean stays =
+        replica.leadership().mayHaveReplacedRemotely(request.lastFetchedEpoch(), log.settings());
+    FollowerState near = followers == null || stays ? null : followers.nearTo(request);
     return near == null ? null : committed.empty(ErrorCode.NONE).preferring(near.brokerId());
   }
 
