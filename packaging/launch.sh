@@ -219,7 +219,7 @@ Barnabas: an event streaming platform that speaks the Apache Kafka protocol.
                                     run a broker, by default on 127.0.0.1:9092, or check its settings
 $(usage_of demo 'run a temporary broker with sample traffic, to look at the console')
 $(usage_of 'start --nodes 3' 'run a cluster on this machine, for trying out')
-  $command topics|produce|consume|groups|transactions|configs|quotas|cluster ...
+  $command topics|produce|consume|groups|queues|transactions|configs|quotas|cluster ...
                                     work with a broker (each has --help with examples)
 USAGE
   usage_of 'schemas ...' 'register, check and copy Avro, Protobuf and JSON schemas'
