@@ -3,6 +3,7 @@ package barnabas.coordinator.assignment;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.config.RegexLimits;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;

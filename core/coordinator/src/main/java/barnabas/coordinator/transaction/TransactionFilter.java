@@ -1,6 +1,6 @@
 package barnabas.coordinator.transaction;
 
-import barnabas.coordinator.assignment.RegexLimits;
+import barnabas.metadata.config.RegexLimits;
 import barnabas.wire.ListTransactionsRequest;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;

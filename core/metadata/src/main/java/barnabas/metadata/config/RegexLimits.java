@@ -1,4 +1,4 @@
-package barnabas.coordinator.assignment;
+package barnabas.metadata.config;
 
 import java.util.ArrayDeque;
 import java.util.regex.Matcher;
