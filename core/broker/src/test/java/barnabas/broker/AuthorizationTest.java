@@ -273,6 +273,29 @@ class AuthorizationTest {
         "CREATE TOPIC a.b");
   }
 
+  @Test
+  void onlyAnImporterCreatesATopicThatTheRulesExempt() {
+    guarded.grant("ALTER_CONFIGS CLUSTER");
+    guarded.call(Requests.alterConfig(4, "", "topic.rules.name.pattern", "none"));
+    var copy =
+        CreateTopicsRequest.CreatableTopic.DEFAULT
+            .withName("copy")
+            .withNumPartitions(1)
+            .withReplicationFactor((short) 1)
+            .withConfigs(
+                List.of(
+                    CreateTopicsRequest.CreatableTopicConfig.DEFAULT
+                        .withName("import.source")
+                        .withValue("a backup")));
+
+    showsOnlyWith(
+        "CLUSTER_ACTION CLUSTER",
+        "numPartitions=1",
+        CreateTopicsRequest.DEFAULT.withTopics(List.of(copy)),
+        "CREATE TOPIC copy",
+        "DESCRIBE_CONFIGS TOPIC copy");
+  }
+
   private void showsOnlyWith(String right, String shown, RequestMessage request, String... others) {
     guarded.grant(others);
     assertThat(guarded.call(request).toString()).doesNotContain(shown);

@@ -21,12 +21,14 @@ import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.Requester;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.metadata.image.Topic;
+import barnabas.metadata.image.TopicRules;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -360,8 +362,15 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     SortedMap<String, String> changed = new TreeMap<>(after);
     changed.entrySet().removeIf(e -> e.getValue().equals(before.get(e.getKey())));
     return switch (resource.kind()) {
-      case TOPIC ->
-          ConfigRules.topic(situation.configs(), situation.image(), resource.name(), after);
+      case TOPIC -> {
+        Verdict valid =
+            ConfigRules.topic(situation.configs(), situation.image(), resource.name(), after);
+        yield valid.refused()
+            ? valid
+            : new TopicRules(situation.configs(), situation.image())
+                .alteration(
+                    Objects.requireNonNull(situation.image().topic(resource.name())), after);
+      }
       case BROKER -> {
         Verdict cordon = ConfigRules.cordon(situation.image(), resource, changed);
         yield cordon.refused()

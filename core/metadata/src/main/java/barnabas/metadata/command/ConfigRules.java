@@ -17,6 +17,7 @@ import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Cordons;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.TierConfigs;
+import barnabas.metadata.image.TopicRules;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -181,6 +182,9 @@ final class ConfigRules {
   private static short levelOf(String name, @Nullable ConfigKey key) {
     if (key != null && (name.startsWith("balance.") || name.equals(ReplicaLimits.KEY))) {
       return Features.BALANCE_LEVEL;
+    }
+    if (key != null && name.startsWith(TopicRules.PREFIX)) {
+      return Features.TOPIC_RULES_LEVEL;
     }
     boolean fixedInRelease02 =
         key == null

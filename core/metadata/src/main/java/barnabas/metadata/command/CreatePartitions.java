@@ -11,6 +11,7 @@ import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
+import barnabas.metadata.image.TopicRules;
 import barnabas.metadata.schema.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +98,10 @@ public record CreatePartitions(List<Wanted> topics, boolean validateOnly)
     Verdict limits =
         PartitionRules.count(
             situation.configs(), image, topic.name(), before, wanted.count(), spaceLeft);
+    limits =
+        limits.refused()
+            ? limits
+            : new TopicRules(situation.configs(), image).partitions(topic.name(), wanted.count());
     if (limits.refused()) {
       return limits;
     }

@@ -14,6 +14,7 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.TopicRules;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.TopicCreated;
 import barnabas.wire.ErrorCode;
@@ -153,6 +154,12 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
         refusal =
             wanted.assignments().isEmpty() ? place(wanted, replicas) : assign(wanted, replicas);
       }
+      if (!refusal.refused()) {
+        refusal =
+            new TopicRules(situation.configs(), image)
+                .creation(
+                    wanted.name(), replicas.size(), replicas.getFirst().size(), ownConfigs(wanted));
+      }
       return refusal.refused() ? refused(wanted.name(), refusal) : make(wanted, replicas);
     }
 
@@ -253,6 +260,14 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
           PARTITIONS_MAX - partitionsMade);
     }
 
+    private static SortedMap<String, String> ownConfigs(Wanted wanted) {
+      SortedMap<String, String> set = new TreeMap<>();
+      for (Config config : wanted.configs()) {
+        set.put(config.key(), Objects.requireNonNull(config.value()));
+      }
+      return set;
+    }
+
     private Made make(Wanted wanted, List<List<Integer>> replicas) {
       Uuid id = situation.drawId();
       while (image.topic(id) != null) {
@@ -261,10 +276,7 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
       List<Event> own = new ArrayList<>();
       own.add(new TopicCreated(id, wanted.name()));
 
-      SortedMap<String, String> set = new TreeMap<>();
-      for (Config config : wanted.configs()) {
-        set.put(config.key(), Objects.requireNonNull(config.value()));
-      }
+      SortedMap<String, String> set = ownConfigs(wanted);
       int minIsr = MinIsr.of(image, wanted.name(), set);
       for (int i = 0; i < replicas.size(); i++) {
         PartitionState fresh = Eligibility.fresh(replicas.get(i), image::isActive, minIsr);

@@ -7,6 +7,7 @@ import barnabas.metadata.image.Features;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
+import barnabas.metadata.image.TopicRules;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,7 +57,7 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
     List<Verdict> verdicts = new ArrayList<>();
     var limits = new ReplicaLimits(situation.configs(), situation.image());
     for (Wanted wanted : partitions) {
-      verdicts.add(move(situation.image(), elections, limits, wanted));
+      verdicts.add(move(situation, elections, limits, wanted));
     }
     return elections.decision(
         new Answer(Verdict.NONE, List.copyOf(verdicts)),
@@ -69,7 +70,8 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
   }
 
   private Verdict move(
-      ClusterImage image, Elections elections, ReplicaLimits limits, Wanted wanted) {
+      Situation situation, Elections elections, ReplicaLimits limits, Wanted wanted) {
+    ClusterImage image = situation.image();
     Topic topic = image.topic(wanted.topic());
     PartitionId id = topic == null ? null : new PartitionId(topic.id(), wanted.index());
     PartitionState partition = id == null ? null : elections.partition(id);
@@ -82,6 +84,9 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
     }
     List<Integer> target = wanted.target();
     Verdict verdict = target == null ? mayCancel(partition) : mayMove(image, partition, target);
+    if (!verdict.refused() && target != null && target.size() != partition.target().size()) {
+      verdict = new TopicRules(situation.configs(), image).replicas(topic.name(), target.size());
+    }
     if (!verdict.refused() && target != null) {
       verdict =
           limits

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Validates a config value against its key's type and range. A range is `1..`, `0..1`, `{a,b}`
-/// (case-insensitive with the prefix `i:`), `replicas`, `host:count`, or `id` (a broker id, or
-/// empty).
+/// (case-insensitive with the prefix `i:`), `replicas`, `host:count`, `pattern`, `range` and
+/// `key=bounds` (see [Bounds]), or `id` (a broker id, or empty).
 public final class ConfigRange {
   private static final int SHOWN_CHARACTERS_MAX = 200;
 
@@ -23,11 +23,13 @@ public final class ConfigRange {
       case SHORT -> integer(key, value, Short.MIN_VALUE, Short.MAX_VALUE);
       case LONG -> integer(key, value, Long.MIN_VALUE, Long.MAX_VALUE);
       case DOUBLE -> fraction(key, value);
-      case LIST -> list(key, value);
+      case LIST -> key.valid().equals("key=bounds") ? Bounds.faultOfList(value) : list(key, value);
       case STRING, CLASS, PASSWORD ->
           switch (key.valid()) {
             case "host:count" -> counts(value);
             case "id" -> id(value);
+            case "pattern" -> value.isBlank() ? null : RegexLimits.faultOfSetting(value.trim());
+            case "range" -> Bounds.faultOfRange(value.trim());
             case "reset" ->
                 ShareConfigs.resetTimestamp(value.trim(), 0) != null
                     ? null

@@ -1,5 +1,6 @@
 package barnabas.metadata.config;
 
+import com.google.re2j.PatternSyntaxException;
 import java.util.ArrayDeque;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// when case-folding U+1C80 to U+1C88. Syntax errors are left to RE2/J.
 public final class RegexLimits {
   private static final int DEPTH_MAX = 100;
+  private static final int SETTING_CHARS_MAX = 4_000;
   private static final int WIDE_CLASSES_MAX = 100;
 
   /// The size of a step that takes stack while matching. A character has the size 1.
@@ -54,6 +56,19 @@ public final class RegexLimits {
       return "it has more than " + WIDE_CLASSES_MAX + " Unicode classes";
     }
     return fits(regex, 2L * charsMax) ? null : "it has too many repetitions, groups or branches";
+  }
+
+  /// The same for a setting, including its syntax.
+  static @Nullable String faultOfSetting(String regex) {
+    if (faultOf(regex, SETTING_CHARS_MAX) instanceof String fault) {
+      return fault + ".";
+    }
+    try {
+      var _ = com.google.re2j.Pattern.compile(regex);
+      return null;
+    } catch (PatternSyntaxException e) {
+      return "it must be a regular expression of RE2: " + e.getDescription() + ".";
+    }
   }
 
   private static boolean fits(String regex, long sizeMax) {

@@ -113,6 +113,9 @@ public final class Features {
   /// The level of [#BARNABAS_VERSION] from which topics may be tiered.
   public static final short TIERING_LEVEL = 6;
 
+  /// From this level on, every controller applies the topic rules.
+  public static final short TOPIC_RULES_LEVEL = 6;
+
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
       List.of(

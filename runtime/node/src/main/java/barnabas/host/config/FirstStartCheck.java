@@ -54,7 +54,7 @@ final class FirstStartCheck {
       if (!text(key).isEmpty() && !text(key).startsWith("org.apache.kafka.common.security.")) {
         report(
             key,
-            "%s is %s, but no plug-ins are loaded, so its rules are not enforced; remove the key, and restrict clients with ACLs and quotas"
+            "%s is %s, but no plug-ins are loaded, so its rules are not enforced; remove the key, and restrict clients with ACLs and quotas, and topics with topic.rules.*"
                 .formatted(key, text(key)));
       }
     }

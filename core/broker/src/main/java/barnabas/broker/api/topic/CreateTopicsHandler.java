@@ -12,7 +12,9 @@ import barnabas.broker.shard.Shard;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.CreateTopics;
+import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.TopicRules;
 import barnabas.wire.CreateTopicsRequest;
 import barnabas.wire.CreateTopicsRequest.CreatableReplicaAssignment;
 import barnabas.wire.CreateTopicsRequest.CreatableTopic;
@@ -50,7 +52,7 @@ record CreateTopicsHandler(ApiContext apis) implements Handler {
 
   @Override
   public void handle(RequestContext context) {
-    ClusterImage image = apis.shard().image();
+    var rules = new TopicRules(apis.configs(), apis.shard().image());
     boolean lacksHeap = apis.shard().lacksHeapForPartitions();
     int usualPartitions = apis.settings().partitionsOfTopic();
     LargeRequests.compute(
@@ -59,7 +61,7 @@ record CreateTopicsHandler(ApiContext apis) implements Handler {
         client ->
             check(
                 client,
-                image,
+                rules,
                 usualPartitions,
                 lacksHeap,
                 CreateTopicsRequest.read(context.body(), context.version())),
@@ -75,10 +77,11 @@ record CreateTopicsHandler(ApiContext apis) implements Handler {
   /// Touches nothing that the loop owns.
   private static Checked check(
       Permissions client,
-      ClusterImage image,
+      TopicRules rules,
       int usualPartitions,
       boolean lacksHeap,
       CreateTopicsRequest request) {
+    ClusterImage image = rules.image();
     List<CreateTopics.Wanted> wanted = new ArrayList<>();
     List<CreatableTopicResult> refused = new ArrayList<>();
     for (CreatableTopic topic : request.topics()) {
@@ -89,6 +92,14 @@ record CreateTopicsHandler(ApiContext apis) implements Handler {
             refused(topic, ErrorCode.INVALID_TOPIC_EXCEPTION, "This name is not available."));
       } else if (lacksHeap && image.topic(topic.name()) == null) {
         refused.add(refused(topic, ErrorCode.POLICY_VIOLATION, Shard.NO_HEAP_FOR_PARTITIONS));
+      } else if (isImport(topic)
+          && rules.areSet()
+          && !client.may(Operation.CLUSTER_ACTION, Resource.CLUSTER)) {
+        refused.add(
+            refused(
+                topic,
+                ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+                "An import is exempt from topic rules, and needs CLUSTER_ACTION."));
       } else if (hasRepeatedPartition(topic)) {
         refused.add(
             refused(
@@ -172,6 +183,11 @@ record CreateTopicsHandler(ApiContext apis) implements Handler {
       count += assigned > 0 ? assigned : topic.partitions() < 0 ? usual : topic.partitions();
     }
     return (int) Math.min(count, Integer.MAX_VALUE);
+  }
+
+  private static boolean isImport(CreatableTopic topic) {
+    return topic.configs().stream()
+        .anyMatch(each -> each.name().equals(TopicSettings.IMPORT_SOURCE));
   }
 
   private static boolean hasRepeatedPartition(CreatableTopic topic) {
