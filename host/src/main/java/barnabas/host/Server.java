@@ -271,8 +271,10 @@ public final class Server {
     }
     settings.allListeners().forEach(this::measureCertificate);
     Set<String> hosts =
-        settings.allListeners().stream()
-            .flatMap(each -> Stream.of(each.bind().host(), each.advertised().host()))
+        Stream.concat(
+                listener.allowedHosts().stream(),
+                settings.allListeners().stream()
+                    .flatMap(each -> Stream.of(each.bind().host(), each.advertised().host())))
             .collect(Collectors.toSet());
     try {
       metrics =

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,10 @@ record SqlSettings(ChildSettings keys) implements SqlPlan.Source {
     if (!folder.isEmpty()) {
       options.add("-D" + SqlStartup.EXTENSIONS + "=" + Path.of(folder).toAbsolutePath());
     }
+    Set<String> hosts = ListenerSetting.allowedHosts(keys.text(ListenerSetting.ALLOWED_HOSTS));
+    if (!hosts.isEmpty()) {
+      options.add("-D" + SqlStartup.ALLOWED_HOSTS + "=" + String.join(",", hosts));
+    }
     return options;
   }
 
@@ -76,7 +81,8 @@ record SqlSettings(ChildSettings keys) implements SqlPlan.Source {
     hosts.replaceAll(
         (_, host) ->
             ListenerSetting.isLoopback(host) || HostNetwork.literal(host) != null ? host : bound);
-    return new ListenerSetting(rest.name(), rest.bind(), rest.advertised(), null, hosts);
+    return new ListenerSetting(
+        rest.name(), rest.bind(), rest.advertised(), null, hosts, rest.allowedHosts());
   }
 
   /// It shares the REST API's TLS and authentication, and by default also its host.

@@ -85,7 +85,7 @@ final class RestProxy implements Endpoint<JdkExchange>, AutoCloseable {
     this.guard = guard;
     this.advertised =
         new Network.Address(listener.advertised().host(), server.getAddress().getPort());
-    Set<String> own = new HashSet<>(listener.hosts().values());
+    Set<String> own = new HashSet<>(listener.hostNames());
     own.add(advertised.host());
     this.admission = new Admission<>(new HttpRules(own, server.getAddress())::admitsHost, guard);
   }

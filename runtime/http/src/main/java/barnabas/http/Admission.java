@@ -36,7 +36,8 @@ public record Admission<U>(Predicate<Exchange> knownHost, Users<U> users) {
   public void refuseUnknownHost(Exchange exchange) {
     if (!users.needsLogin() && !knownHost.test(exchange)) {
       throw new HttpError(
-          403, "Unknown Host; ask by address, as localhost or by a host name of this listener.");
+          403,
+          "Unknown Host; ask by address, as localhost or by a host name of this listener, or add the name to http.allowed.hosts.");
     }
   }
 

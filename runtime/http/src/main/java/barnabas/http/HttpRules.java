@@ -61,10 +61,12 @@ public record HttpRules(Set<String> hosts, boolean loopback) {
         || (!isBrowser(headers) && headers.header("X-Prometheus-Scrape-Timeout-Seconds") != null);
   }
 
-  /// A page can change some of these headers, but cannot remove them all.
+  /// A page can change some of these headers, but cannot remove them all. Node's `fetch` sends a
+  /// language too, and `Sec-Fetch-Mode` without `Sec-Fetch-Site`, which no page can.
   private static boolean isBrowser(Headers headers) {
-    return Stream.of("Origin", "Referer", "Sec-Fetch-Site", "Accept-Language")
+    return Stream.of("Origin", "Referer", "Sec-Fetch-Site")
             .anyMatch(name -> headers.header(name) != null)
+        || (headers.header("Accept-Language") != null && headers.header("Sec-Fetch-Mode") == null)
         || String.valueOf(headers.header("User-Agent")).startsWith("Mozilla/");
   }
 }

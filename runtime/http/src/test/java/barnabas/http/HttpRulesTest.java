@@ -85,4 +85,16 @@ class HttpRulesTest {
     assertThat(Credentials.parse(header))
         .isEqualTo(pair.length == 2 ? Credentials.of(pair[0], pair[1]) : Credentials.NONE);
   }
+
+  @Test
+  void theFetchOfNodeIsNoBrowser() {
+    var rules = new HttpRules(Set.of(), false);
+    var headers =
+        new HashMap<>(Map.of("Host", "barnabas.svc", "Accept-Language", "*", "User-Agent", "node"));
+    assertThat(rules.admitsHost(headers::get)).isFalse();
+
+    headers.put("Sec-Fetch-Mode", "cors");
+
+    assertThat(rules.admitsHost(headers::get)).isTrue();
+  }
 }

@@ -54,6 +54,9 @@ public final class SqlStartup {
   /// The system property of both SQL processes that names the folder of user-defined functions.
   public static final String EXTENSIONS = "barnabas.sql.extension.dir";
 
+  /// The system property with further host names of the REST API, separated by commas.
+  public static final String ALLOWED_HOSTS = "barnabas.sql.allowed.hosts";
+
   private SqlStartup() {}
 
   /// The key in the file `sql.client.config` from which the broker takes one of the client

@@ -9,6 +9,7 @@ import barnabas.security.ServerSecurity;
 import barnabas.world.Network;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,14 @@ public record HttpSetting(Network.Address address, boolean secure) {
         setting.secure()
             ? following(setting.logins(METRICS_KEY, "METRICS", given), listeners, given)
             : null;
-    var listener = new ListenerSetting("METRICS", address, address, security);
+    var listener =
+        new ListenerSetting(
+            "METRICS",
+            address,
+            address,
+            security,
+            Map.of(),
+            ListenerSetting.allowedHosts(given.getOrDefault(ListenerSetting.ALLOWED_HOSTS, "")));
     if (security == null && isOpen(METRICS_KEY, listener, given)) {
       warnings.add(
           "metrics are open, without authentication, to every machine that reaches " + address);

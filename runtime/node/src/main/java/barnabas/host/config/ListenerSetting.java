@@ -1,5 +1,6 @@
 package barnabas.host.config;
 
+import barnabas.metadata.config.ConfigRange;
 import barnabas.process.text.LauncherName;
 import barnabas.security.ServerSecurity;
 import barnabas.security.tls.TlsContext;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// A configured listener.
@@ -21,12 +23,17 @@ import org.jspecify.annotations.Nullable;
 /// @param security null for plaintext
 /// @param hosts for a Connect or SQL endpoint: the host advertised to each broker listener's
 ///   clients
+/// @param allowedHosts for an HTTP endpoint: see [#ALLOWED_HOSTS]
 public record ListenerSetting(
     String name,
     Network.Address bind,
     Network.Address advertised,
     @Nullable ServerSecurity security,
-    Map<String, String> hosts) {
+    Map<String, String> hosts,
+    Set<String> allowedHosts) {
+
+  /// The setting with further values of the `Host` header.
+  public static final String ALLOWED_HOSTS = "http.allowed.hosts";
 
   public static final String ALLOW_INSECURE = "allow.insecure.public.listener";
 
@@ -38,7 +45,23 @@ public record ListenerSetting(
       Network.Address bind,
       Network.Address advertised,
       @Nullable ServerSecurity security) {
-    this(name, bind, advertised, security, Map.of());
+    this(name, bind, advertised, security, Map.of(), Set.of());
+  }
+
+  /// Parses [#ALLOWED_HOSTS]. Of a URL, only the host counts.
+  public static Set<String> allowedHosts(String list) {
+    Set<String> names = new TreeSet<>();
+    for (String each : ConfigRange.elements(list)) {
+      names.add(each.replaceFirst("^\\w+://", "").replaceFirst("[:/].*", ""));
+    }
+    return names;
+  }
+
+  /// The names under which an HTTP endpoint answers without authentication.
+  public Set<String> hostNames() {
+    Set<String> names = new TreeSet<>(allowedHosts);
+    names.addAll(hosts.values());
+    return names;
   }
 
   /// An address of this endpoint for a client of one of the broker's listeners.

@@ -118,7 +118,13 @@ public record ChildSettings(
       hosts.put(each.name(), listensThere && (tls == null || tls.isFor(host)) ? host : fallback);
     }
     var advertised = new Network.Address(hosts.getOrDefault(listenerOfChildren(), fallback), 0);
-    return new ListenerSetting(name, bind, advertised, security, hosts);
+    return new ListenerSetting(
+        name,
+        bind,
+        advertised,
+        security,
+        hosts,
+        ListenerSetting.allowedHosts(text(ListenerSetting.ALLOWED_HOSTS)));
   }
 
   public boolean hasAcls() {

@@ -15,7 +15,6 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.ServiceLoader;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the schema registry and the web console on one port, with one admission. The console is
@@ -38,9 +37,7 @@ final class SharedPort implements Endpoint<JettyExchange> {
       RegistryService schemas,
       @Nullable ConsoleSettings settings)
       throws IOException {
-    var rules =
-        new HttpRules(
-            Set.copyOf(listener.hosts().values()), (InetSocketAddress) socket.getLocalAddress());
+    var rules = new HttpRules(listener.hostNames(), (InetSocketAddress) socket.getLocalAddress());
     var admission = new Admission<>(rules::admitsHost, HttpGuard.caching(listener, node));
     TlsContext tls = listener.tls();
     registry = schemas.restApi(admission);

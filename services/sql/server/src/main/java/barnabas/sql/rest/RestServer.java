@@ -3,12 +3,14 @@ package barnabas.sql.rest;
 import barnabas.http.Admission;
 import barnabas.http.HttpRules;
 import barnabas.http.jetty.JettyServer;
+import barnabas.process.SqlStartup;
 import barnabas.sql.service.Authenticator;
 import barnabas.sql.service.Sql;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /// Starts the server of the SQL REST API, for HTTP/1.1 and HTTP/2.
@@ -36,7 +38,8 @@ public final class RestServer {
       socket.close();
       throw new IOException("Failed to bind to " + address, e);
     }
-    var rules = new HttpRules(Set.of(address.getHostString()), address);
+    String hosts = address.getHostString() + "," + System.getProperty(SqlStartup.ALLOWED_HOSTS, "");
+    var rules = new HttpRules(Set.copyOf(List.of(hosts.split(","))), address);
     // Only Origin marks a browser here: this server knows none of its advertised names, and
     // PowerShell's User-Agent is that of a browser.
     var admission =
