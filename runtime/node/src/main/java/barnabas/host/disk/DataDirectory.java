@@ -19,7 +19,9 @@ public final class DataDirectory {
   /// @throws IOException with a one-line message if it cannot be created or written
   public static void prepare(Path directory) throws IOException {
     try {
-      if (!Files.isDirectory(directory)) {
+      if (!HostFolder.isPosix(directory)) {
+        Files.createDirectories(directory);
+      } else if (!Files.isDirectory(directory)) {
         Files.createDirectories(
             directory,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

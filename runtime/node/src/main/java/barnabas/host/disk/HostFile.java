@@ -37,6 +37,10 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   /// Less is written faster than a native call is linked.
   private static final int PREALLOCATED_BYTES_MIN = 1 << 20;
 
+  /// On macOS only F_FULLFSYNC, which `force` uses, empties the drive's cache.
+  private static final boolean DSYNC_STAYS_IN_CACHE =
+      System.getProperty("os.name", "").startsWith("Mac");
+
   private static final int READ_AHEAD_BYTES_MIN = 256 << 10;
   private static final int READ_AHEAD_BYTES_MAX = 4 << 20;
 
@@ -126,6 +130,9 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
       if (durable) {
         long beganNanos = System.nanoTime();
         GatherWrites.write(channel, position, sources);
+        if (DSYNC_STAYS_IN_CACHE) {
+          channel.force(false);
+        }
         disk.budget.synced(size, System.nanoTime() - beganNanos);
       } else if (size >= IoBudget.BYTES_MIN && disk.budget.isRemote() && IoBudget.applies()) {
         inPieces(position, sources, this::writeThrough);

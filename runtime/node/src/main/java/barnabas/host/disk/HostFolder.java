@@ -158,7 +158,15 @@ public final class HostFolder implements Folder {
     syncFolder(resolve(path));
   }
 
+  static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  /// Does nothing on Windows, which can't open a folder.
   public static void syncFolder(Path path) throws IOException {
+    if (!isPosix(path)) {
+      return;
+    }
     try (FileChannel folder = FileChannel.open(path, StandardOpenOption.READ)) {
       folder.force(true);
     }

@@ -1,6 +1,8 @@
 package barnabas.host.os;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -22,8 +24,11 @@ public final class OpenFiles {
     try {
       return limit(Files.readString(LIMITS));
     } catch (IOException _) {
-      // Not Linux: nothing is known of it.
-      return Integer.MAX_VALUE;
+      // Not Linux. The management classes take longer to load.
+      return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+              && unix.getMaxFileDescriptorCount() > 0
+          ? (int) Math.min(unix.getMaxFileDescriptorCount(), Integer.MAX_VALUE)
+          : Integer.MAX_VALUE;
     }
   }
 
