@@ -201,6 +201,7 @@
       <dependency><groupId>org.eclipse.jetty.http2</groupId><artifactId>jetty-http2-server</artifactId><version>${jetty.version}</version></dependency>
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-alpn-java-server</artifactId><version>${jetty.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>4.0.2</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></dependency>
       <dependency><groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><version>2.1.2</version></dependency>
@@ -415,9 +416,12 @@
               <phase>${prelink.phase}</phase>
               <goals><goal>exec</goal></goals>
               <configuration>
-                <executable>sed</executable>
+                <executable>${jdk.tools}java</executable>
                 <arguments>
-                  <argument>s/..project.version./0.1.0-SNAPSHOT/</argument>
+                  <argument>-cp</argument>
+                  <argument>${maven.multiModuleProjectDirectory}/workshop/prelink/target/classes</argument>
+                  <argument>barnabas.prelink.PomVersion</argument>
+                  <argument>0.1.0-SNAPSHOT</argument>
                   <argument>${project.basedir}/src/main/artifact/pom.xml</argument>
                 </arguments>
                 <outputFile>${project.build.directory}/earlier-poms/0.1.0-SNAPSHOT.pom</outputFile>
@@ -428,9 +432,12 @@
               <phase>${prelink.phase}</phase>
               <goals><goal>exec</goal></goals>
               <configuration>
-                <executable>sed</executable>
+                <executable>${jdk.tools}java</executable>
                 <arguments>
-                  <argument>s/..project.version./0.3.0/</argument>
+                  <argument>-cp</argument>
+                  <argument>${maven.multiModuleProjectDirectory}/workshop/prelink/target/classes</argument>
+                  <argument>barnabas.prelink.PomVersion</argument>
+                  <argument>0.3.0</argument>
                   <argument>${project.basedir}/src/main/artifact/pom.xml</argument>
                 </arguments>
                 <outputFile>${project.build.directory}/earlier-poms/0.3.0.pom</outputFile>
@@ -465,6 +472,8 @@
                   <argument>${artifact.folder}/javadoc</argument>
                   <argument>-classpath</argument>
                   <classpath/>
+                  <argument>-sourcepath</argument>
+                  <argument>${artifact.sourcepath}</argument>
                   <argument>@${project.basedir}/src/main/artifact/documentation</argument>
                 </arguments>
               </configuration>

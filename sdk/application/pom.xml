@@ -12,6 +12,7 @@
   <artifactId>application</artifactId>
   <description>Producer, consumer and admin for applications</description>
   <properties>
+    <artifact.sourcepath>sdk/application/src/main/java${path.separator}core/client/src/main/java</artifact.sourcepath>
     <forkCount>2</forkCount>
     <artifact.jar>${artifact.folder}/application.jar</artifact.jar>
     <prelink.phase>pre-integration-test</prelink.phase>

@@ -12,6 +12,7 @@
   <artifactId>testkit</artifactId>
   <description>A broker inside a unit test</description>
   <properties>
+    <artifact.sourcepath>sdk/testkit/src/main/java</artifact.sourcepath>
     <forkCount>2</forkCount>
     <prelink.phase>package</prelink.phase>
     <artifact.phase>verify</artifact.phase>

@@ -12,6 +12,7 @@
   <artifactId>testkit-schemas</artifactId>
   <description>The schema registry for the testkit, and the tests of the registry in a running broker</description>
   <properties>
+    <artifact.sourcepath>services/schemas/registry/src/main/java</artifact.sourcepath>
     <prelink.phase>package</prelink.phase>
     <prelink.lambdas>false</prelink.lambdas>
     <artifact.phase>verify</artifact.phase>
