@@ -19,22 +19,55 @@ EVERYTHING = {
     "external": {"enabled": True, "host": "kafka-{id}.example.test", "tlsSecret": "external-tls",
                  "sourceRanges": ["127.0.0.0/8"], "annotations": {"example.test/name": "kafka-{id}"}},
     "monitoring": {"podMonitor": True, "rules": True, "basicAuthSecret": "prometheus"}}
+BACKUP = {"url": "s3://backups/main", "keep": 7, "credentialsSecret": "bucket", "passwordSecret": "key",
+          "serviceAccount": {"annotations": {"example.test/role": "backup"}}}
+
+
+def render(values, check=True):
+    return run("helm", "template", "barnabas", CHART, "-n", NAMESPACE, "-f", "-", stdin=json.dumps(values), check=check)
+
+
+def tiered_in(url, **mount):
+    return {"tieredStorage": {"url": url}, "volumeMounts": [{"name": "store", "mountPath": "/store/", **mount}]}
 
 
 class Values(unittest.TestCase):
     def test_the_chart_passes_lint(self):
-        for values in ({}, EVERYTHING):
+        for values in ({}, EVERYTHING, {**EVERYTHING, "backup": BACKUP}):
             run("helm", "lint", "--strict", CHART, "-f", "/dev/stdin", stdin=json.dumps(values))
 
     def test_the_brokers_get_the_store_and_its_credentials(self):
         values = {"tieredStorage": {"url": "s3://history/a?region=r&encryption=kms", "credentialsSecret": "bucket"},
                   "serviceAccount": {"annotations": {"example.test/role": "brokers"}}}
 
-        rendered = run("helm", "template", CHART, "-f", "-", stdin=json.dumps(values)).stdout
+        rendered = render(values).stdout
 
         self.assertIn("remote.log.storage.url=s3://history/a?region=r&encryption=kms\n", rendered)
         self.assertRegex(rendered, r'envFrom:\s+- secretRef: {name: "bucket"}')
         self.assertRegex(rendered, r"annotations:\s+example.test/role: brokers\nautomountServiceAccountToken")
+
+    def test_a_folder_on_a_volume_is_a_store(self):
+        for url in ("/store", "/store/a", "file:///store/a/", "file:/store/a"):
+            self.assertIn(f"remote.log.storage.url={url}\n", render(tiered_in(url)).stdout)
+
+    def test_the_broker_counts_the_cores_of_its_pod(self):
+        for cpu, cores in (({}, ["2"]), ({"request": "4500m"}, ["5"]), ({"request": 2.5}, ["3"]), ({"limit": 4}, []),
+                           ({"limit": 4, "cores": 8}, ["8"])):
+            self.assertEqual(re.findall(r"ActiveProcessorCount=(\S+)", render({"cpu": cpu}).stdout), cores, cpu)
+
+    def test_the_http_ports_accept_the_names_of_services_and_ingresses(self):
+        rendered = render({"http": {"allowedHosts": ["console.example.test"]}}).stdout
+
+        hosts = re.search(r"http.allowed.hosts=(.*)", rendered)[1].split(",")
+        self.assertLessEqual({"barnabas", f"barnabas.{NAMESPACE}", SERVICE, "console.example.test"}, set(hosts))
+
+    def test_openshift_can_choose_the_ids(self):
+        ids = dict.fromkeys(("runAsUser", "runAsGroup", "fsGroup"))
+
+        rendered = render({**EVERYTHING, "backup": BACKUP, "podSecurityContext": ids}).stdout
+
+        self.assertNotRegex(rendered, "(runAsUser|runAsGroup|fsGroup):")
+        self.assertEqual(rendered.count("runAsNonRoot: true"), 2)
 
     def test_values_that_expose_or_break_a_cluster_are_refused(self):
         for values, message in (
@@ -46,10 +79,41 @@ class Values(unittest.TestCase):
                 ({"security": SECURITY, "monitoring": {"podMonitor": True}}, "needs monitoring.basicAuthSecret"),
                 ({"replicas": 1}, "at least voters"),
                 ({"tieredStorage": {"url": "/tmp/store"}}, "a volume that all pods share"),
+                (tiered_in("/stores"), "below a writable mountPath"),
+                (tiered_in("file:///store/../tmp"), "below a writable mountPath"),
+                (tiered_in("store"), "below a writable mountPath"),
+                (tiered_in("/store", readOnly=True), "below a writable mountPath"),
+                ({"backup": {"url": "/tmp/backups"}}, "below a writable mountPath"),
+                ({"replicas": 6, "scaleDownTo": 3}, "scaleDownTo differs"),
                 ({"config": {"log.dirs": "/tmp"}}, "sets log.dirs itself"),
                 ({"config": {"listeners": "A://:1"}}, "sets listeners itself")):
-            refused = run("helm", "template", CHART, "-f", "-", stdin=json.dumps(values), check=False)
-            self.assertIn(message, refused.stderr)
+            self.assertIn(message, render(values, check=False).stderr)
+
+
+class ControlPlane(KubernetesCase):
+    def kubelet(self):
+        """No pod runs."""
+
+    def test_fewer_replicas_need_a_confirmation(self):
+        self.helm({"replicas": 6})
+
+        self.assertIn("scaleDownTo=3", self.helm({"replicas": 3}, check=False).stderr)
+        self.helm({"replicas": 3, "scaleDownTo": 3})
+        self.helm({"replicas": 4})
+
+    def test_a_backup_pod_is_admitted_as_a_client_and_is_no_node(self):
+        self.helm({"security": SECURITY, "backup": BACKUP, "networkPolicy": {"clients": []}})
+        job = self.api("GET", f"/apis/batch/v1/namespaces/{NAMESPACE}/cronjobs/barnabas-backup")
+        pod = job["spec"]["jobTemplate"]["spec"]["template"]
+        pod["metadata"]["name"] = "backup"
+
+        labels = self.api("POST", f"{CORE}/pods", pod)["metadata"]["labels"]
+
+        policy = self.api("GET", f"/apis/networking.k8s.io/v1/namespaces/{NAMESPACE}/networkpolicies/barnabas")["spec"]
+        self.assertEqual(policy["ingress"][1]["from"], [{"podSelector": {"matchLabels": labels}}])
+        self.assertFalse(policy["podSelector"]["matchLabels"].items() <= labels.items())
+        account = self.api("GET", f"{CORE}/serviceaccounts/{pod['spec']['serviceAccountName']}")
+        self.assertEqual(account["metadata"]["annotations"]["example.test/role"], "backup")
 
 
 class Defaults(KubernetesCase):

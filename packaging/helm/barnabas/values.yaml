@@ -10,6 +10,8 @@ image:
   pullSecrets: []
 
 replicas: 3
+# To lower replicas, drain the last brokers, and confirm the new number here.
+scaleDownTo: 0
 # The first pods are also controllers. This number can't be changed after the installation.
 voters: 3
 clusterDomain: cluster.local
@@ -37,16 +39,42 @@ serviceAccount:
   # For a cloud identity instead of that secret, such as eks.amazonaws.com/role-arn.
   annotations: {}
 
+# A CronJob that runs `barnabas backup`, if url is set.
+backup:
+  # A bucket, or a folder below one of these volumeMounts.
+  url: ""
+  schedule: "0 * * * *"
+  suspend: false
+  # Further options, such as [--exclude, logs].
+  options: []
+  # After a backup, all but this many are deleted. 0 keeps all.
+  keep: 0
+  # 2048 if batches have tens of megabytes.
+  memoryMiB: 512
+  # A secret with the key password, which encrypts the backups.
+  passwordSecret: ""
+  # These are like the brokers' values of the same names.
+  credentialsSecret: ""
+  serviceAccount:
+    annotations: {}
+  podLabels: {}
+  volumes: []
+  volumeMounts: []
+
 # The container's memory request and limit are computed from these sizes, and from those of connect and sql.
 memory:
   heapMiB: 512
   directMiB: 512
   writeCacheMiB: 64
+  # For a command in the pod, such as the preStop hook.
+  commandMiB: 256
   # Left to the kernel, which serves consumers that lag from it.
   pageCacheMiB: 1024
 cpu:
   request: 1
   limit: ""
+  # The cores that the broker sizes itself for. Default: the limit, or else the request, but at least 2.
+  cores: 0
 
 # TLS, SCRAM and ACLs on every port.
 security:
@@ -81,6 +109,10 @@ external:
 racks:
   enabled: false
   nodeLabel: topology.kubernetes.io/zone
+
+http:
+  # Host names of the HTTP ports besides those of the services, such as that of an Ingress.
+  allowedHosts: []
 
 # on, read-only or off, in quotes.
 console:

@@ -21,6 +21,12 @@ app.kubernetes.io/name: barnabas
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
+{{/* The services, the disruption budget and the nodes' own ports must not select a backup's pod. */}}
+{{- define "barnabas.backupSelector" -}}
+app.kubernetes.io/name: barnabas-backup
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
 {{- define "barnabas.labels" -}}
 {{ include "barnabas.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
@@ -42,12 +48,11 @@ postgres: 5488
 
 {{/*
 The memory of all processes in a pod, in MiB. The broker's part follows docs/deploy/sizing.md, with 128 for the JVM and
-the kernel, and 256 for a command such as the preStop hook. A child process has 384 beside its heap; each of SQL's two
-also has 128 for RocksDB.
+the kernel. A child process has 384 beside its heap; each of SQL's two also has 128 for RocksDB.
 */}}
 {{- define "barnabas.memoryMiB" -}}
 {{- $memory := .Values.memory -}}
-{{- $sum := add $memory.heapMiB $memory.directMiB (div (mul $memory.writeCacheMiB 3) 2) 128 256 $memory.pageCacheMiB -}}
+{{- $sum := add $memory.heapMiB $memory.directMiB (div (mul $memory.writeCacheMiB 3) 2) 128 ($memory.commandMiB | default 256) $memory.pageCacheMiB -}}
 {{- if .Values.connect.enabled -}}
 {{- $sum = add $sum .Values.connect.heapMiB 384 -}}
 {{- end -}}
@@ -55,6 +60,52 @@ also has 128 for RocksDB.
 {{- $sum = add $sum .Values.sql.serverHeapMiB 384 128 .Values.sql.flinkHeapMiB 384 128 -}}
 {{- end -}}
 {{- $sum -}}
+{{- end -}}
+
+{{/* The JVM counts the cores of a CPU limit, but ignores a request (JDK-8281181). */}}
+{{- define "barnabas.cores" -}}
+{{- $request := toString .Values.cpu.request -}}
+{{- if .Values.cpu.cores -}}
+{{- int .Values.cpu.cores -}}
+{{- else if not .Values.cpu.limit -}}
+{{- divf (trimSuffix "m" $request) (ternary 1000 1 (hasSuffix "m" $request)) | ceil | max 2 -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "barnabas.image" -}}
+{{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) }}
+{{- end -}}
+
+{{/* What the pods of nodes and of backups have in common. */}}
+{{- define "barnabas.podSpec" -}}
+automountServiceAccountToken: false
+# A service named kafka would add variables such as KAFKA_PORT, which are settings.
+enableServiceLinks: false
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . | quote }}
+  {{- end }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ . | quote }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end -}}
+
+{{/* Not empty if .url is a bucket, or a folder on one of .volumeMounts that is writable. */}}
+{{- define "barnabas.isStore" -}}
+{{- if regexMatch "(?i)^(s3|azure)://" .url }}true{{ end -}}
+{{- $folder := regexReplaceAll "(?i)^file:/" .url "/" | clean -}}
+{{- range .volumeMounts -}}
+{{- if and (not .readOnly) (hasPrefix (print (clean .mountPath) "/") (print $folder "/")) }}true{{ end -}}
+{{- end -}}
 {{- end -}}
 
 {{- define "barnabas.containerSecurity" -}}
@@ -92,5 +143,14 @@ capabilities:
 {{- $voters := dig "metadata" "annotations" "barnabas/voters" "" $installed -}}
 {{- if and $voters (ne $voters (toString (int .Values.voters))) -}}
 {{- fail (printf "voters can't be changed: this cluster was installed with %s" $voters) -}}
+{{- end -}}
+{{- $replicas := int .Values.replicas -}}
+{{- $running := dig "spec" "replicas" 0 $installed | int -}}
+{{- /* A confirmation that stayed in the values while the cluster grew would also cover the next reduction. */ -}}
+{{- if and .Values.scaleDownTo (ne (int .Values.scaleDownTo) $replicas) -}}
+{{- fail "scaleDownTo differs from replicas; set it to 0 unless you remove brokers" -}}
+{{- end -}}
+{{- if and (lt $replicas $running) (not .Values.scaleDownTo) -}}
+{{- fail (printf "replicas would fall from %d to %d; run `barnabas cluster drain ID --execute` for each broker from %d up, then set scaleDownTo=%d" $running $replicas $replicas $replicas) -}}
 {{- end -}}
 {{- end -}}

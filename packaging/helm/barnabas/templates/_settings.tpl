@@ -8,6 +8,11 @@
 {{- range until (int .Values.voters) -}}
 {{- $voters = append $voters (printf "%d@%s-%d.%s:9093" . $name . (include "barnabas.domain" $)) -}}
 {{- end -}}
+{{- $hosts := list -}}
+{{- range list $name (print $name "-nodes") -}}
+{{- $host := print . "." $.Release.Namespace -}}
+{{- $hosts = concat $hosts (list . $host (print $host ".svc") (print $host ".svc." $.Values.clusterDomain)) -}}
+{{- end -}}
 controller.quorum.voters={{ join "," $voters }}
 controller.listener.names=CONTROLLER
 inter.broker.listener.name=BROKER
@@ -16,12 +21,13 @@ log.dirs=/var/lib/barnabas/data
 log.cache.bytes={{ mul .Values.memory.writeCacheMiB 1048576 }}
 metrics.listener={{ $scheme }}0.0.0.0:9404
 schema.registry.listener={{ $scheme }}0.0.0.0:9481
+http.allowed.hosts={{ concat $hosts ((.Values.http).allowedHosts | default list) | join "," }}
 console.mode={{ .Values.console.mode }}
 connect.enable={{ .Values.connect.enabled }}
 sql.enable={{ .Values.sql.enabled }}
 {{- with (.Values.tieredStorage).url }}
-{{- if not (or (regexMatch "(?i)^(s3|azure)://" .) $.Values.volumeMounts) }}
-{{- fail "tieredStorage.url: a folder needs a volume that all pods share, in volumes and volumeMounts" }}
+{{- if not (include "barnabas.isStore" (dict "url" . "volumeMounts" $.Values.volumeMounts)) }}
+{{- fail "tieredStorage.url: a folder needs a volume that all pods share, and must be below a writable mountPath of volumeMounts" }}
 {{- end }}
 remote.log.storage.url={{ . }}
 {{- end }}

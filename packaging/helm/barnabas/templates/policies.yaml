@@ -25,8 +25,12 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{- include "barnabas.selector" . | nindent 14 }}
+    {{- $clients := $policy.clients | default list }}
+    {{- if (.Values.backup).url }}
+    {{- $clients = append $clients (dict "podSelector" (dict "matchLabels" (include "barnabas.backupSelector" . | fromYaml))) }}
+    {{- end }}
     {{- /* A rule without peers would admit everyone. */}}
-    {{- with $policy.clients }}
+    {{- with $clients }}
     - from: {{- toYaml . | nindent 8 }}
       ports:
         {{- range include "barnabas.clientPorts" $ | fromYaml }}

@@ -1,6 +1,6 @@
 {{- include "barnabas.validate" . -}}
 {{- $name := include "barnabas.name" . -}}
-{{- $image := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
+{{- $image := include "barnabas.image" . -}}
 {{- $secure := .Values.security.enabled -}}
 {{- $external := .Values.external -}}
 {{- $scheme := ternary "HTTPS" "HTTP" $secure -}}
@@ -28,7 +28,7 @@ spec:
         {{- include "barnabas.labels" . | nindent 8 }}
         {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
-        barnabas/settings: {{ print (include "barnabas.settings" .) (.Files.Get "files/start") | sha256sum }}
+        barnabas/settings: {{ print (include "barnabas.settings" .) (.Files.Get "files/start") (.Files.Get "files/login.sh") | sha256sum }}
         {{- with (.Values.serviceAccount).annotations }}
         # Only a new pod gets a changed identity.
         barnabas/account: {{ toJson . | sha256sum }}
@@ -37,26 +37,8 @@ spec:
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       serviceAccountName: {{ $name }}
-      automountServiceAccountToken: false
-      # A service named kafka would add variables such as KAFKA_PORT, which are settings.
-      enableServiceLinks: false
       terminationGracePeriodSeconds: {{ add .Values.stopHoldSeconds 90 }}
-      securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ . | quote }}
-        {{- end }}
-      {{- end }}
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . | quote }}
-      {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "barnabas.podSpec" . | nindent 6 }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.antiAffinity "required" }}
@@ -140,6 +122,7 @@ spec:
               value: {{ not $secure | quote }}
             - name: KAFKA_HEAP_OPTS
               value: -Xmx{{ int .Values.memory.heapMiB }}m -XX:MaxDirectMemorySize={{ int .Values.memory.directMiB }}m
+                {{- with include "barnabas.cores" . }} -XX:ActiveProcessorCount={{ . }}{{ end }}
             - name: BARNABAS_BOOTSTRAP_SERVER
               value: $(POD_NAME).$(NODES_DOMAIN):9092
             {{- if $secure }}
