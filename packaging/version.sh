@@ -6,15 +6,16 @@
 name_version() {
   local commit build
   release=$(sed -n 's/^  <version>\(.*\)<\/version>$/\1/p' pom.xml)
-  time=$(date +%s)
+  read -r time build <<<"$(date -u '+%s %Y%m%d%H%M%S')"
   if ! commit=$(git rev-parse --short=8 HEAD 2>/dev/null); then
     commit=local
   elif [ -n "$(git status --porcelain 2>/dev/null)" ]; then
     commit=$commit.changed
   else
     time=$(git log -1 --format=%ct)
+    build=$(TZ=UTC git log -1 --format=%cd --date=format-local:%Y%m%d%H%M%S)
   fi
-  build=$(date -u -d "@$time" +%Y%m%d%H%M%S).$commit
+  build=$build.$commit
   case $release in
     *-SNAPSHOT) version=${release%-SNAPSHOT}~$build ;;
     *) version=$release+$build ;;
