@@ -33,10 +33,12 @@ final class LocalCluster {
   }
 
   /// Prints the effective settings of each node.
-  void check(ConfigCatalogue catalogue) throws StartRefused {
+  void check(ConfigCatalogue catalogue, boolean json) throws StartRefused {
     for (int id = 1; id <= plan.nodes().count(); id++) {
-      out.println((id == 1 ? "" : "\n") + "NODE " + id + "\n");
-      StartCheck.run(GivenSettings.of(plan.keys(id)), catalogue, out);
+      if (!json) {
+        out.println((id == 1 ? "" : "\n") + "NODE " + id + "\n");
+      }
+      StartCheck.run(json, GivenSettings.of(plan.keys(id)), catalogue, out);
     }
   }
 

@@ -70,7 +70,7 @@ public final class Main {
       GivenSettings given = GivenSettings.merged(commandLine, System.getenv(), catalogue);
       commandLine.checkPort(given);
       if (commandLine.check()) {
-        check(commandLine.nodes(), given, catalogue);
+        check(commandLine.nodes(), commandLine.json(), given, catalogue);
       } else if (commandLine.nodes() > 0) {
         runSeveral(commandLine.nodes(), given, catalogue);
       } else {
@@ -136,15 +136,19 @@ public final class Main {
   }
 
   /// Uses one exit code for all errors.
-  private static void check(int nodes, GivenSettings given, ConfigCatalogue catalogue)
+  private static void check(int nodes, boolean json, GivenSettings given, ConfigCatalogue catalogue)
       throws StartRefused {
     try {
       if (nodes > 0) {
-        new LocalCluster(LocalClusterPlan.of(nodes, given, catalogue), System.out).check(catalogue);
+        new LocalCluster(LocalClusterPlan.of(nodes, given, catalogue), System.out)
+            .check(catalogue, json);
       } else {
-        StartCheck.run(given, catalogue, System.out);
+        StartCheck.run(json, given, catalogue, System.out);
       }
     } catch (StartRefused | IOException e) {
+      if (json) {
+        System.out.println(StartCheck.refusalAsJson(String.valueOf(e.getMessage())));
+      }
       throw new StartRefused(String.valueOf(e.getMessage()));
     }
   }

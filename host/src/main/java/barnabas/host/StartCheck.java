@@ -7,6 +7,7 @@ import barnabas.host.config.ServerSettings;
 import barnabas.host.config.Setting;
 import barnabas.host.config.Sizes;
 import barnabas.host.config.StartRefused;
+import barnabas.host.logging.LogLayout;
 import barnabas.host.node.Release;
 import barnabas.host.offline.FolderCheck;
 import barnabas.host.os.MemoryLimit;
@@ -32,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Implements `start --check`, which validates the settings and prints their effective values. It
@@ -59,12 +61,31 @@ final class StartCheck {
   /// Prints the effective settings.
   ///
   /// @throws StartRefused with a one-line message if the broker would not start
-  static void run(GivenSettings given, ConfigCatalogue catalogue, PrintStream out)
+  static void run(boolean json, GivenSettings given, ConfigCatalogue catalogue, PrintStream out)
       throws StartRefused {
     var check = new StartCheck(given, catalogue);
     List<String> folders = check.folders();
     List<String> listeners = check.listeners();
     List<String> store = check.store();
+    if (json) {
+      out.println(
+          "{\"ok\":true,\"nodeId\":%s,\"release\":%s,\"settings\":%s,%s}"
+              .formatted(
+                  check.settings.nodeId(),
+                  quoted(Release.RUNNING.name()),
+                  check.settingsAsJson(),
+                  String.join(
+                      ",",
+                      field("listeners", listeners),
+                      field("security", check.security()),
+                      field("cluster", check.cluster()),
+                      field("data", folders),
+                      field("remoteStorage", store),
+                      field("limits", check.limits()),
+                      field("warnings", check.settings.warnings()))));
+      out.flush();
+      return;
+    }
     check.printSettings(out);
     section(out, "Listeners", listeners);
     section(out, "Security", check.security());
@@ -80,6 +101,37 @@ final class StartCheck {
     out.flush();
   }
 
+  static String refusalAsJson(String reason) {
+    return "{\"ok\":false,\"error\":" + quoted(reason) + "}";
+  }
+
+  private String settingsAsJson() {
+    var list = new StringJoiner(",", "[", "]");
+    for (Setting setting : given.settings().values()) {
+      if (catalogue.broker(setting.key()) instanceof ConfigKey key) {
+        list.add(
+            "{\"config\":%s,\"value\":%s,\"source\":%s}"
+                .formatted(
+                    quoted(setting.key()), quoted(shown(key, setting)), quoted(setting.place())));
+      }
+    }
+    return list.toString();
+  }
+
+  private static String shown(ConfigKey key, Setting setting) {
+    return key.sensitive() ? "[hidden]" : SecretKeys.shown(setting.key(), setting.value());
+  }
+
+  private static String field(String name, List<String> lines) {
+    return quoted(name) + ":" + lines.stream().map(StartCheck::quoted).toList();
+  }
+
+  private static String quoted(String value) {
+    var text = new StringBuilder();
+    LogLayout.appendQuoted(text, value);
+    return text.toString();
+  }
+
   private static void section(PrintStream out, String title, List<String> lines) {
     if (!lines.isEmpty()) {
       out.println("\n" + title);
@@ -92,8 +144,7 @@ final class StartCheck {
     for (Setting setting : given.settings().values()) {
       ConfigKey key = catalogue.broker(setting.key());
       if (key != null) {
-        String value =
-            key.sensitive() ? "[hidden]" : SecretKeys.shown(setting.key(), setting.value());
+        String value = shown(key, setting);
         out.printf(
             ROW,
             setting.key() + "=" + value,

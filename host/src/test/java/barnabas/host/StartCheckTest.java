@@ -35,6 +35,7 @@ class StartCheckTest {
     assertThat(commandLine.check()).isTrue();
     var out = new ByteArrayOutputStream();
     StartCheck.run(
+        false,
         GivenSettings.merged(commandLine, Map.of("KAFKA_NODE_ID", "7"), CATALOGUE),
         CATALOGUE,
         new PrintStream(out, true, StandardCharsets.UTF_8));

@@ -52,10 +52,8 @@ final class CompatibleSyntax {
       barnabas topics   | --exclude-internal      |
       barnabas groups   | --group                 | %s
       barnabas groups   | --to-datetime           | --to-time=%s
-      barnabas groups reset    | --dry-run        |
       barnabas groups describe | --members        |
       barnabas groups describe | --offsets        |
-      barnabas groups   | --dry-run               | !only './barnabas groups reset' has a dry run
       barnabas groups   | --verbose               |
       barnabas groups   | --all-groups            | !name each group; './barnabas groups list' shows them
       barnabas transactions | --transactional-id  | %s
@@ -98,12 +96,58 @@ final class CompatibleSyntax {
           Map.entry("schema", "schemas"),
           Map.entry("txn", "transactions"),
           Map.entry("ls", "list"),
+          Map.entry("rm", "delete"),
+          Map.entry("queue", "queues"),
+          Map.entry("profile", "profiles"),
+          Map.entry("transaction", "transactions"),
           Map.entry("health", "status"),
           Map.entry("info", "describe"),
           Map.entry("metadata", "describe"),
           Map.entry("forceTerminateTransaction", "abort"),
           Map.entry("--reset-offsets", "reset"),
           Map.entry("--delete-offsets", "forget"));
+
+  /// The subcommands that a verb stands for where a noun lacks it. The first that exists applies.
+  private static final Map<String, List<String>> VERBS =
+      Map.of(
+          "create",
+          List.of("add", "register", "set"),
+          "add",
+          List.of("create", "register", "set"),
+          "delete",
+          List.of("remove"),
+          "remove",
+          List.of("delete"),
+          "describe",
+          List.of("show", "list"),
+          "show",
+          List.of("describe", "list"),
+          "list",
+          List.of("describe"),
+          "alter",
+          List.of("set", "password"),
+          "set",
+          List.of("alter", "password"));
+
+  /// The options that may also stand before a command, with their numbers of values.
+  private static final Map<String, Integer> LEADING =
+      Map.of(
+          "-b",
+          1,
+          "--bootstrap-server",
+          1,
+          "--command-config",
+          1,
+          "--profile",
+          1,
+          "-X",
+          1,
+          "--property",
+          1,
+          "--json",
+          0,
+          "--dry-run",
+          0);
 
   private final List<String> ours = new ArrayList<>();
   private final List<String> left;
@@ -119,6 +163,7 @@ final class CompatibleSyntax {
   /// @throws CommandLine.ParameterException with a hint if there is no equivalent
   static String[] translate(CommandLine main, String... args) {
     var line = new CompatibleSyntax(main, args);
+    line.moveSubcommandFirst();
     while (!line.left.isEmpty()) {
       line.read(line.left.removeFirst());
     }
@@ -127,7 +172,7 @@ final class CompatibleSyntax {
 
   private void read(String word) {
     CommandSpec spec = command.getCommandSpec();
-    CommandLine subcommand = spec.subcommands().get(COMMANDS.getOrDefault(word, word));
+    CommandLine subcommand = subcommand(word);
     if (subcommand != null) {
       enter(subcommand);
       return;
@@ -162,8 +207,7 @@ final class CompatibleSyntax {
       }
     } else if (meaning.startsWith("!")) {
       throw new CommandLine.ParameterException(command, name + ": " + meaning.substring(1));
-    } else if (name.equals("--dry-run") && isGiven("--execute")) {
-      throw new CommandLine.ParameterException(command, "--dry-run, --execute: give one of them");
+
     } else if (!meaning.contains("%s")) {
       ours.addAll(meaning.isEmpty() ? List.of() : List.of(meaning));
     } else if (equals >= 0) {
@@ -172,6 +216,35 @@ final class CompatibleSyntax {
       throw new CommandLine.ParameterException(command, name + ": a value is missing");
     } else {
       ours.add(meaning.replace("%s", left.removeFirst()));
+    }
+  }
+
+  /// Where the word may be an argument, such as a backup's folder, it is not taken for a synonym.
+  private @Nullable CommandLine subcommand(String word) {
+    String name = COMMANDS.getOrDefault(word, word);
+    CommandSpec spec = command.getCommandSpec();
+    List<String> synonyms =
+        spec.positionalParameters().isEmpty() ? VERBS.getOrDefault(name, List.of()) : List.of();
+    return Stream.concat(Stream.of(name), synonyms.stream())
+        .filter(spec.subcommands()::containsKey)
+        .findFirst()
+        .map(spec.subcommands()::get)
+        .orElse(null);
+  }
+
+  /// Turns `-b HOST topics` into `topics -b HOST`.
+  private void moveSubcommandFirst() {
+    int index = 0;
+    while (index < left.size()
+        && LEADING.get(left.get(index).replaceFirst("=.*", "")) instanceof Integer values) {
+      index += left.get(index).contains("=") ? 1 : 1 + values;
+    }
+    if (index < left.size() && subcommand(left.get(index)) instanceof CommandLine next) {
+      String option = left.getFirst().replaceFirst("=.*", "");
+      if (!command.getCommandSpec().optionsMap().containsKey(option)
+          || next.getCommandSpec().optionsMap().containsKey(option)) {
+        left.addFirst(left.remove(index));
+      }
     }
   }
 
@@ -189,11 +262,6 @@ final class CompatibleSyntax {
         && (ours.isEmpty() || ours.getLast().equals(spec.name()));
   }
 
-  private boolean isGiven(String option) {
-    return Stream.concat(ours.stream(), left.stream())
-        .anyMatch(word -> word.equals(option) || word.startsWith(option + "="));
-  }
-
   /// Kafka's scripts select the action with an option, which may be in any position.
   private void enter(CommandLine entered) {
     command = entered;
@@ -204,7 +272,8 @@ final class CompatibleSyntax {
       return;
     }
     ours.add(entered.getCommandName());
-    if (!left.isEmpty() && deeper.containsKey(left.getFirst())) {
+    moveSubcommandFirst();
+    if (!left.isEmpty() && subcommand(left.getFirst()) != null) {
       return;
     }
     for (String word : left) {

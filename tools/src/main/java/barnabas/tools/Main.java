@@ -4,6 +4,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.connect.PrintableText;
 import barnabas.host.node.Release;
 import barnabas.metadata.config.NameSuggestion;
+import barnabas.tools.output.Json;
 import barnabas.tools.output.MessageStreams;
 import barnabas.tools.output.Terminal;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -82,10 +84,19 @@ public final class Main {
     addHelp(main);
     return main.setExecutionExceptionHandler((problem, command, _) -> failed(problem, command))
         .setParameterExceptionHandler((problem, _) -> misused(problem))
+        .setExecutionStrategy(given -> execute(given, terminal))
         .setOut(MessageStreams.help(terminal.out()))
         .setErr(MessageStreams.help(terminal.err()))
         .setAbbreviatedOptionsAllowed(false)
         .setUsageHelpWidth(HELP_COLUMNS);
+  }
+
+  private static int execute(CommandLine.ParseResult given, Terminal terminal) {
+    if (given.isVersionHelpRequested() && given.originalArgs().contains(CommonOptions.JSON)) {
+      terminal.println(Json.of(Map.of("version", Release.RUNNING.name())));
+      return 0;
+    }
+    return CommonOptions.execute(given, terminal);
   }
 
   /// Gives a command and its subcommands `--help` and `--version`. A command's `footer` lists its
@@ -93,6 +104,7 @@ public final class Main {
   private static void addHelp(CommandLine command) {
     CommandSpec spec = command.getCommandSpec().version(VERSION);
     spec.addMixin("help", CommandSpec.forAnnotatedObject(new HelpOptions()));
+    CommonOptions.addTo(spec);
     UsageMessageSpec usage = spec.usageMessage();
     if (usage.footerHeading().isEmpty()) {
       usage.footerHeading("%nExamples:%n");

@@ -40,6 +40,12 @@ final class StartCommand implements Callable<Integer> {
           "Print the effective settings or their errors, and test the remote store; start nothing.")
   boolean check;
 
+  @Option(names = "--dry-run", description = "The same as --check.")
+  boolean dryRun;
+
+  @Option(names = "--json", description = "With --check: as a JSON object for each node.")
+  boolean json;
+
   @Option(
       names = "--nodes",
       paramLabel = "N",
@@ -55,6 +61,10 @@ final class StartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     var args = new ArrayList<String>();
+    check |= dryRun;
+    if (json) {
+      args.add("--json");
+    }
     if (check) {
       args.add("--check");
     }

@@ -1,7 +1,6 @@
 package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.tools.output.Terminal;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +18,9 @@ class CompatibleSyntaxTest {
           """
           consume --topic t --from-beginning --max-messages 5 | consume t --count=5
           consume --topic=t --offset=7 --partition 1          | consume t --from=7 --partition 1
+          -b a:1 --json topics list | topics list -b a:1 --json
+          --dry-run import finish | import finish --dry-run
+          --profile=p cluster | cluster status --profile=p
           txn describe --transactional-id x                   | transactions describe x
           consume -t t -o beginning -e -c 3 -J                | consume t --from=beginning --count=3 --json
           consume t -f %k:%s                                  | consume t --format=%k:%s
@@ -32,7 +34,7 @@ class CompatibleSyntaxTest {
           acls --add --allow-principal User:a --producer      | acls add --user=User:a --role=producer
           topic create t -p 3 -r 1 -c a=b                     | topics create t --partitions=3 --replication-factor=1 --config=a=b
           groups --describe --group g --members --verbose     | groups describe g
-          groups --dry-run --reset-offsets --group g          | groups reset g
+          groups --dry-run --reset-offsets --group g          | groups reset --dry-run g
           groups --describe --group g                         | groups describe g
           groups --group g --reset-offsets --topic t --to-datetime 2001-01-10 | groups reset g --topic t --to-time=2001-01-10
           """)
@@ -82,14 +84,13 @@ class CompatibleSyntaxTest {
       delimiter = '|',
       textBlock =
           """
-          groups delete g --dry-run             | only './barnabas groups reset' has a dry run
-          groups evict g --all --dry-run        | only './barnabas groups reset' has a dry run
-          groups --delete-offsets --group g --topic t --dry-run | has a dry run
+          backup --full --dry-run prune f --keep 1 --execute | after the subcommand
+          --dry-run backup prune f --keep 1 --execute | give one of them
           groups reset g --all-topics --to-latest --dry-run --execute | give one of them
           groups reset g --all-topics --to-latest --execute --dry-run | give one of them
           """)
   void aDryRunNeverBecomesARealOne(String line, String hint) {
-    assertThatThrownBy(() -> inOurWords(line)).hasMessageContaining(hint);
+    assertThat(CommandResult.of("", line.split(" ")).misused()).contains(hint);
   }
 
   private static String inOurWords(String line) {

@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import barnabas.wire.AlterClientQuotasRequest;
 import barnabas.wire.CreatePartitionsRequest;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsRequest;
@@ -8,9 +9,11 @@ import barnabas.wire.DeleteTopicsRequest;
 import barnabas.wire.DeleteTopicsResponse;
 import barnabas.wire.DescribeProducersResponse;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.IncrementalAlterConfigsRequest;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
+import barnabas.wire.UpdateFeaturesRequest;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.util.ArrayList;
@@ -44,6 +47,7 @@ public final class Admin {
   private final Connector connector;
   private final ClientSettings settings;
   private final Cluster cluster;
+  private final boolean validatesOnly;
 
   /// For plaintext connections without authentication.
   public Admin(Loop loop, Network network, ClientSettings settings) {
@@ -51,10 +55,26 @@ public final class Admin {
   }
 
   public Admin(Loop loop, Connector connector, ClientSettings settings) {
+    this(loop, connector, settings, new Cluster(loop, connector, settings), false);
+  }
+
+  private Admin(
+      Loop loop,
+      Connector connector,
+      ClientSettings settings,
+      Cluster cluster,
+      boolean validatesOnly) {
     this.loop = loop;
     this.connector = connector;
     this.settings = settings;
-    this.cluster = new Cluster(loop, connector, settings);
+    this.cluster = cluster;
+    this.validatesOnly = validatesOnly;
+  }
+
+  /// A view with the same connections, whose requests have `validateOnly`. Use it only to create
+  /// topics and partitions, and to alter configs, quotas and features.
+  public Admin validating() {
+    return new Admin(loop, connector, settings, cluster, true);
   }
 
   /// The cluster metadata and broker connections.
@@ -233,7 +253,24 @@ public final class Admin {
   }
 
   <R extends ResponseMessage> Call<R> call(RequestMessage request, Class<R> answer) {
-    return cluster.call(request, answer);
+    if (!validatesOnly) {
+      return cluster.call(request, answer);
+    }
+    // Version 0 of these two lacks the field.
+    boolean needsVersion1 =
+        request instanceof CreateTopicsRequest || request instanceof UpdateFeaturesRequest;
+    return cluster.call(validation(request), answer).from(needsVersion1 ? 1 : 0);
+  }
+
+  private static RequestMessage validation(RequestMessage request) {
+    return switch (request) {
+      case CreateTopicsRequest one -> one.withValidateOnly(true);
+      case CreatePartitionsRequest one -> one.withValidateOnly(true);
+      case IncrementalAlterConfigsRequest one -> one.withValidateOnly(true);
+      case AlterClientQuotasRequest one -> one.withValidateOnly(true);
+      case UpdateFeaturesRequest one -> one.withValidateOnly(true);
+      default -> throw new IllegalArgumentException(request.apiKey() + " has no validateOnly");
+    };
   }
 
   /// Sends a request to any broker, which forwards it to the controller if needed.

@@ -81,7 +81,11 @@ final class ProduceCall {
       message.append(answer.errorMessage());
     }
     for (ProduceResponse.BatchIndexAndErrorMessage fault : answer.recordErrors()) {
-      message.append(" [%d: %s]".formatted(fault.batchIndex(), fault.batchIndexErrorMessage()));
+      if (answer.recordErrors().size() > 1
+          || !String.valueOf(answer.errorMessage())
+              .contains(String.valueOf(fault.batchIndexErrorMessage()))) {
+        message.append(" [%d: %s]".formatted(fault.batchIndex(), fault.batchIndexErrorMessage()));
+      }
     }
     return message.isEmpty() ? ErrorCode.of(answer.errorCode()).name() : message.toString();
   }

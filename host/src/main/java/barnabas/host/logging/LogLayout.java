@@ -132,7 +132,13 @@ public enum LogLayout {
   }
 
   private static void field(StringBuilder text, String name, String value) {
-    text.append(",\"").append(name).append("\":\"");
+    text.append(",\"").append(name).append("\":");
+    appendQuoted(text, value);
+  }
+
+  /// Appends a JSON string.
+  public static void appendQuoted(StringBuilder text, String value) {
+    text.append('"');
     for (int i = 0; i < value.length(); i++) {
       char c = value.charAt(i);
       switch (c) {

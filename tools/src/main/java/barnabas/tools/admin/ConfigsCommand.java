@@ -7,7 +7,9 @@ import barnabas.client.ConfigAdmin;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.image.TierConfigs;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.Units;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
@@ -127,7 +129,7 @@ public record ConfigsCommand(Terminal terminal) {
         "  ./barnabas configs set --loggers 1 barnabas.log=DEBUG"
       })
   void set(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @ArgGroup(exclusive = true, multiplicity = "1") ResourceChoice whose,
       @Parameters(paramLabel = "KEY=VALUE", arity = "1..*", description = "The values to set.")
           Map<String, String> values) {
@@ -143,7 +145,7 @@ public record ConfigsCommand(Terminal terminal) {
         "  ./barnabas configs delete --broker 1 log.retention.ms"
       })
   void delete(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @ArgGroup(exclusive = true, multiplicity = "1") ResourceChoice whose,
       @Parameters(paramLabel = "KEY", arity = "1..*", description = "The keys to reset.")
           List<String> keys) {
@@ -157,7 +159,7 @@ public record ConfigsCommand(Terminal terminal) {
       @Nullable Map<String, String> set, @Nullable List<String> deleted) {
     var changes = new TreeMap<String, @Nullable String>();
     if (set != null) {
-      changes.putAll(set);
+      changes.putAll(Units.plain(set));
     }
     if (deleted != null) {
       deleted.forEach(key -> changes.put(key, null));
@@ -178,7 +180,8 @@ public record ConfigsCommand(Terminal terminal) {
     TierReport deleted = endsTiering ? TierReport.of(admin, resource.name()) : null;
     Configs.alter(admin, resource, changes);
     if (deleted != null) {
-      terminal.message(resource.name() + ": " + deleted.deletion());
+      terminal.message(
+          resource.name() + ": " + deleted.deletion() + (admin.isDryRun() ? " (dry run)" : ""));
     }
     ConfigCatalogue catalogue = ConfigCatalogue.load();
     var ofBrokers = new TreeMap<String, String>();
@@ -190,7 +193,9 @@ public record ConfigsCommand(Terminal terminal) {
             shown = known == null || known.sensitive() ? "set" : value;
             ofBrokers.put(key, value);
           }
-          terminal.println(shown == null ? key + " is the default again" : key + " is " + shown);
+          terminal.result(
+              shown == null ? key + " is the default again" : key + " is " + shown,
+              shown == null ? Map.of("config", key) : Map.of("config", key, "value", shown));
         });
     ConfigWarnings.of(admin, catalogue, resource, ofBrokers)
         .forEach(line -> terminal.message("configs: " + line));

@@ -7,12 +7,13 @@ import barnabas.admin.offsets.OpenTransactions;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.GroupAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.PartitionChoice;
+import barnabas.tools.connection.Units;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -90,6 +91,7 @@ public record GroupsCommand(Terminal terminal) {
       @Parameters(paramLabel = "GROUP") String group,
       @Option(
               names = "--trend",
+              converter = Units.Seconds.class,
               paramLabel = "SECONDS",
               description =
                   "Seconds between samples; use more than the group's commit interval, which is often"
@@ -158,21 +160,15 @@ public record GroupsCommand(Terminal terminal) {
       description = "Deletes groups without members, with their offsets.",
       footer = "  ./barnabas groups delete delays routes")
   void delete(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Parameters(paramLabel = "GROUP", arity = "1..*") List<String> groups) {
     try (var admin = here.admin()) {
       var absent = new ArrayList<String>();
       for (String group : new LinkedHashSet<>(groups)) {
-        String gone =
-            admin.change(
-                BlockingAdmin.unless(
-                    List.of(ErrorCode.GROUP_ID_NOT_FOUND),
-                    "",
-                    (one, reply) -> one.groups().delete(group, reply)));
-        if (gone.isEmpty()) {
+        if (!admin.deleteGroup(group)) {
           absent.add(group);
         } else {
-          terminal.println("deleted " + group);
+          terminal.result("deleted " + group, Map.of("group", group));
         }
       }
       if (!absent.isEmpty()) {
@@ -191,7 +187,7 @@ public record GroupsCommand(Terminal terminal) {
         "  ./barnabas groups forget delays --topic flights --partition 3"
       })
   void forget(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Parameters(paramLabel = "GROUP") String group,
       @Option(
               names = "--topic",
@@ -208,9 +204,18 @@ public record GroupsCommand(Terminal terminal) {
       if (gone.isEmpty()) {
         throw new ToolFailure(group + " has no such offsets");
       }
-      admin.<String>change((one, reply) -> one.groups().deleteOffsets(group, gone.keySet(), reply));
+      admin.<String>apply((one, reply) -> one.groups().deleteOffsets(group, gone.keySet(), reply));
       gone.forEach(
-          (partition, offset) -> terminal.println("forgot " + partition + " at " + offset));
+          (partition, offset) ->
+              terminal.result(
+                  "forgot " + partition + " at " + offset,
+                  Map.of(
+                      "topic",
+                      partition.topic(),
+                      "partition",
+                      partition.partition(),
+                      "offset",
+                      offset)));
     }
   }
 
@@ -240,7 +245,7 @@ public record GroupsCommand(Terminal terminal) {
         "  ./barnabas groups evict delays --all"
       })
   void evict(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Parameters(paramLabel = "GROUP") String group,
       @ArgGroup(exclusive = true, multiplicity = "1") MemberChoice whom) {
     try (var admin = here.admin()) {
@@ -250,9 +255,10 @@ public record GroupsCommand(Terminal terminal) {
             "%s has no such member; './barnabas groups describe %s' shows them"
                 .formatted(group, group));
       }
-      admin.<List<GroupAdmin.Leaver>>change(
+      admin.<List<GroupAdmin.Leaver>>apply(
           (one, reply) -> one.groups().removeMembers(group, leavers, "evicted by hand", reply));
-      leavers.forEach(one -> terminal.println("evicted " + one.memberId()));
+      leavers.forEach(
+          one -> terminal.result("evicted " + one.memberId(), Map.of("member", one.memberId())));
     }
   }
 

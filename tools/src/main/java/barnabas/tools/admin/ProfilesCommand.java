@@ -3,6 +3,7 @@ package barnabas.tools.admin;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ClientSettings;
 import barnabas.security.pki.KeyFiles;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.Profiles;
 import barnabas.tools.connection.PropertiesFile;
@@ -36,7 +37,7 @@ public record ProfilesCommand(Terminal terminal) {
   void add(
       @Parameters(paramLabel = "NAME", description = "The profile's name.") String name,
       @Option(names = "--replace", description = "Replace a profile of that name.") boolean replace,
-      @Mixin ConnectionOptions here)
+      @Mixin ChangeOptions here)
       throws IOException {
     Profiles profiles = Profiles.ofUser();
     Path file = profiles.file(name);
@@ -51,8 +52,10 @@ public record ProfilesCommand(Terminal terminal) {
             key.endsWith(".location") && !value.isEmpty() && !value.contains("${")
                 ? Path.of(value).toAbsolutePath().toString()
                 : value);
-    Files.createDirectories(profiles.folder());
-    KeyFiles.writeSecret(file, PropertiesFile.lines(settings));
+    if (!here.dryRun) {
+      Files.createDirectories(profiles.folder());
+      KeyFiles.writeSecret(file, PropertiesFile.lines(settings));
+    }
     terminal.println(
         "%s is %s, in %s".formatted(name, settings.get(ConnectionOptions.SERVERS), file));
   }
@@ -72,9 +75,15 @@ public record ProfilesCommand(Terminal terminal) {
   }
 
   @Command(description = "Removes a profile.", footer = "  ./barnabas profiles remove staging")
-  void remove(@Parameters(paramLabel = "NAME", description = "The profile's name.") String name)
+  void remove(
+      @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
+          boolean dryRun,
+      @Parameters(paramLabel = "NAME", description = "The profile's name.") String name)
       throws IOException {
-    Files.delete(Profiles.ofUser().existing(name));
+    Path file = Profiles.ofUser().existing(name);
+    if (!dryRun) {
+      Files.delete(file);
+    }
     terminal.println("removed " + name);
   }
 }

@@ -2,7 +2,9 @@ package barnabas.tools.admin;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.QuotaAdmin;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.Units;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.AlterClientQuotasResponse;
@@ -128,11 +130,23 @@ public record QuotasCommand(Terminal terminal) {
         "  ./barnabas quotas set --ip 10.0.0.7 connection_creation_rate=5"
       })
   void set(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Mixin EntityChoice whose,
       @Parameters(paramLabel = "QUOTA=VALUE", arity = "1..*", description = "The values to set.")
-          Map<String, Double> values) {
-    alter(here, whose.entity(), new TreeMap<>(values));
+          Map<String, String> values) {
+    var changes = new TreeMap<String, @Nullable Double>();
+    Units.plain(values)
+        .forEach(
+            (key, value) -> {
+              try {
+                changes.put(key, Double.valueOf(value));
+              } catch (NumberFormatException _) {
+                throw ToolFailure.usage(
+                    "%s: '%s' is not a double; byte rates may have a unit, as in 1M"
+                        .formatted(key, value));
+              }
+            });
+    alter(here, whose.entity(), changes);
   }
 
   @Command(
@@ -142,7 +156,7 @@ public record QuotasCommand(Terminal terminal) {
         "  ./barnabas quotas delete --default-client producer_byte_rate"
       })
   void delete(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Mixin EntityChoice whose,
       @Parameters(paramLabel = "QUOTA", arity = "1..*", description = "The quotas to remove.")
           List<String> keys) {
@@ -156,11 +170,15 @@ public record QuotasCommand(Terminal terminal) {
       SortedMap<String, @Nullable String> entity,
       SortedMap<String, @Nullable Double> changes) {
     try (var admin = here.admin()) {
-      admin.<AlterClientQuotasResponse.EntryData>change(
+      admin.<AlterClientQuotasResponse.EntryData>changeOrValidate(
           (one, reply) -> one.quotas().alter(entity, changes, reply));
       changes.forEach(
           (key, value) ->
-              terminal.println(value == null ? key + " is not set" : key + " is " + plain(value)));
+              terminal.result(
+                  value == null ? key + " is not set" : key + " is " + plain(value),
+                  value == null
+                      ? Map.of("quota", key)
+                      : Map.of("quota", key, "value", plain(value))));
     }
   }
 

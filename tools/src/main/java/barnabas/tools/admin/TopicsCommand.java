@@ -10,7 +10,9 @@ import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.metadata.image.TierConfigs;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.Units;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -72,7 +74,7 @@ public record TopicsCommand(Terminal terminal) {
         "  ./barnabas topics create flights greetings --if-not-exists"
       })
   void create(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Parameters(paramLabel = "TOPIC", arity = "1..*") List<String> topics,
       @Option(
               names = "--partitions",
@@ -91,7 +93,7 @@ public record TopicsCommand(Terminal terminal) {
           @Nullable Map<String, String> configs,
       @Option(names = "--if-not-exists", description = "Do nothing if the topic exists.")
           boolean lenient) {
-    Map<String, String> given = configs == null ? Map.of() : new LinkedHashMap<>(configs);
+    Map<String, String> given = configs == null ? Map.of() : Units.plain(configs);
     atLeast("--partitions", partitions, 1);
     atLeast("--replication-factor", replicationFactor, 1);
     if (topics.stream().skip(1).anyMatch(name -> name.contains("="))) {
@@ -101,7 +103,7 @@ public record TopicsCommand(Terminal terminal) {
       List<String> refusals = new ArrayList<>();
       for (String topic : new LinkedHashSet<>(topics)) {
         try {
-          terminal.println(createOne(admin, topic, partitions, replicationFactor, given, lenient));
+          createOne(admin, topic, partitions, replicationFactor, given, lenient);
         } catch (ToolFailure refusal) {
           refusals.add((topics.size() > 1 ? topic + ": " : "") + refusal.getMessage());
         }
@@ -112,7 +114,7 @@ public record TopicsCommand(Terminal terminal) {
     }
   }
 
-  private static String createOne(
+  private void createOne(
       BlockingAdmin admin,
       String topic,
       int partitions,
@@ -120,11 +122,14 @@ public record TopicsCommand(Terminal terminal) {
       Map<String, String> configs,
       boolean lenient) {
     if (lenient && Lookups.topic(admin, topic) != null) {
-      return topic + " already exists";
+      terminal.result(topic + " already exists", Map.of("topic", topic, "created", false));
+      return;
     }
     CreateTopicsResponse.CreatableTopicResult made =
         admin.createTopic(topic, partitions, replicationFactor, configs);
-    return "created %s with %s".formatted(topic, Counts.partitions(made.numPartitions()));
+    terminal.result(
+        "created %s with %s".formatted(topic, Counts.partitions(made.numPartitions())),
+        Map.of("topic", topic, "created", true, "partitions", made.numPartitions()));
   }
 
   @Command(
@@ -199,7 +204,7 @@ public record TopicsCommand(Terminal terminal) {
         "  ./barnabas topics alter flights --delete-config retention.ms"
       })
   void alter(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Option(
               names = "--partitions",
@@ -225,9 +230,11 @@ public record TopicsCommand(Terminal terminal) {
     }
     try (var admin = here.admin()) {
       if (partitions != null) {
-        admin.<CreatePartitionsResponse.CreatePartitionsTopicResult>change(
+        admin.<CreatePartitionsResponse.CreatePartitionsTopicResult>changeOrValidate(
             (one, reply) -> one.createPartitions(topic, partitions, reply));
-        terminal.out().printf("%s has %s%n", topic, Counts.partitions(partitions));
+        terminal.result(
+            topic + " has " + Counts.partitions(partitions),
+            Map.of("topic", topic, "partitions", partitions));
       }
       if (!changes.isEmpty()) {
         ConfigsCommand.alter(terminal, admin, ConfigAdmin.Resource.topic(topic), changes);
@@ -239,7 +246,7 @@ public record TopicsCommand(Terminal terminal) {
       description = "Deletes topics with all their records.",
       footer = "  ./barnabas topics delete flights greetings")
   void delete(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Parameters(paramLabel = "TOPIC", arity = "1..*") List<String> topics) {
     try (var admin = here.admin()) {
       Topology known = admin.ask((one, reply) -> one.describe(topics, reply));
@@ -249,8 +256,11 @@ public record TopicsCommand(Terminal terminal) {
         if (absent.contains(topic)) {
           continue;
         }
+        if (here.dryRun) {
+          Lookups.existingTopic(admin, topic);
+        }
         admin.deleteTopic(topic);
-        terminal.println("deleted " + topic);
+        terminal.result("deleted " + topic, Map.of("topic", topic));
       }
       if (!absent.isEmpty()) {
         String suggestion = MissingTopics.suggestion(admin.topicsToSuggest(), absent.getLast());

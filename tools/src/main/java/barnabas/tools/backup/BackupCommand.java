@@ -4,7 +4,8 @@ import barnabas.admin.text.Counts;
 import barnabas.admin.text.Sizes;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
-import barnabas.tools.connection.ConnectionOptions;
+import barnabas.client.Topology;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,7 +41,7 @@ public final class BackupCommand implements Callable<Integer> {
   private final Terminal terminal;
 
   @Mixin RepositoryOptions place = new RepositoryOptions();
-  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin ChangeOptions connecting = new ChangeOptions();
   @Mixin TopicSelection selection = new TopicSelection();
 
   @Option(names = "--full", description = "Read all records again.")
@@ -57,6 +59,10 @@ public final class BackupCommand implements Callable<Integer> {
       throw ToolFailure.usage(
           "there is no subcommand %s; for a new folder, write ./%s".formatted(location, location));
     }
+    if (connecting.dryRun) {
+      showTopics();
+      return 0;
+    }
     var notes = new Notes(terminal, "backup");
     try (Endpoint cluster = Endpoint.patient(connecting, notes::add);
         Repository repository = place.open(true)) {
@@ -65,14 +71,34 @@ public final class BackupCommand implements Callable<Integer> {
       try (Progress progress = terminal.progress()) {
         manifest = run.run(selection, full, progress);
       }
-      terminal.println(
+      terminal.result(
           "backup %s: %s with %s, of which %s are new"
               .formatted(
                   manifest.id(),
                   Counts.of(manifest.ordinaryTopics().size(), "topic"),
                   Sizes.format(manifest.bytes()),
-                  Sizes.format(run.readBytes())));
+                  Sizes.format(run.readBytes())),
+          Map.of(
+              "id",
+              manifest.id(),
+              "topics",
+              manifest.ordinaryTopics().size(),
+              "size",
+              manifest.bytes(),
+              "newSize",
+              run.readBytes()));
       return 0;
+    }
+  }
+
+  private void showTopics() {
+    try (var admin = connecting.admin()) {
+      Topology all = admin.ask((one, reply) -> one.describe(null, reply));
+      selection.requireFound(all.topics().keySet(), "the cluster");
+      all.topics().values().stream()
+          .filter(topic -> !topic.internal() && selection.has(topic.name()))
+          .forEach(
+              topic -> terminal.result("copied " + topic.name(), Map.of("topic", topic.name())));
     }
   }
 

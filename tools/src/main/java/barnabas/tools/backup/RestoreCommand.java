@@ -9,6 +9,7 @@ import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.schemas.store.SchemaRecords;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.Units;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.RegistryMerge;
@@ -107,6 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
         until == null
             ? Long.MAX_VALUE
             : Times.milliseconds("--until: ", until, System.currentTimeMillis());
+    configs = Units.plain(configs);
     TargetTopics.requireValid(configs);
     var notes = new Notes(terminal, "restore");
     try (Repository repository = place.open(false);
@@ -114,7 +116,7 @@ public final class RestoreCommand implements Callable<Integer> {
       Manifest manifest = repository.manifest(id == null ? choose(repository, untilMs) : id);
       var point =
           new RestorePoint(Math.min(untilMs, manifest.timeMs()), untilMs < manifest.timeMs());
-      SortedMap<String, Manifest.StoredTopic> wanted = select(manifest);
+      SortedMap<String, Manifest.StoredTopic> wanted = select(repository, manifest);
       SqlTopics.select(wanted, manifest, point, target);
       var topics = new TargetTopics(target, notes, replicationFactor);
       if (topics.hasOwnSchemas()) {
@@ -295,10 +297,12 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /// The topics of the registry, Connect and SQL need their own configs.
-  private SortedMap<String, Manifest.StoredTopic> select(Manifest manifest) {
-    List<String> names =
-        manifest.ordinaryTopics().stream().map(each -> each.definition().name()).toList();
-    selection.requireFound(names, "backup " + manifest.id());
+  private SortedMap<String, Manifest.StoredTopic> select(Repository repository, Manifest manifest) {
+    try {
+      requireTopics(manifest);
+    } catch (ToolFailure missing) {
+      throw new ToolFailure(missing.getMessage() + otherBackup(repository));
+    }
     SortedMap<String, Manifest.StoredTopic> wanted = new TreeMap<>();
     for (Manifest.StoredTopic topic : manifest.ordinaryTopics()) {
       String name = topic.definition().name();
@@ -310,6 +314,24 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     return wanted;
+  }
+
+  private void requireTopics(Manifest manifest) {
+    selection.requireFound(
+        manifest.ordinaryTopics().stream().map(each -> each.definition().name()).toList(),
+        "backup " + manifest.id());
+  }
+
+  private String otherBackup(Repository repository) {
+    for (String other : repository.ids().reversed()) {
+      try {
+        requireTopics(repository.manifest(other));
+        return "; the newest that has what --topics names is --backup " + other;
+      } catch (ToolFailure _) {
+        // An older one may have the topics, and be readable.
+      }
+    }
+    return "";
   }
 
   private static void warnOfRetention(Map<String, Manifest.StoredTopic> wanted, Notes notes) {

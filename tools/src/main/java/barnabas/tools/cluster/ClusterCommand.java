@@ -3,6 +3,7 @@ package barnabas.tools.cluster;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.facts.QuorumSnapshot;
 import barnabas.client.Topology;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.NodeChanges;
 import barnabas.tools.output.Json;
@@ -228,7 +229,7 @@ public record ClusterCommand(Terminal terminal) {
       name = "add-voter",
       description = "Adds a running controller to the quorum's voters.",
       footer = "  ./barnabas cluster add-voter 4")
-  void addVoter(@Mixin ConnectionOptions here, @Parameters(paramLabel = "NODE") int nodeId) {
+  void addVoter(@Mixin ChangeOptions here, @Parameters(paramLabel = "NODE") int nodeId) {
     try (var admin = here.admin()) {
       terminal.println(new NodeChanges(admin).addVoter(nodeId));
     }
@@ -238,7 +239,7 @@ public record ClusterCommand(Terminal terminal) {
       name = "remove-voter",
       description = "Removes a node from the quorum's voters.",
       footer = "  ./barnabas cluster remove-voter 4")
-  void removeVoter(@Mixin ConnectionOptions here, @Parameters(paramLabel = "NODE") int nodeId) {
+  void removeVoter(@Mixin ChangeOptions here, @Parameters(paramLabel = "NODE") int nodeId) {
     try (var admin = here.admin()) {
       terminal.println(new NodeChanges(admin).removeVoter(nodeId));
     }
@@ -248,7 +249,7 @@ public record ClusterCommand(Terminal terminal) {
       name = "unregister",
       description = "Unregisters a broker that is permanently gone.",
       footer = "  ./barnabas cluster unregister 4")
-  void unregister(@Mixin ConnectionOptions here, @Parameters(paramLabel = "NODE") int nodeId) {
+  void unregister(@Mixin ChangeOptions here, @Parameters(paramLabel = "NODE") int nodeId) {
     try (var admin = here.admin()) {
       terminal.println(new NodeChanges(admin).unregister(nodeId));
     }

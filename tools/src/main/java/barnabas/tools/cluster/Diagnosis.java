@@ -1,5 +1,6 @@
 package barnabas.tools.cluster;
 
+import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
 import barnabas.admin.text.Sizes;
 import java.util.ArrayList;
@@ -8,8 +9,10 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The checks of `doctor` on the brokers' limits, disks, clocks and settings. Each gives its
 /// warnings.
@@ -33,6 +36,39 @@ record Diagnosis(List<BrokerFacts> brokers) {
           "message.max.bytes",
           "num.partitions",
           "super.users");
+
+  /// What each check has measured, for those that pass.
+  Map<String, String> measurements(int partitionCount) {
+    if (brokers.isEmpty()) {
+      return Map.of();
+    }
+    return Map.of(
+        "health",
+        Counts.of(brokers.size(), "broker") + " up, " + Counts.partitions(partitionCount),
+        "releases",
+        brokers.getFirst().release(),
+        "limits",
+        "heap %s, open files %s"
+            .formatted(
+                range(brokers.stream().map(BrokerFacts::heapBytesMax), Sizes::format),
+                range(brokers.stream().map(one -> (long) one.openFilesMax()), Long::toString)),
+        "disks",
+        "free: "
+            + range(
+                brokers.stream()
+                    .flatMap(one -> one.disks().stream())
+                    .map(BrokerFacts.Disk::usableBytes),
+                Sizes::format),
+        "clocks",
+        range(brokers.stream().map(one -> Math.abs(one.clockAheadMs())), Long::toString)
+            + " ms from this machine's",
+        "settings",
+        COMMON_KEYS.size() + " compared between brokers, no risky value",
+        "imports",
+        "none is unfinished",
+        "store",
+        "the brokers can use it");
+  }
 
   List<String> ofReleases() {
     List<String> warnings = new ArrayList<>(differing("the release", BrokerFacts::release));
@@ -123,6 +159,15 @@ record Diagnosis(List<BrokerFacts> brokers) {
       warnings.add("Only some brokers have broker.rack.");
     }
     return warnings;
+  }
+
+  /// @param values negative if unknown
+  private static String range(Stream<Long> values, LongFunction<String> format) {
+    List<String> known =
+        values.filter(value -> value >= 0).sorted().map(format::apply).distinct().toList();
+    return known.isEmpty()
+        ? "unknown"
+        : known.getFirst() + (known.size() == 1 ? "" : " to " + known.getLast());
   }
 
   private void warn(List<String> warnings, String key, Predicate<String> isRisky, String risk) {

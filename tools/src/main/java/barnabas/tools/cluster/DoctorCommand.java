@@ -87,7 +87,12 @@ public final class DoctorCommand implements Callable<Integer> {
           || topics.stream().anyMatch(TopicDefinition::isTiered)) {
         warnings.put("store", StoreDiagnosis.warnings(admin, cluster, brokers));
       }
-      Table table = table(warnings, health, brokers.isEmpty() ? "unchecked" : "ok");
+      Table table =
+          table(
+              warnings,
+              health,
+              brokers.isEmpty() ? "unchecked" : "ok",
+              json ? Map.of() : diagnosis.measurements(cluster.partitions().size()));
       table.print(terminal.out(), json);
       if (bundle instanceof Path file) {
         write(file, cluster, brokers, table);
@@ -97,7 +102,11 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   /// @param passed the result of a check that has found nothing
-  static Table table(Map<String, List<String>> warnings, ClusterHealth health, String passed) {
+  static Table table(
+      Map<String, List<String>> warnings,
+      ClusterHealth health,
+      String passed,
+      Map<String, String> measured) {
     var table = new Table("CHECK", "RESULT", "DETAIL");
     List<String> diskHints = health.hints().stream().filter(health.ofDisks()::contains).toList();
     warnings.forEach(
@@ -106,7 +115,7 @@ public final class DoctorCommand implements Callable<Integer> {
           lines.forEach(line -> table.add(check, "warning", line));
           hints.forEach(line -> table.add(check, "hint", line));
           if (lines.isEmpty() && hints.isEmpty()) {
-            table.add(check, passed, null);
+            table.add(check, passed, measured.get(check));
           }
         });
     health.hints().stream()

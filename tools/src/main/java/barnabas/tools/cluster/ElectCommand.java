@@ -10,7 +10,7 @@ import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ClusterAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -45,7 +45,7 @@ public final class ElectCommand implements Runnable {
 
   private final Terminal terminal;
 
-  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin ChangeOptions connecting = new ChangeOptions();
 
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic.")
   @Nullable String topic;
@@ -110,7 +110,9 @@ public final class ElectCommand implements Runnable {
 
   private void elect(BlockingAdmin admin, List<TopicPartition> partitions) {
     ElectLeadersResponse response =
-        admin.change((one, reply) -> new ClusterAdmin(one).elect(unclean, partitions, reply));
+        connecting.dryRun
+            ? ElectLeadersResponse.DEFAULT
+            : admin.change((one, reply) -> new ClusterAdmin(one).elect(unclean, partitions, reply));
     List<String> refusals = new ArrayList<>();
     for (var results : response.replicaElectionResults()) {
       for (var one : results.partitionResult()) {

@@ -51,7 +51,8 @@ final class RollingRestart {
     this.restarter =
         options.command == null
             ? new Restarter.SelfRestart()
-            : new Restarter.ByCommand(options.command, options.holdMs());
+            : new Restarter.ByCommand(
+                (terminal.out().isJson() ? "exec >&2; " : "") + options.command, options.holdMs());
     this.hold = new HealthWait(admin, terminal, options.holdMs());
     this.pauseMs = options.pauseMs();
   }

@@ -40,6 +40,9 @@ public final class UpgradeCommand implements Runnable {
   @Option(names = "--downgrade", description = "Allow a lower feature level.")
   boolean lower;
 
+  @Option(names = "--dry-run", description = "Change nothing, not even a FEATURE.")
+  boolean dryRun;
+
   public UpgradeCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -55,7 +58,11 @@ public final class UpgradeCommand implements Runnable {
     }
     try (var nodes = new NodeAccess(access)) {
       if (feature != null && level != null) {
-        terminal.println(changeLevel(nodes.admin(), feature, level, lower));
+        if (dryRun) {
+          nodes.admin().beginDryRun();
+        }
+        terminal.println(
+            changeLevel(nodes.admin(), feature, level, lower) + (dryRun ? " (dry run)" : ""));
       } else {
         new RollingRestart(nodes, terminal, options, RollingRestart.Goal.UPGRADE).run();
         if (options.execute) {
@@ -67,7 +74,7 @@ public final class UpgradeCommand implements Runnable {
 
   /// @return a message with the new level
   static String changeLevel(BlockingAdmin admin, String feature, short level, boolean lower) {
-    admin.<UpdateFeaturesResponse>change(
+    admin.<UpdateFeaturesResponse>changeOrValidate(
         (one, reply) -> one.brokers().updateFeature(feature, level, lower, reply));
     return feature + " is at level " + level;
   }

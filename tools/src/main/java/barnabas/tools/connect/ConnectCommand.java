@@ -2,6 +2,7 @@ package barnabas.tools.connect;
 
 import barnabas.tools.connect.ConnectWorkers.Worker;
 import barnabas.tools.connect.ConnectorStatus.Part;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
@@ -71,7 +72,7 @@ public record ConnectCommand(Terminal terminal) {
 
   @Command(description = "Pauses a connector.", footer = "  ./barnabas connect pause postgres")
   void pause(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
     changeState(here, "PUT", name, "/pause", "paused", "RUNNING", "STOPPED");
   }
@@ -80,7 +81,7 @@ public record ConnectCommand(Terminal terminal) {
       description = "Resumes a paused or stopped connector.",
       footer = "  ./barnabas connect resume postgres")
   void resume(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
     changeState(here, "PUT", name, "/resume", "resumed", "PAUSED", "STOPPED");
   }
@@ -89,7 +90,7 @@ public record ConnectCommand(Terminal terminal) {
       description = "Restarts a connector and its tasks now. They read their secrets again.",
       footer = "  ./barnabas connect restart postgres")
   void restart(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
     changeState(here, "POST", name, "/restart?includeTasks=true", "restarted");
   }
@@ -98,19 +99,21 @@ public record ConnectCommand(Terminal terminal) {
       description = "Removes a connector. A new one of that name resumes at its offsets.",
       footer = "  ./barnabas connect remove postgres --reset-offsets")
   void remove(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Option(names = "--reset-offsets", description = "Deletes its offsets too.") boolean reset,
       @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
     try (var workers = new ConnectWorkers(here, terminal)) {
       ConnectRest rest = workers.any();
       String path = ConnectRest.path(name);
       List<String> leftovers = ConnectorLeftovers.of(rest.get(path + "/config").texts());
-      if (reset) {
+      if (reset && !here.dryRun) {
         rest.send("PUT", path + "/stop", null);
         ConnectorStateWait.settled(workers, name, "RUNNING", "PAUSED");
         rest.send("DELETE", path + "/offsets", null);
       }
-      rest.send("DELETE", path, null);
+      if (!here.dryRun) {
+        rest.send("DELETE", path, null);
+      }
       terminal.println("removed " + name + (reset ? " and its offsets" : ""));
       terminal.out().flush();
       leftovers.forEach(line -> terminal.message("connect: " + line));
@@ -143,13 +146,13 @@ public record ConnectCommand(Terminal terminal) {
 
   /// @param left the states that the action should end
   private void changeState(
-      ConnectionOptions here,
-      String method,
-      String name,
-      String action,
-      String done,
-      String... left) {
+      ChangeOptions here, String method, String name, String action, String done, String... left) {
     try (var workers = new ConnectWorkers(here, terminal)) {
+      if (here.dryRun) {
+        workers.any().get(ConnectRest.path(name) + "/config");
+        terminal.println(done + " " + name);
+        return;
+      }
       workers.any().send(method, ConnectRest.path(name) + action, null);
       ConnectorStateWait.await(workers, name, done, terminal, left);
     }

@@ -5,6 +5,7 @@ import barnabas.connect.Coordinates;
 import barnabas.connect.Plugin;
 import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
 import barnabas.tools.connect.ConnectWorkers.Worker;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.Table;
@@ -50,12 +51,17 @@ public record ConnectPluginsCommand(Terminal terminal) {
       description = "Installs a plugin without a connector, and names its classes.",
       footer = "  ./barnabas connect plugins add org.apache.kafka:connect-mirror:4.3.1")
   void add(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Mixin PluginOptions libraries,
       @Parameters(paramLabel = COORDINATES, description = "The plugin.") String coordinates) {
     Plugin plugin = libraries.plugin(coordinates);
     try (var workers = new ConnectWorkers(here, terminal)) {
-      new ConnectPlugins(workers, terminal).install(plugin);
+      if (here.dryRun) {
+        workers.enabled();
+        terminal.println("installed " + plugin.main() + ", if the brokers can fetch it");
+        return;
+      }
+      new ConnectPlugins(workers, terminal).install(plugin, false);
       terminal.println("installed " + plugin.main());
       ConnectPlugins.classes(workers.any()).stream()
           .filter(one -> one.isOf(plugin.main()))
@@ -67,7 +73,7 @@ public record ConnectPluginsCommand(Terminal terminal) {
       description = "Removes a plugin that no connector uses. After the last, the workers stop.",
       footer = "  ./barnabas connect plugins remove org.apache.kafka:connect-mirror:4.3.1")
   void remove(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Option(names = "--force", description = "Skip the check that no connector uses it.")
           boolean force,
       @Parameters(paramLabel = COORDINATES, description = "The plugin.") String coordinates) {

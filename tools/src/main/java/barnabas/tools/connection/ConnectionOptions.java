@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// Connection options that all commands share, and the client settings built from them.
-public final class ConnectionOptions {
+public sealed class ConnectionOptions permits ChangeOptions {
 
   /// Short, so that the user quickly learns of an unresponsive broker.
   private static final String REACH_MS = "2000";

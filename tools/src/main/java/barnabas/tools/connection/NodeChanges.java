@@ -107,7 +107,7 @@ public final class NodeChanges {
   /// @param done the error that a retry gets if the first request succeeded but its response was
   ///   lost
   private <R> void change(ErrorCode done, R instead, BiConsumer<Admin, Reply<R>> request) {
-    admin.change(BlockingAdmin.unless(List.of(done), instead, request));
+    admin.apply(BlockingAdmin.unless(List.of(done), instead, request));
   }
 
   /// Whether a majority of these voters is running.

@@ -1,10 +1,17 @@
 package barnabas.tools.output;
 
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A command's buffered standard output, in UTF-8 in any locale. A write error ends the command:
@@ -14,6 +21,9 @@ public final class ResultStream extends EscapingStream {
   private static final int BUFFER_BYTES = 64 << 10;
 
   private final Target target;
+  private final List<Map<String, ?>> results = new ArrayList<>();
+  private String separator = "";
+  private boolean json;
 
   static ResultStream to(OutputStream out) {
     return new ResultStream(new Target(out));
@@ -22,6 +32,41 @@ public final class ResultStream extends EscapingStream {
   private ResultStream(Target target) {
     super(new BufferedOutputStream(target, BUFFER_BYTES), false);
     this.target = target;
+  }
+
+  /// Marks each further line as the result of a dry run.
+  public void markDryRun() {
+    target.format = line -> line + " (dry run)\n";
+  }
+
+  /// Begins a JSON object that has the further lines. They are not held back: a generated password
+  /// must be written before it is set.
+  public void beginJson(String command, boolean dryRun) {
+    print("{\"command\":%s,\"dryRun\":%s,\"lines\":[".formatted(Json.of(command), dryRun));
+    flush();
+    json = true;
+    target.format =
+        line -> {
+          String element = separator + Json.of(line);
+          separator = ",";
+          return element;
+        };
+  }
+
+  /// Whether [#beginJson] was called, so that no other process may write to standard output.
+  public boolean isJson() {
+    return json;
+  }
+
+  /// Adds an object to the `results` of [#endJson].
+  public void addResult(Map<String, ?> fields) {
+    results.add(new TreeMap<>(fields));
+  }
+
+  public void endJson(boolean ok) {
+    flush();
+    target.format = null;
+    println("],\"results\":%s,\"ok\":%s}".formatted(Json.of(results), ok));
   }
 
   /// Flushes, and returns whether writing has failed.
@@ -37,6 +82,8 @@ public final class ResultStream extends EscapingStream {
 
   /// Discards output after the first failure, so that the write is not retried for every record.
   private static final class Target extends FilterOutputStream {
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    private volatile @Nullable UnaryOperator<String> format;
     private boolean broken;
     private String why = "";
 
@@ -55,7 +102,22 @@ public final class ResultStream extends EscapingStream {
         return;
       }
       try {
-        out.write(bytes, from, count);
+        UnaryOperator<String> ofLine = format;
+        if (ofLine == null) {
+          out.write(bytes, from, count);
+          return;
+        }
+        for (int i = from; i < from + count; i++) {
+          if (bytes[i] == '\n') {
+            out.write(
+                ofLine
+                    .apply(line.toString(StandardCharsets.UTF_8))
+                    .getBytes(StandardCharsets.UTF_8));
+            line.reset();
+          } else if (bytes[i] != '\r') {
+            line.write(bytes[i]);
+          }
+        }
       } catch (IOException e) {
         broken = true;
         why = String.valueOf(e.getMessage());

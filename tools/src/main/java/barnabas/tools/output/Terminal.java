@@ -5,6 +5,7 @@ import java.io.FileOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -40,6 +41,12 @@ public record Terminal(InputStream in, ResultStream out, PrintStream err, Intera
   /// Prints a line of results.
   public void println(String line) {
     out.println(line);
+  }
+
+  /// Prints a line about a change, with the same facts as fields for `--json`.
+  public void result(String line, Map<String, ?> fields) {
+    out.println(line);
+    out.addResult(fields);
   }
 
   /// Flushes the results after Ctrl-C, but waits only briefly for a reader that takes nothing.

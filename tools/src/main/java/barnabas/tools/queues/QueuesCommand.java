@@ -5,15 +5,19 @@ import barnabas.admin.offsets.OffsetPlan;
 import barnabas.admin.offsets.OffsetTarget;
 import barnabas.admin.queues.QueueReport;
 import barnabas.admin.queues.QueueReport.QueueCounts;
+import barnabas.admin.queues.QueueSettings;
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.tools.admin.OffsetOptions;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,7 +64,7 @@ public record QueuesCommand(Terminal terminal) {
         if (queue.counts() instanceof QueueCounts counts) {
           table.add(
               queue.id(),
-              queue.state(),
+              state(queue.state(), json),
               topics,
               available(counts),
               counts.acquired(),
@@ -68,11 +72,13 @@ public record QueuesCommand(Terminal terminal) {
               counts.blocked(),
               counts.archivedTotal());
         } else {
-          table.add(queue.id(), queue.state(), topics, null, null, null, null, null);
+          table.add(queue.id(), state(queue.state(), json), topics, null, null, null, null, null);
         }
       }
       table.print(
-          terminal.out(), json, "no queues; a queue appears when a share consumer joins it");
+          terminal.out(),
+          json,
+          "no queues; a queue appears when it is set, or when a share consumer joins it");
     }
   }
 
@@ -106,7 +112,7 @@ public record QueuesCommand(Terminal terminal) {
           "%s  %s; accepted %d, failed attempts %d, given up %d"
               .formatted(
                   group,
-                  queue.state(),
+                  state(queue.state(), false),
                   total.acceptedTotal(),
                   total.failedTotal(),
                   total.archivedTotal()));
@@ -155,8 +161,34 @@ public record QueuesCommand(Terminal terminal) {
       plan.moves()
           .forEach(one -> table.add(one.topic(), one.partition(), one.before(), one.after()));
       table.print(terminal.out());
+      table.objects().forEach(terminal.out()::addResult);
       terminal.println(execute ? "done" : "nothing was changed; add --execute to do it");
     }
+  }
+
+  @Command(
+      description =
+          "Deletes a queue without workers, with its settings. Its topics and dead letters stay.",
+      footer = "  ./barnabas queues delete mailers")
+  void delete(@Mixin ChangeOptions here, @Parameters(paramLabel = "QUEUE") String group) {
+    try (var admin = here.admin()) {
+      if (!QueueReport.describe(admin, group).members().isEmpty()) {
+        throw new ToolFailure(group + " has workers; stop them first");
+      }
+      var settings = new TreeMap<String, @Nullable String>();
+      QueueSettings.keysSet(admin, List.of(group))
+          .getOrDefault(group, List.of())
+          .forEach(key -> settings.put(key, null));
+      admin.deleteGroup(group);
+      if (!settings.isEmpty()) {
+        admin.alterConfigs(ConfigAdmin.Resource.group(group), settings);
+      }
+      terminal.result("deleted " + group, Map.of("queue", group));
+    }
+  }
+
+  private static String state(String state, boolean json) {
+    return !json && state.equals(QueueReport.EMPTY) ? "no workers" : state;
   }
 
   private static Map<String, @Nullable Object> object(QueueReport queue) {

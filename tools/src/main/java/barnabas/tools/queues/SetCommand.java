@@ -7,8 +7,9 @@ import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.record.DeadLetterHeaders;
-import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.output.Terminal;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -37,7 +38,7 @@ public final class SetCommand implements Runnable {
 
   private final Terminal terminal;
 
-  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin ChangeOptions connecting = new ChangeOptions();
 
   @Parameters(paramLabel = "QUEUE")
   String group = "";
@@ -112,10 +113,17 @@ public final class SetCommand implements Runnable {
     }
     try (var admin = connecting.admin()) {
       boolean exists = Lookups.queueExists(admin, group);
+      admin.<AlterConfigsResourceResponse>validate(
+          (one, reply) -> one.configs().alter(ConfigAdmin.Resource.group(group), changes, reply));
       if (topic != null && !topic.isEmpty()) {
         prepare(admin, topic);
       }
       admin.alterConfigs(ConfigAdmin.Resource.group(group), changes);
+      terminal.out().addResult(Map.of("queue", group, "configs", changes));
+      if (connecting.dryRun) {
+        changes.forEach((key, value) -> terminal.println(key + " is " + value));
+        return;
+      }
       QueueSettings settings = QueueSettings.ifAllowed(admin, group);
       terminal.println(group + ": " + (settings == null ? "changed" : settings.text()));
       if (exists && from != null) {

@@ -18,6 +18,7 @@ import barnabas.client.ActivityAdmin;
 import barnabas.client.ClusterAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.Units;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.ActivityScope;
 import barnabas.wire.DescribeActivityRequest;
@@ -57,6 +58,7 @@ public final class BalanceCommand implements Runnable {
 
   @Option(
       names = "--seconds",
+      converter = Units.Seconds.class,
       paramLabel = "N",
       description = "How long to measure the traffic (default: 10).")
   int seconds = 10;

@@ -11,6 +11,7 @@ import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.Units;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Table;
@@ -61,7 +62,11 @@ public final class BenchCommand implements Runnable {
   @Option(names = "--records", paramLabel = "N", description = "How many (default: 1000000).")
   long records = 1_000_000;
 
-  @Option(names = "--size", paramLabel = "BYTES", description = "Of each record (default: 1000).")
+  @Option(
+      names = "--size",
+      converter = Units.Bytes.class,
+      paramLabel = "BYTES",
+      description = "Of each record (default: 1000).")
   int recordBytes = 1_000;
 
   @Option(names = "--rate", paramLabel = "N", description = "Records a second.")

@@ -92,6 +92,12 @@ public final class ConsumeCommand implements Callable<Integer> {
   String from = "earliest";
 
   @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description = "As --from, but always a time, such as 1h.")
+  @Nullable String since;
+
+  @Option(
       names = "--until",
       paramLabel = "TIME",
       description = "Stop before the first record of this time or later, in each partition.")
@@ -156,7 +162,14 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    StartingPoint start = StartingPoint.of(from, System.currentTimeMillis());
+    if (since != null && !from.equals("earliest")) {
+      throw ToolFailure.usage("--from, --since: give one of them");
+    }
+    long nowMs = System.currentTimeMillis();
+    StartingPoint start =
+        since == null
+            ? StartingPoint.of(from, nowMs)
+            : new StartingPoint.Since(Times.toSearchFor("--since: ", since, nowMs));
     check(start);
     long untilMs =
         until == null
@@ -216,7 +229,14 @@ public final class ConsumeCommand implements Callable<Integer> {
       throw ToolFailure.usage("--release, --reject: give one of them, with --queue");
     }
     for (String option :
-        List.of("--group", "--from", "--until", "--partition", "--key", "--isolation-level")) {
+        List.of(
+            "--group",
+            "--from",
+            "--since",
+            "--until",
+            "--partition",
+            "--key",
+            "--isolation-level")) {
       if (queue != null
           && spec != null
           && spec.commandLine().getParseResult().hasMatchedOption(option)) {

@@ -255,6 +255,9 @@ final class ProduceRun {
     }
     refusal =
         switch (code) {
+          case INVALID_RECORD ->
+              BlockingAdmin.errorMessage(code, words)
+                  + "; if the topic validates schemas, --value-subject SUBJECT encodes JSON for it";
           case INVALID_TOPIC_EXCEPTION ->
               "that is not a valid topic name: use letters, digits, '.', '_' and '-'";
           case UNKNOWN_TOPIC_OR_PARTITION ->

@@ -1,6 +1,8 @@
 package barnabas.tools.schemas;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.metadata.config.NameSuggestion;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -143,6 +145,8 @@ public record SchemasCommand(Terminal terminal) {
       @Mixin RegistryOptions where,
       @Mixin FileOptions reading,
       @Option(names = "--normalize", description = NORMALIZE) boolean normalize,
+      @Option(names = "--require-subject", description = "Fail if the subject has no versions.")
+          boolean requiresSubject,
       @Option(names = "--json", description = "As a JSON list.") boolean json,
       @Parameters(index = "0", paramLabel = "SUBJECT", description = "The subject.") String subject,
       @Parameters(index = "1..*", paramLabel = "FILE", arity = "1..*", description = FILES)
@@ -150,8 +154,11 @@ public record SchemasCommand(Terminal terminal) {
     List<SchemaFile> schemas = files.stream().map(reading::read).toList();
     Registry registry = where.connect(here);
     String note = registry.numbers(subject, false).isEmpty() ? ", which has no versions yet" : "";
-    if (!note.isEmpty() && !registry.numbers(subject + "-value", false).isEmpty()) {
-      terminal.message("schemas: did you mean " + subject + "-value?");
+    if (!note.isEmpty() && requiresSubject) {
+      throw registry.missing(subject);
+    }
+    if (!note.isEmpty()) {
+      suggest(registry, subject);
     }
     var table = new Table("FILE", "SUBJECT", "COMPATIBLE", "VERSION", "PROBLEMS");
     int code = 0;
@@ -184,7 +191,7 @@ public record SchemasCommand(Terminal terminal) {
         "  ./barnabas schemas register orders-value protos/shop/order.proto --import-path protos"
       })
   void register(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Mixin RegistryOptions where,
       @Mixin FileOptions reading,
       @Option(names = "--normalize", description = NORMALIZE) boolean normalize,
@@ -200,9 +207,23 @@ public record SchemasCommand(Terminal terminal) {
     var table = new Table("FILE", "SUBJECT", "VERSION", "ID", "NEW");
     try {
       for (SchemaFile schema : schemas) {
-        new Registration(registry, subject, schema, normalize)
-            .register(
-                one -> table.add(one.file(), one.subject(), one.version(), one.id(), one.added()));
+        var registration = new Registration(registry, subject, schema, normalize);
+        if (here.dryRun) {
+          List<String> problems = registration.problems();
+          if (!problems.isEmpty()) {
+            throw new ToolFailure(schema.path() + ": " + String.join("; ", problems));
+          }
+          SchemaVersion known = registration.lookUp();
+          table.add(
+              schema.path().toString(),
+              subject,
+              known == null ? null : known.version(),
+              known == null ? null : known.id(),
+              known == null);
+          continue;
+        }
+        registration.register(
+            one -> table.add(one.file(), one.subject(), one.version(), one.id(), one.added()));
       }
     } finally {
       if (!table.isEmpty()) {
@@ -218,7 +239,7 @@ public record SchemasCommand(Terminal terminal) {
         "  ./barnabas schemas delete orders-value --permanent"
       })
   void delete(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Mixin RegistryOptions where,
       @Option(
               names = "--permanent",
@@ -239,10 +260,11 @@ public record SchemasCommand(Terminal terminal) {
       throw registry.missing(subject);
     }
     path += one == null ? "" : "/versions/" + one.version();
-    if (one == null ? !registry.numbers(subject, false).isEmpty() : !one.deleted()) {
+    if (!here.dryRun
+        && (one == null ? !registry.numbers(subject, false).isEmpty() : !one.deleted())) {
       registry.send("DELETE", path, null);
     }
-    if (permanent) {
+    if (permanent && !here.dryRun) {
       registry.send("DELETE", path + "?permanent=true", null);
     }
     terminal.println(
@@ -257,7 +279,7 @@ public record SchemasCommand(Terminal terminal) {
         "  ./barnabas schemas compatibility orders-value --set FULL_TRANSITIVE"
       })
   void compatibility(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Mixin RegistryOptions where,
       @Option(
               names = "--set",
@@ -271,7 +293,7 @@ public record SchemasCommand(Terminal terminal) {
       @Parameters(paramLabel = "SUBJECT", arity = "0..1", description = SCOPE)
           @Nullable String subject) {
     Change change = Change.of(Setting.COMPATIBILITY, subject, level, reset);
-    change.apply(where.connect(here), false, terminal, json);
+    change.apply(where.connect(here), false, here.dryRun, terminal, json);
   }
 
   @Command(
@@ -281,7 +303,7 @@ public record SchemasCommand(Terminal terminal) {
         "  ./barnabas schemas mode orders-value --set READONLY"
       })
   void mode(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Mixin RegistryOptions where,
       @Option(
               names = "--set",
@@ -297,7 +319,22 @@ public record SchemasCommand(Terminal terminal) {
       @Parameters(paramLabel = "SUBJECT", arity = "0..1", description = SCOPE)
           @Nullable String subject) {
     Change change = Change.of(Setting.MODE, subject, mode, reset);
-    change.apply(where.connect(here), force, terminal, json);
+    change.apply(where.connect(here), force, here.dryRun, terminal, json);
+  }
+
+  private void suggest(Registry registry, String subject) {
+    try {
+      if (!registry.numbers(subject + "-value", false).isEmpty()) {
+        terminal.message("schemas: did you mean " + subject + "-value?");
+        return;
+      }
+      String question = NameSuggestion.question(registry.subjects("", false), subject);
+      if (!question.isEmpty()) {
+        terminal.message("schemas: there is no subject " + subject + question);
+      }
+    } catch (ToolFailure _) {
+      // The user may have permissions for this subject only.
+    }
   }
 
   private static String version(@Nullable String typed) {
@@ -321,8 +358,12 @@ public record SchemasCommand(Terminal terminal) {
       return new Change(setting, subject == null ? Setting.GLOBAL : subject, value, reset);
     }
 
-    void apply(Registry registry, boolean force, Terminal terminal, boolean json) {
+    void apply(Registry registry, boolean force, boolean dryRun, Terminal terminal, boolean json) {
       if (value != null || reset) {
+        if (dryRun) {
+          setting.printChange(registry, scope, value, terminal, json);
+          return;
+        }
         setting.set(registry, scope, value, force);
       }
       setting.print(registry, scope, terminal, json);

@@ -79,6 +79,24 @@ enum Setting {
   void print(Registry registry, String scope, Terminal terminal, boolean json) {
     String value = effective(registry, scope);
     boolean inherited = scope.equals(GLOBAL) || own(registry, scope) == null;
+    print(scope, value, inherited, terminal, json);
+  }
+
+  /// Prints what [#set] would lead to.
+  void printChange(
+      Registry registry, String scope, @Nullable String value, Terminal terminal, boolean json) {
+    String context = SchemaVersion.contextOf(scope);
+    String fallback = effective(registry, context.equals(scope) ? GLOBAL : context);
+    print(
+        scope,
+        value == null ? fallback : value,
+        value == null || scope.equals(GLOBAL),
+        terminal,
+        json);
+  }
+
+  private void print(
+      String scope, String value, boolean inherited, Terminal terminal, boolean json) {
     var table = new Table("SUBJECT", name(), "SOURCE");
     table.add(Table.orNull(scope), value, inherited ? "default" : "this subject");
     if (json) {

@@ -1,7 +1,9 @@
 package barnabas.tools.security;
 
+import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.security.AccessReview;
 import barnabas.admin.security.ClusterAcls;
+import barnabas.admin.security.ClusterUsers;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.acl.Access;
@@ -12,7 +14,9 @@ import barnabas.metadata.acl.IpAddress;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.acl.ResourcePattern;
+import barnabas.metadata.acl.ResourceType;
 import barnabas.metadata.acl.Subjects;
+import barnabas.metadata.config.NameSuggestion;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -22,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,6 +94,10 @@ public record AclsCommand(Terminal terminal) {
       if (!change.dryRun) {
         // Add all of them: the broker that listed them may not have seen a recent removal.
         cluster.add(acls);
+      }
+      warnOfUnknownUsers(admin, acls, before);
+      if (!change.deny && change.rights.roles.stream().anyMatch("consumer"::equalsIgnoreCase)) {
+        warnOfMissingGroups(acls, before);
       }
       acls.removeAll(before);
       report(change, acls, "added", "these ACLs already exist");
@@ -188,6 +197,48 @@ public record AclsCommand(Terminal terminal) {
       }
     }
     table.print(terminal.out(), json, "nobody");
+  }
+
+  /// Only a warning, since users of certificates and tokens are listed nowhere.
+  private void warnOfUnknownUsers(BlockingAdmin admin, Set<Acl> acls, Set<Acl> before) {
+    List<String> users;
+    try {
+      users = ClusterUsers.credentials(admin).stream().map(one -> one.user()).toList();
+    } catch (ToolFailure _) {
+      return;
+    }
+    acls.stream()
+        .map(Acl::principal)
+        .distinct()
+        .filter(principal -> principal.matches("User:(?!ANONYMOUS$)[^=*]+"))
+        .filter(principal -> before.stream().noneMatch(acl -> acl.principal().equals(principal)))
+        .map(principal -> principal.substring(Subjects.USER.length()))
+        .filter(user -> !users.isEmpty() && !users.contains(user))
+        .forEach(
+            user ->
+                terminal.message(
+                    "warning: there is no user "
+                        + user
+                        + " with a password"
+                        + NameSuggestion.question(users, user)));
+  }
+
+  private void warnOfMissingGroups(Set<Acl> acls, Set<Acl> before) {
+    List<String> withGroup =
+        Stream.concat(acls.stream(), before.stream())
+            .filter(acl -> acl.pattern().type() == ResourceType.GROUP)
+            .map(Acl::principal)
+            .toList();
+    acls.stream()
+        .map(Acl::principal)
+        .distinct()
+        .filter(principal -> !withGroup.contains(principal) && !withGroup.contains(Acl.EVERYONE))
+        .forEach(
+            principal ->
+                terminal.message(
+                    "warning: "
+                        + principal
+                        + " has no ACL for a group, which most consumers need; give --group or --group-prefix"));
   }
 
   private AccessReview review(ConnectionOptions here) {

@@ -7,7 +7,9 @@ import barnabas.process.text.LauncherName;
 import barnabas.security.pki.AuthorityFolder;
 import barnabas.security.pki.CertificateRequest;
 import barnabas.security.pki.Identity;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.PropertiesFile;
+import barnabas.tools.connection.Units;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import java.io.IOException;
@@ -62,6 +64,7 @@ public final class SecureCommand implements Callable<Integer> {
 
   @Option(
       names = "--days",
+      converter = Units.Days.class,
       paramLabel = "N",
       scope = ScopeType.INHERIT,
       description = "How long new certificates last (default: 730; for renew, as before).")
@@ -118,11 +121,17 @@ public final class SecureCommand implements Callable<Integer> {
               required = true,
               description = "All names and addresses by which it is reached.")
           List<String> hosts,
-      @Option(names = "--json", description = "As a JSON list.") boolean json)
+      @Option(names = "--json", description = "As a JSON list.") boolean json,
+      @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
+          boolean dryRun)
       throws IOException {
     AuthorityFolder authority = authority();
     Path file = valid(() -> authority.nodeFile(name));
     CertificateRequest request = request(AuthorityFolder.NODE_NAME, hosts);
+    if (dryRun) {
+      showPlanned(List.of(file), json);
+      return;
+    }
     if (!Files.exists(authority.trustFile())) {
       new SecureSetup(authority).createFolder();
       authority.establish();
@@ -138,10 +147,18 @@ public final class SecureCommand implements Callable<Integer> {
       footer = "  ./barnabas secure client billing --days 90")
   void client(
       @Parameters(paramLabel = "NAME", description = "Its principal is User:CN=NAME.") String name,
-      @Option(names = "--json", description = "As a JSON list.") boolean json)
+      @Option(names = "--json", description = "As a JSON list.") boolean json,
+      @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
+          boolean dryRun)
       throws IOException {
     Path file = valid(() -> authority().clientFile(name));
-    issuer().issue(file, request(name, List.of()));
+    AuthorityFolder authority = issuer();
+    CertificateRequest request = request(name, List.of());
+    if (dryRun) {
+      showPlanned(List.of(file), json);
+      return;
+    }
+    authority.issue(file, request);
     show(List.of(file), json);
   }
 
@@ -149,9 +166,16 @@ public final class SecureCommand implements Callable<Integer> {
       description =
           "Replaces the keys and certificates of all nodes and clients. Brokers need no restart.",
       footer = "  ./barnabas secure renew")
-  void renew(@Option(names = "--json", description = "As a JSON list.") boolean json)
+  void renew(
+      @Option(names = "--json", description = "As a JSON list.") boolean json,
+      @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
+          boolean dryRun)
       throws IOException {
     AuthorityFolder authority = issuer();
+    if (dryRun) {
+      showPlanned(authority.issued(), json);
+      return;
+    }
     for (Path file : authority.issued()) {
       authority.renew(file, days);
     }
@@ -198,6 +222,12 @@ public final class SecureCommand implements Callable<Integer> {
       issuer().renew(file, days, checked);
       print("Renewed the certificate for " + String.join(", ", hosts) + ".");
     }
+  }
+
+  private void showPlanned(Collection<Path> files, boolean json) {
+    var table = new Table("FILE");
+    files.forEach(file -> table.add(file));
+    table.print(terminal.out(), json);
   }
 
   private void show(Collection<Path> files, boolean json) throws IOException {

@@ -10,6 +10,7 @@ import barnabas.auth.Secret;
 import barnabas.client.UserAdmin;
 import barnabas.client.UserAdmin.Credential;
 import barnabas.security.pki.KeyFiles;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ClientProperties;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,10 +42,12 @@ public record UsersCommand(Terminal terminal) {
       footer = "  ./barnabas users list --json")
   void list(
       @Mixin ConnectionOptions here,
-      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+      @Option(names = "--json", description = "As a JSON list.") boolean json,
+      @Parameters(paramLabel = "NAME", arity = "0..1", description = "Only this user.")
+          @Nullable String user) {
     try (var admin = here.admin()) {
       var table = new Table("USER", "MECHANISM", "ITERATIONS");
-      ClusterUsers.credentials(admin)
+      (user == null ? ClusterUsers.credentials(admin) : ClusterUsers.existing(admin, user))
           .forEach(one -> table.add(one.user(), one.scram().mechanism(), one.iterations()));
       table.print(terminal.out(), json, "there are no users");
     }
@@ -56,7 +60,7 @@ public record UsersCommand(Terminal terminal) {
         "  ./barnabas users add billing --generate --write-config billing.properties"
       })
   void add(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Mixin NewPassword password,
       @Parameters(paramLabel = "NAME", description = "The user.") String user)
       throws IOException {
@@ -68,7 +72,7 @@ public record UsersCommand(Terminal terminal) {
             user + " already exists; './barnabas users password' changes a password");
       }
       assignPassword(admin, here.given(), user, password);
-      printOutcome(password, "added " + user);
+      printOutcome(password, here.dryRun, user, "added " + user);
     }
   }
 
@@ -76,7 +80,7 @@ public record UsersCommand(Terminal terminal) {
       description = "Changes a user's password, for both mechanisms.",
       footer = "  ./barnabas users password alice --password-file /run/secrets/alice")
   void password(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Mixin NewPassword password,
       @Parameters(paramLabel = "NAME", description = "The user.") String user)
       throws IOException {
@@ -84,7 +88,7 @@ public record UsersCommand(Terminal terminal) {
     try (var admin = here.admin()) {
       ClusterUsers.existing(admin, user);
       assignPassword(admin, here.given(), user, password);
-      printOutcome(password, "changed the password of " + user);
+      printOutcome(password, here.dryRun, user, "changed the password of " + user);
     }
   }
 
@@ -93,7 +97,7 @@ public record UsersCommand(Terminal terminal) {
           "Removes a user. Its ACLs remain, and so do its connections until they re-authenticate.",
       footer = "  ./barnabas users remove alice")
   void remove(
-      @Mixin ConnectionOptions here,
+      @Mixin ChangeOptions here,
       @Parameters(paramLabel = "NAME", description = "The user.") String user,
       @Option(names = "--force", description = "Also if this command authenticates as that user.")
           boolean force) {
@@ -103,9 +107,9 @@ public record UsersCommand(Terminal terminal) {
             "you are " + user + ", and would lock yourself out; --force removes the user anyway");
       }
       for (Credential credential : ClusterUsers.existing(admin, user)) {
-        admin.<Credential>change((one, reply) -> new UserAdmin(one).delete(credential, reply));
+        admin.<Credential>apply((one, reply) -> new UserAdmin(one).delete(credential, reply));
       }
-      terminal.println("removed " + user);
+      terminal.result("removed " + user, Map.of("user", user));
       terminal.message(
           "users: its ACLs stay; './barnabas acls remove --user " + user + "' removes them");
     }
@@ -115,6 +119,9 @@ public record UsersCommand(Terminal terminal) {
   private void assignPassword(
       BlockingAdmin admin, Map<String, String> own, String user, NewPassword options)
       throws IOException {
+    if (admin.isDryRun()) {
+      return;
+    }
     Secret password = options.obtain(terminal, user);
     Path config = options.config;
     if (config == null) {
@@ -142,7 +149,9 @@ public record UsersCommand(Terminal terminal) {
   }
 
   /// Uses standard error if standard output carries a generated password.
-  private void printOutcome(NewPassword options, String outcome) {
-    (options.generate && options.config == null ? terminal.err() : terminal.out()).println(outcome);
+  private void printOutcome(NewPassword options, boolean dryRun, String user, String outcome) {
+    terminal.out().addResult(Map.of("user", user));
+    (!dryRun && options.generate && options.config == null ? terminal.err() : terminal.out())
+        .println(outcome);
   }
 }

@@ -7,6 +7,7 @@ import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.ListGroupsResponse;
 import java.util.ArrayList;
@@ -47,6 +48,9 @@ public final class FinishCommand implements Runnable {
       description = "Also if queues would get records again that they have finished.")
   boolean allowsRedelivery;
 
+  @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
+  boolean dryRun;
+
   public FinishCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -67,6 +71,10 @@ public final class FinishCommand implements Runnable {
       SortedMap<TopicPartition, Long> ends = context.source().endOffsets(partitions);
       context.source().pause(quietMs);
       requireIdle(context.source(), ends);
+      if (dryRun) {
+        terminal.println("finished " + Counts.of(before.importing().size(), "topic"));
+        return;
+      }
       run.catchUp();
       SortedMap<TopicPartition, Long> copied = run.copiedOffsets();
       requireIdle(context.source(), copied);

@@ -25,7 +25,7 @@ class DiagnosisTest {
     var health =
         new ClusterHealth(null, true, List.of(), List.of("saturated", "hot"), List.of("saturated"));
 
-    assertThat(DoctorCommand.table(Map.of("disks", List.of()), health, "ok").objects())
+    assertThat(DoctorCommand.table(Map.of("disks", List.of()), health, "ok", Map.of()).objects())
         .map(row -> row.values().toString())
         .containsExactly("[disks, hint, saturated]", "[health, hint, hot]");
   }

@@ -31,11 +31,11 @@ class QueuesCommandTest {
     assertThat(work("once", 1)).containsExactly("c");
 
     assertThat(broker.run("queues", "describe", "once").done())
-        .contains("once  Empty; accepted 3, failed attempts 0, given up 0");
+        .contains("once  no workers; accepted 3, failed attempts 0, given up 0");
     assertThat(broker.run("queues", "list").done())
-        .anyMatch(line -> line.matches("once +Empty +once +0 +0 +0 +0 +0"));
+        .anyMatch(line -> line.matches("once +no workers +once +0 +0 +0 +0 +0"));
     assertThat(broker.run("groups", "describe", "once").refused()).contains("queues describe once");
-    broker.run("groups", "delete", "once").done();
+    broker.run("queues", "delete", "once").done();
     assertThat(broker.run("queues", "describe", "once").refused()).contains("there is no queue");
   }
 
@@ -153,7 +153,7 @@ class QueuesCommandTest {
         .containsExactly("a", "b");
 
     assertThat(broker.run("queues", "describe", "peek").done())
-        .contains("peek  Empty; accepted 0, failed attempts 2, given up 0");
+        .contains("peek  no workers; accepted 0, failed attempts 2, given up 0");
   }
 
   @Test

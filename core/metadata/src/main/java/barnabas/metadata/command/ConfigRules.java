@@ -149,7 +149,13 @@ final class ConfigRules {
     long number = Long.parseLong(value.trim());
     return number >= min && number <= max
         ? Verdict.NONE
-        : Verdict.of(INVALID_CONFIG, "%s must be in the range %d to %d inclusive.", name, min, max);
+        : Verdict.of(
+            INVALID_CONFIG,
+            "%s must be in the range %d to %d inclusive. The broker's %s sets this limit.",
+            name,
+            min,
+            max,
+            number < min ? bounds.minKey() : bounds.maxKey());
   }
 
   /// Whether a broker, or all of them, may be given these configs while running.

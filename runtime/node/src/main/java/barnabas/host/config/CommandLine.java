@@ -27,6 +27,7 @@ public record CommandLine(
     int nodes,
     boolean hasPort,
     boolean check,
+    boolean json,
     boolean help) {
 
   /// Kafka's legacy key, which applies if no listeners are set.
@@ -42,6 +43,7 @@ public record CommandLine(
 
         --check   print the effective settings and their sources, or what is wrong (exit
                   code 1); start nothing and write nothing
+        --json    with --check: as a JSON object for each node
         --nodes   run a cluster of N processes on this machine, for experiments: on the ports from
                   9092 on, with its data in ./barnabas-cluster
         --port    the port for clients, in place of 9092; not together with listeners
@@ -60,6 +62,7 @@ public record CommandLine(
     int nodes = 0;
     boolean hasPort = false;
     boolean check = false;
+    boolean json = false;
     boolean help = false;
     Map<String, String> overrides = new TreeMap<>();
     var left = new ArrayList<>(arguments);
@@ -69,8 +72,10 @@ public record CommandLine(
       String argument = left.removeLast();
       if (argument.equals("--help") || argument.equals("-h")) {
         help = true;
-      } else if (argument.equals("--check")) {
+      } else if (argument.equals("--check") || argument.equals("--dry-run")) {
         check = true;
+      } else if (argument.equals("--json")) {
+        json = true;
       } else if (argument.equals("--nodes") || argument.startsWith("--nodes=")) {
         nodes = nodes(value(argument, left));
       } else if (argument.equals("--port") || argument.startsWith("--port=")) {
@@ -102,7 +107,10 @@ public record CommandLine(
                 + shown(arguments, index));
       }
     }
-    return new CommandLine(file, overrides, nodes, hasPort, check, help);
+    if (json && !check && !help) {
+      throw usage("--json needs --check");
+    }
+    return new CommandLine(file, overrides, nodes, hasPort, check, json, help);
   }
 
   /// @throws StartRefused if other settings would leave `--port` without effect

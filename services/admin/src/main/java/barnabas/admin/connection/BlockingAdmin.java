@@ -38,6 +38,7 @@ public final class BlockingAdmin implements AutoCloseable {
   private final ToolLoop loop;
   private final Admin admin;
   private final boolean patient;
+  private volatile boolean dryRun;
 
   /// Fails quickly while a broker is unreachable.
   public BlockingAdmin(ToolLoop loop, ClientSettings settings) {
@@ -50,6 +51,15 @@ public final class BlockingAdmin implements AutoCloseable {
     this.loop = loop;
     this.admin =
         loop.await(promise -> promise.complete(new Admin(loop.loop(), loop.connector(), settings)));
+  }
+
+  /// From now on, [#apply] sends nothing, [#changeOrValidate] validates, and [#change] is a bug.
+  public void beginDryRun() {
+    dryRun = true;
+  }
+
+  public boolean isDryRun() {
+    return dryRun;
   }
 
   public boolean isPatient() {
@@ -88,7 +98,27 @@ public final class BlockingAdmin implements AutoCloseable {
   ///
   /// @throws ToolFailure as [#ask]; the message says so if the change may have been applied anyway
   public <R> R change(BiConsumer<Admin, Reply<R>> request) {
+    if (dryRun) {
+      throw new IllegalStateException("a dry run must not change anything");
+    }
     return await(request, "; the change may have been applied anyway: check before retrying");
+  }
+
+  /// As [#change], but a dry run skips the request.
+  public <R> void apply(BiConsumer<Admin, Reply<R>> request) {
+    if (!dryRun) {
+      change(request);
+    }
+  }
+
+  /// As [#change], but a dry run only validates the request.
+  public <R> R changeOrValidate(BiConsumer<Admin, Reply<R>> request) {
+    return dryRun ? validate(request) : change(request);
+  }
+
+  /// Has the broker check a request of [Admin#validating].
+  public <R> R validate(BiConsumer<Admin, Reply<R>> request) {
+    return ask((one, reply) -> request.accept(one.validating(), reply));
   }
 
   /// Queries brokers that may be unreachable. Only the request's own timeout applies.
@@ -201,17 +231,36 @@ public final class BlockingAdmin implements AutoCloseable {
 
   /// @param changes null deletes a value
   public void alterConfigs(Resource resource, SortedMap<String, @Nullable String> changes) {
-    this.<AlterConfigsResourceResponse>change(
+    this.<AlterConfigsResourceResponse>changeOrValidate(
         (one, reply) -> one.configs().alter(resource, changes, reply));
   }
 
   public CreatableTopicResult createTopic(
       String name, int partitions, short replicas, Map<String, String> configs) {
-    return change((one, reply) -> one.createTopic(name, partitions, replicas, configs, reply));
+    return changeOrValidate(
+        (one, reply) -> one.createTopic(name, partitions, replicas, configs, reply));
   }
 
   public void deleteTopic(String name) {
-    this.<DeletableTopicResult>change((one, reply) -> one.deleteTopic(name, reply));
+    this.<DeletableTopicResult>apply((one, reply) -> one.deleteTopic(name, reply));
+  }
+
+  /// Returns whether the group existed.
+  public boolean deleteGroup(String id) {
+    if (!dryRun) {
+      String gone =
+          change(
+              unless(
+                  List.of(ErrorCode.GROUP_ID_NOT_FOUND),
+                  "",
+                  (one, reply) -> one.groups().delete(id, reply)));
+      return !gone.isEmpty();
+    }
+    List<ListedGroup> found = groups().stream().filter(one -> one.groupId().equals(id)).toList();
+    if (found.stream().anyMatch(one -> !one.groupState().matches("Empty|Dead|"))) {
+      throw new ToolFailure(ErrorCode.NON_EMPTY_GROUP, errorMessage(ErrorCode.NON_EMPTY_GROUP, ""));
+    }
+    return !found.isEmpty();
   }
 
   public List<ListedGroup> groups() {
@@ -246,6 +295,8 @@ public final class BlockingAdmin implements AutoCloseable {
               ? words + "; a topic with cleanup.policy=compact alone can't be trimmed"
               : said;
       case UNSUPPORTED_VERSION -> words + "; './barnabas cluster apis' shows what is served";
+      case INCONSISTENT_GROUP_PROTOCOL ->
+          said + "; the group is of another kind: 'consume' reads a queue with --queue";
       case BROKER_NOT_AVAILABLE -> words;
       case TOPIC_AUTHORIZATION_FAILED,
           GROUP_AUTHORIZATION_FAILED,

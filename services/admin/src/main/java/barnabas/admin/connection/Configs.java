@@ -42,7 +42,7 @@ public final class Configs {
       ConfigAdmin.Resource resource,
       SortedMap<String, @Nullable String> changes) {
     AlterConfigsResourceResponse altered =
-        admin.change(
+        admin.changeOrValidate(
             BlockingAdmin.unless(
                 absence(resource),
                 AlterConfigsResourceResponse.DEFAULT.withErrorCode(ABSENT.code()),
@@ -56,6 +56,10 @@ public final class Configs {
         || source == GROUP_CONFIG
         || source == LOGGER
         || source == SUBSCRIPTION;
+  }
+
+  public static boolean isOfGroup(DescribeConfigsResourceResult one) {
+    return one.configSource() == GROUP_CONFIG;
   }
 
   public static String source(byte code) {

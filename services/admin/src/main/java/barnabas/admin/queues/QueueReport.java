@@ -4,6 +4,7 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.ConfigAdmin;
 import barnabas.client.ShareAdmin;
 import barnabas.process.text.LauncherName;
 import barnabas.wire.DescribeQueueResponse;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,9 @@ public record QueueReport(
     List<Worker> workers,
     List<WaitingRecord> records,
     List<String> advice) {
+
+  /// The state of a queue without workers.
+  public static final String EMPTY = "Empty";
 
   /// Numbers of records. The totals count since the group's last reset.
   ///
@@ -117,12 +122,21 @@ public record QueueReport(
   public record QueueSummary(
       String id, String state, List<String> topics, @Nullable QueueCounts counts) {}
 
-  /// All share groups, sorted.
+  /// All share groups, and the queues that have only settings so far; sorted.
   public static List<QueueSummary> list(BlockingAdmin admin) {
-    return admin.groups().stream()
-        .filter(Lookups::isQueue)
-        .sorted(Comparator.comparing(ListGroupsResponse.ListedGroup::groupId))
-        .map(group -> summary(admin, group))
+    List<ListGroupsResponse.ListedGroup> groups = admin.groups();
+    List<String> configured =
+        admin.askUnless(
+            List.of(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, ErrorCode.UNSUPPORTED_VERSION),
+            List.of(),
+            (one, reply) -> one.configs().list(ConfigAdmin.Kind.GROUP, reply));
+    var unused = new TreeSet<>(configured);
+    groups.forEach(group -> unused.remove(group.groupId()));
+    return Stream.concat(
+            groups.stream().filter(Lookups::isQueue).map(group -> summary(admin, group)),
+            QueueSettings.keysSet(admin, List.copyOf(unused)).keySet().stream()
+                .map(id -> new QueueSummary(id, EMPTY, List.of(), QueueCounts.of(List.of()))))
+        .sorted(Comparator.comparing(QueueSummary::id))
         .toList();
   }
 
@@ -141,7 +155,9 @@ public record QueueReport(
     DescribedGroup described = describe(admin, group);
     List<QueuePartition> partitions =
         admin
-            .<DescribeQueueResponse>ask(
+            .askUnless(
+                List.of(ErrorCode.GROUP_ID_NOT_FOUND),
+                DescribeQueueResponse.DEFAULT,
                 (one, reply) ->
                     new ShareAdmin(one).describeQueue(group, Math.max(1, recordsMax), reply))
             .partitions()
@@ -172,18 +188,22 @@ public record QueueReport(
   }
 
   /// @throws ToolFailure if there is no such share group
-  static DescribedGroup describe(BlockingAdmin admin, String group) {
+  public static DescribedGroup describe(BlockingAdmin admin, String group) {
     DescribedGroup described =
         admin.askUnless(
             List.of(ErrorCode.GROUP_ID_NOT_FOUND),
             DescribedGroup.DEFAULT,
             (one, reply) -> new ShareAdmin(one).describe(group, reply));
     if (described.groupState().isEmpty()) {
+      if (!QueueSettings.keysSet(admin, List.of(group)).isEmpty()
+          && !Lookups.queueExists(admin, group)) {
+        return described.withGroupId(group).withGroupState(EMPTY);
+      }
       throw new ToolFailure(
           ErrorCode.GROUP_ID_NOT_FOUND,
           "there is no queue "
               + group
-              + "; './barnabas queues list' shows them. A queue appears when its first worker joins");
+              + "; './barnabas queues list' shows them. A queue appears when it is set, or when its first worker joins");
     }
     return described;
   }

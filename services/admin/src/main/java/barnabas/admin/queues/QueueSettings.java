@@ -3,13 +3,20 @@ package barnabas.admin.queues;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Configs;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import barnabas.wire.ErrorCode;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// The configs of a share group that decide what happens to a record.
@@ -26,6 +33,8 @@ public record QueueSettings(
   public static final String LOCK = "share.record.lock.duration.ms";
   public static final String ORDERED = "share.key.ordering.enable";
   public static final String DEAD_LETTERS = "errors.deadletterqueue.topic.name";
+
+  private static final int GROUPS_PER_REQUEST = 500;
 
   public static QueueSettings of(BlockingAdmin admin, String group) {
     Map<String, String> values = new HashMap<>();
@@ -51,6 +60,28 @@ public record QueueSettings(
       }
       return null;
     }
+  }
+
+  /// The queue configs that are set, for those of these groups that have any and may be described.
+  public static SortedMap<String, List<String>> keysSet(BlockingAdmin admin, List<String> groups) {
+    SortedMap<String, List<String>> found = new TreeMap<>();
+    for (List<String> some :
+        groups.stream().gather(Gatherers.windowFixed(GROUPS_PER_REQUEST)).toList()) {
+      List<DescribeConfigsResult> results =
+          admin.ask((one, reply) -> one.configs().describeAll(ConfigAdmin.Kind.GROUP, some, reply));
+      for (DescribeConfigsResult result : results) {
+        found.put(
+            result.resourceName(),
+            result.configs().stream()
+                .filter(Configs::isOfGroup)
+                .map(DescribeConfigsResourceResult::name)
+                .filter(
+                    key -> key.startsWith("share.") || key.startsWith("errors.deadletterqueue."))
+                .toList());
+      }
+    }
+    found.values().removeIf(List::isEmpty);
+    return found;
   }
 
   /// One line.

@@ -131,10 +131,31 @@ final class Repositories implements AutoCloseable {
     }
   }
 
+  /// The resolver takes a folder that it may not enter for one that lacks the artifact.
+  private void requireReadable(Artifact lacking) throws NotInstalled {
+    for (RemoteRepository remote : resolver().remotes()) {
+      if (remote.getUrl().startsWith("file:")) {
+        Path folder =
+            Path.of(
+                remote.getUrl().replaceFirst("^file:", ""),
+                lacking.getGroupId().replace('.', '/'),
+                lacking.getArtifactId(),
+                lacking.getVersion());
+        for (Path each = folder; each != null; each = each.getParent()) {
+          if (Files.isDirectory(each) && !Files.isExecutable(each)) {
+            throw new NotInstalled(
+                "connect.repositories: the broker's user lacks the permission to read " + each);
+          }
+        }
+      }
+    }
+  }
+
   private NotInstalled refusal(RepositoryException failure, Coordinates main) throws NotInstalled {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof ArtifactNotFoundException missing) {
         Artifact lacking = missing.getArtifact();
+        requireReadable(lacking);
         String name = lacking.getGroupId() + ":" + lacking.getArtifactId();
         return new NotInstalled(
             "%s:%s is in none of the repositories (%s)%s"
