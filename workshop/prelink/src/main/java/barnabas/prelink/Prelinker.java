@@ -6,11 +6,15 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeTransform;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.MethodTransform;
+import java.lang.classfile.attribute.MethodParametersAttribute;
 import java.lang.classfile.attribute.NestMembersAttribute;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.LocalVariable;
 import java.lang.classfile.instruction.LocalVariableType;
 import java.lang.constant.ClassDesc;
+import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,8 +26,8 @@ import java.util.function.Consumer;
 /// Replaces each `invokedynamic` that creates a lambda or implements a record method with a static
 /// call of the same type: to the factory of a generated lambda class, or to a generated method in
 /// the record. Type switches are widened to accept any object. Other call sites stay unchanged.
-/// Classes lose the names and types of their local variables, which keeps the jars small. They keep
-/// their line numbers.
+/// Classes lose the names and types of their local variables, and the parameter names of internal
+/// methods, which keeps the jars small. They keep their line numbers.
 final class Prelinker {
   private final ClassFile classFile;
   private final Map<String, byte[]> made = new TreeMap<>();
@@ -102,8 +106,19 @@ final class Prelinker {
         model,
         ClassTransform.transformingMethodBodies(sites)
             .andThen(
+                ClassTransform.transformingMethods(
+                    Prelinker::isInternal,
+                    MethodTransform.dropping(MethodParametersAttribute.class::isInstance)))
+            .andThen(
                 ClassTransform.endHandler(
                     builder -> added.values().forEach(each -> each.accept(builder)))));
+  }
+
+  /// Reflection needs the parameters of constructors.
+  private static boolean isInternal(MethodModel method) {
+    return !method.flags().has(AccessFlag.PUBLIC)
+        && !method.flags().has(AccessFlag.PROTECTED)
+        && !method.methodName().equalsString("<init>");
   }
 
   private byte[] joinedBy(ClassModel host, List<ClassDesc> members) {
