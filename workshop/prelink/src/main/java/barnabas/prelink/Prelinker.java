@@ -57,7 +57,7 @@ final class Prelinker {
     classes.forEach(
         (name, bytes) -> {
           int before = replaced;
-          byte[] linked = linked(classFile.parse(bytes));
+          byte[] linked = linked(classFile.parse(withoutParameterNames(bytes)));
           if (replaced > before || linked.length < bytes.length) {
             changed.put(name, linked);
           }
@@ -106,12 +106,17 @@ final class Prelinker {
         model,
         ClassTransform.transformingMethodBodies(sites)
             .andThen(
-                ClassTransform.transformingMethods(
-                    Prelinker::isInternal,
-                    MethodTransform.dropping(MethodParametersAttribute.class::isInstance)))
-            .andThen(
                 ClassTransform.endHandler(
                     builder -> added.values().forEach(each -> each.accept(builder)))));
+  }
+
+  /// A pass of its own: in a chain, the filter would apply to the other transforms too.
+  private byte[] withoutParameterNames(byte[] bytes) {
+    return classFile.transformClass(
+        classFile.parse(bytes),
+        ClassTransform.transformingMethods(
+            Prelinker::isInternal,
+            MethodTransform.dropping(MethodParametersAttribute.class::isInstance)));
   }
 
   /// Reflection needs the parameters of constructors.
