@@ -7,6 +7,7 @@ import barnabas.broker.measure.LagReport;
 import barnabas.coordinator.GroupSnapshot;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.SimWorld;
+import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
@@ -184,6 +185,27 @@ class LagWatchTest {
     assertThat(report.lags().keySet())
         .extracting(Lag.Place::group)
         .containsExactlyInAnyOrderElementsOf(groups);
+  }
+
+  @Test
+  void abandonedGroupsDoNotDisplaceOneWithMembers() {
+    node.createTopic("flights", 100);
+    commit("g", "flights", 0, 0);
+    Caller caller = node.caller();
+    // The same hash code gives all one coordinator, where they sort before the live group.
+    for (int i = 1; i <= 201; i++) {
+      caller.call(
+          Requests.commit("\0".repeat(i) + "g", "flights", IntStream.range(0, 100), 0, ""),
+          9,
+          OffsetCommitResponse.class);
+    }
+
+    caller.call(
+        Requests.subscribe("member", "flights", 10_000), ConsumerGroupHeartbeatResponse.class);
+
+    LagReport report = report();
+    assertThat(report.leftOut()).isEqualTo(101);
+    assertThat(report.lags().keySet().stream().filter(each -> each.group().equals("g"))).hasSize(1);
   }
 
   private LagReport report() {

@@ -178,7 +178,8 @@ enum Metric {
       "Partitions in which retention is about to delete records that a group has not read."),
   GROUP_LOST_RECORDS(COUNTER, "Records that retention deleted before a group had read them."),
   GROUP_LAGS_LEFT_OUT(
-      GAUGE, "Group partitions beyond the first 20,000, for which no lag is reported."),
+      GAUGE,
+      "Group partitions beyond the first 20,000, for which no lag is reported; groups with members come first."),
   QUEUE_RECORDS(
       GAUGE,
       "group topic state",

@@ -57,7 +57,7 @@ final class LagPoll {
   /// Brokers that are not waited for a second time.
   private final Set<Integer> silent = new HashSet<>();
 
-  /// The present coordinator's groups that still have positions to ask about.
+  /// The groups that still have positions to ask about.
   private final ArrayDeque<GroupSnapshot> unasked = new ArrayDeque<>();
 
   /// The index of the next position in the first of them.
@@ -89,7 +89,9 @@ final class LagPoll {
   /// @param behind the partition of the coordinator that was polled last, -1 for none
   private void askCoordinator(int loop, int behind) {
     if (loop == coordinators.size()) {
-      done.accept(this, report());
+      // Groups without members come last, so that they are the ones beyond the limit.
+      groups.stream().filter(group -> group.members() == 0).forEach(unasked::add);
+      askPartitions(() -> done.accept(this, report()));
       return;
     }
     Shard shard = asking.shards().get(loop);
@@ -107,7 +109,7 @@ final class LagPoll {
       return;
     }
     groups.addAll(found.groups());
-    unasked.addAll(found.groups());
+    found.groups().stream().filter(group -> group.members() > 0).forEach(unasked::add);
     askPartitions(() -> askCoordinator(loop, found.partition()));
   }
 
