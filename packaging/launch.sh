@@ -240,14 +240,22 @@ USAGE
 
 usage_of() { printf '  %-33s %s\n' "$command $1" "$2"; }
 
+# These add a module to the JVM, which then rejects the start-up cache.
+agent_options='-javaagent:|-Dcom\.sun\.management'
+
 # Appends the user's JVM options to `flags`, and removes the defaults that conflict with them: the JVM refuses
 # two collectors, or an initial heap above the maximum. Environment files leave quotes and carriage returns in values.
+# If `agents` is false, it leaves out agents and JMX options: the running broker has their ports.
 add_options() {
   local value words given=() flag kept=()
   for value; do
     value=${value//[$'\r\n']/ }
     if [[ $value =~ ^\ *[\"\'](.*)[\"\']\ *$ ]]; then value=${BASH_REMATCH[1]}; fi
-    [ -z "$value" ] || { read -ra words <<<"$value" && given+=(${words[@]+"${words[@]}"}); }
+    [ -n "$value" ] || continue
+    read -ra words <<<"$value"
+    for flag in ${words[@]+"${words[@]}"}; do
+      [[ ${agents:-} = false && $flag =~ $agent_options ]] || given+=("$flag")
+    done
   done
   local all="${given[*]:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} "
   local collector='-XX:\+Use(G1|Parallel|Z|Shenandoah)GC' heap='-Xm[sx]|-XX:(Max|Initial)(RAM|HeapSize)'
@@ -257,7 +265,7 @@ add_options() {
   for flag in "${flags[@]}"; do
     case $flag in
       -XX:+UseSerialGC) [[ $all =~ $collector ]] && continue ;;
-      -XX:AOT*) [[ $all =~ -XX:\+Use(Parallel|Z|Shenandoah)GC ]] && continue ;;
+      -XX:AOT*) [[ $all =~ -XX:\+Use(Parallel|Z|Shenandoah)GC || $all =~ $agent_options ]] && continue ;;
       -Xmx*) [[ ${all/"$fitting"/} =~ $heap ]] && continue ;;
       -XX:MaxNewSize=*) [[ $all =~ $collector|$heap|-Xmn|New(Size|Ratio) ]] && continue ;;
       -XX:M??HeapFreeRatio=*) [[ $all = *HeapFreeRatio* ]] && continue ;;
@@ -270,7 +278,7 @@ add_options() {
 }
 
 # Kafka's users set the JDK's security properties in KAFKA_OPTS; ignoring them would accept revoked certificates.
-# Other options there, such as agents, are meant for Kafka. Passwords stay off the command line.
+# The broker reads the JMX options there itself; the rest is meant for Kafka. Passwords stay off the command line.
 add_security_options() {
   local word words=()
   [ -n "${KAFKA_OPTS:-}" ] || return 0
@@ -289,7 +297,7 @@ add_security_options() {
 # Replaces this process with the JVM that runs the command.
 launch() {
   [ "$*" != 'help demo' ] || set -- demo --help
-  local flags=(-Dbarnabas.command="$command") screens='' stream release launcher=$0 memory_mib
+  local flags=(-Dbarnabas.command="$command") screens='' stream release launcher=$0 memory_mib agents=false
   [ -r "$lib/release" ] && read -r release <"$lib/release" && flags+=(-Dbarnabas.release="$release")
   # The cache is valid only with the object headers that it was made with.
   [ -e "$lib/broker.aot" ] && flags+=(-XX:AOTCache="$lib/broker.aot" -XX:AOTMode=auto -XX:+UseCompactObjectHeaders)
@@ -308,6 +316,11 @@ launch() {
     [[ $launcher = /* ]] || launcher=$PWD/${launcher#./}
     flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher" -Dbarnabas.connect="$lib/connect"
       -Dbarnabas.sql="$lib/sql")
+    case " $* " in *' --check '* | *' --help '*) ;; *) agents=true ;; esac
+    if [[ -n ${JMX_PORT:-}${KAFKA_JMX_PORT:-}${KAFKA_JMX_OPTS:-}${BARNABAS_JMX:-} ||
+      ${KAFKA_OPTS:-}${EXTRA_ARGS:-}${BARNABAS_OPTS:-}${JAVA_TOOL_OPTIONS:-}${JDK_JAVA_OPTIONS:-} =~ $agent_options ]]; then
+      flags+=(-Dbarnabas.jmx=true)
+    fi
     # The JDK would keep only five idle connections to S3.
     flags+=(-Dhttp.maxConnections=64)
     if names_controllers "$@"; then flags+=("${cluster_flags[@]}"); else flags+=("${quick_start_flags[@]}"); fi

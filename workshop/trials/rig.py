@@ -98,6 +98,7 @@ class Broker:
         self.overrides = overrides
         self.output = output or pathlib.Path(f"{data}.out")
         self.process = None
+        self.environment = {}
 
     def start(self, wait_s=120, topics=None):
         """Starts it; returns the seconds until it answered Metadata for the topics (None: all), and notes its counters then."""
@@ -110,6 +111,7 @@ class Broker:
         if self.files_max:
             command = ["prlimit", f"--nofile={self.files_max}"] + command
         environment = dict(os.environ, BARNABAS_OPTS=f"{os.environ.get('BARNABAS_OPTS', '')} {self.options}")
+        environment.update(self.environment)
         environment.setdefault("KAFKA_HEAP_OPTS", SMALL_MACHINE)
         began = time.monotonic()
         with self.output.open("ab") as output:

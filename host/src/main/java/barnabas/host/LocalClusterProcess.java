@@ -41,6 +41,10 @@ final class LocalClusterProcess {
     // These are already in the file, and would override it.
     builder.environment().keySet().removeIf(name -> EnvironmentNames.key(name) != null);
     builder.environment().put(CHILD, "true");
+    if (nodeId > 1) {
+      // The variables name only one port.
+      builder.environment().put("BARNABAS_JMX", "false");
+    }
     this.process = builder.start();
     Thread.ofPlatform().name("node-" + nodeId).daemon().start(this::listen);
   }

@@ -112,6 +112,9 @@ public final class Main {
     try {
       if (server.awaitService()) {
         sayWhatRuns(server);
+        if (Boolean.getBoolean("barnabas.jmx")) {
+          server.startJmx();
+        }
       }
     } catch (StartRefused e) {
       Runtime.getRuntime().removeShutdownHook(stopping);

@@ -15,6 +15,7 @@ import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.disk.HostDisk;
 import barnabas.host.http.HttpGuard;
+import barnabas.host.jmx.Jmx;
 import barnabas.host.linux.DeviceMonitor;
 import barnabas.host.linux.NativeFileOptimizations;
 import barnabas.host.logging.Loggers;
@@ -289,6 +290,10 @@ public final class Server {
       stop();
       throw StartRefused.of("metrics.listener", "metrics.listener: " + e.getMessage()).temporary();
     }
+  }
+
+  void startJmx() {
+    new Jmx(node::collectMetrics, meter, () -> stopping).start(System.getenv(), settings);
   }
 
   private void measureCertificate(ListenerSetting listener) {

@@ -165,6 +165,7 @@ final class Packages {
           "barnabas.host.offline",
           "barnabas.host.logging",
           "barnabas.host.metrics",
+          "barnabas.host.jmx",
           "barnabas.host.child",
           "barnabas.host.connect",
           "barnabas.host.sql",

@@ -75,7 +75,7 @@ class ContainerTest {
     assertThat(broker.exitValue()).as(said()).isZero();
     assertThat(said())
         .contains("WARN", "zookeeper.connect", "background.threads", "stopped")
-        .doesNotContain("jmx");
+        .doesNotContain("jmx.port", "JMX port is off");
     assertThat(said().lines().filter(line -> line.contains("heap")))
         .singleElement()
         .asString()
@@ -171,7 +171,8 @@ class ContainerTest {
             Map.entry("KAFKA_NUM_PARTITIONS", "3"),
             Map.entry("KAFKA_LOG_DIRS", folder.resolve("data").toString()),
             Map.entry("KAFKA_HEAP_OPTS", "-Xmx1G"),
-            Map.entry("KAFKA_JMX_PORT", "9101"),
+            Map.entry("KAFKA_JMX_PORT", "" + Ports.free()),
+            Map.entry("KAFKA_OPTS", "-Dcom.sun.management.jmxremote.host=127.0.0.1"),
             Map.entry("KAFKA_ZOOKEEPER_CONNECT", "zookeeper:2181"),
             Map.entry("KAFKA_BACKGROUND_THREADS", "4"),
             Map.entry("CLUSTER_ID", "MkU3OEVBNTcwNTJENDM2Qk")));

@@ -179,6 +179,19 @@ class LauncherTest {
         .doesNotContain("hunter2");
   }
 
+  @Test
+  void toolsAndChecksDoNotLoadTheBrokersAgent() throws Exception {
+    Path script = folder.resolve("script");
+    Files.writeString(
+        script,
+        """
+        export BARNABAS_OPTS='-javaagent:missing.jar -Dcom.sun.management.jmxremote.port=none'
+        "$1" topics --help && "$1" start --check --port "$2" --override log.dirs="$0-data"
+        """);
+
+    assertThat(run("C", script).code()).isZero();
+  }
+
   private Program.Ended run(String locale, Path script) throws IOException {
     return Program.run(
         folder,
