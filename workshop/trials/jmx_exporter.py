@@ -3,7 +3,7 @@
 
     APACHE_JARS=FOLDER ./check trials jmx_exporter AGENT_JAR [FIRST_PORT]
 
-AGENT_JAR is io.prometheus.jmx:jmx_prometheus_javaagent from Maven Central. Each side runs three nodes with the same rules.
+AGENT_JAR is io.prometheus.jmx:jmx_prometheus_javaagent from Maven Central. Both sides have the same rules.
 Every series of Barnabas must exist on Apache Kafka, with the same value unless that depends on timing.
 """
 
@@ -23,16 +23,20 @@ RULES = r"""
 includeObjectNames: ["kafka.*:*"]
 rules:
 - {pattern: 'kafka.(\S+)<type=(\w+), name=(\w+)(.*)><>(\w+)', name: kafka_$1_$2_$3_$5, labels: {keys: "all$4"}}
-- {pattern: 'kafka.server<type=(raft|socket-server)-metrics(.*)><>([a-z-]+)', name: kafka_$1_$3, labels: {keys: "all$2"}}
+- {pattern: 'kafka.server<type=(raft|socket-server)-metrics(.*)><>([a-z-]+)',
+   name: kafka_$1_$3, labels: {keys: "all$2"}}
 """
-TIMED = re.compile(r"Rate\{|Percent|_Mean|RecordOffset|high_watermark|current_epoch|connection_count|request=(?!Produce|FetchConsumer)")
+TIMED = re.compile(
+    r"Rate\{|Percent|_Mean|RecordOffset|high_watermark|current_epoch|connection_count|"
+    r"request=(?!Produce|FetchConsumer)"
+)
 # Which node a client asks, and on which of its threads, is chance.
 CHANCE = re.compile(r"request=(?!Produce|Fetch)|networkProcessor=[^0]")
 TOPICS = {"wide": ([[1, 2, 3], [2, 3, 1], [3, 1, 2]], 2), "strict": ([[1, 3]], 2), "one.copy": ([[3], [2]], 1)}
 SETTLE_S = 12
 
 
-def scrape(nodes):
+def scrape(nodes: list[rig.Broker]) -> dict[str, float]:
     time.sleep(SETTLE_S)
     series = {}
     for number, node in enumerate(nodes, 1):
@@ -42,7 +46,7 @@ def scrape(nodes):
     return series
 
 
-def traffic(nodes):
+def traffic(nodes: list[rig.Broker]) -> None:
     admin = AdminClient({"bootstrap.servers": f"127.0.0.1:{nodes[0].port}", "log_level": 0})
     for topic, (placement, least) in TOPICS.items():
         new = NewTopic(topic, len(placement), replica_assignment=placement, config={"min.insync.replicas": str(least)})
@@ -58,16 +62,21 @@ def traffic(nodes):
             leader.close()
 
 
-def observe(jars, agent, port):
+def observe(jars: str | None, agent: str, port: int) -> tuple[dict[str, float], dict[str, float]]:
     """The series after the traffic, and after the kill of node 3."""
     folder, nodes = rig.folder("jmx"), []
     (folder / "rules.yaml").write_text(RULES)
     for number in (1, 2, 3):
         own = port + 3 * (number - 1)
-        node = rig.Broker(folder / str(number), apache_jars=jars, node_id=number, controller_listener_names="CONTROLLER",
-                          process_roles="broker,controller" if number == 1 else "broker",
-                          controller_quorum_voters=f"1@127.0.0.1:{port + 1}",
-                          listeners=f"PLAINTEXT://127.0.0.1:{own}" + (f",CONTROLLER://127.0.0.1:{port + 1}" if number == 1 else ""))
+        node = rig.Broker(
+            folder / str(number),
+            apache_jars=jars,
+            node_id=number,
+            controller_listener_names="CONTROLLER",
+            process_roles="broker,controller" if number == 1 else "broker",
+            controller_quorum_voters=f"1@127.0.0.1:{port + 1}",
+            listeners=f"PLAINTEXT://127.0.0.1:{own}" + (f",CONTROLLER://127.0.0.1:{port + 1}" if number == 1 else ""),
+        )
         node.port = own
         option = f"-XX:TieredStopAtLevel=1 -javaagent:{agent}=127.0.0.1:{own + 2}:{folder}/rules.yaml"
         node.environment["JDK_JAVA_OPTIONS" if jars else "KAFKA_OPTS"] = option
@@ -86,22 +95,24 @@ def observe(jars, agent, port):
         rig.gone(folder)
 
 
-def agree(name, ours, theirs):
+def agree(name: str, ours: float, theirs: float) -> bool:
     # A documented difference: Apache Kafka does not count the replicas that its controller removes.
     return ours >= theirs if "IsrShrinks" in name else ours == theirs
 
 
-def main():
+def main() -> None:
     if not rig.APACHE_JARS or len(sys.argv) < 2:
         sys.exit(__doc__)
     port = int(sys.argv[2]) if len(sys.argv) > 2 else 22100
     with ThreadPoolExecutor() as pool:
         sides = list(pool.map(observe, (None, rig.APACHE_JARS), [sys.argv[1]] * 2, (port, port + 10)))
     holds = True
-    for phase, ours, theirs in zip(("healthy", "a broker down"), *sides):
+    for phase, ours, theirs in zip(("healthy", "a broker down"), *sides, strict=True):
         names = [name for name in sorted(ours) if not CHANCE.search(name)]
         exact = [name for name in names if not TIMED.search(name)]
-        wrong = [name for name in names if name not in theirs or name in exact and not agree(name, ours[name], theirs[name])]
+        wrong = [
+            name for name in names if name not in theirs or name in exact and not agree(name, ours[name], theirs[name])
+        ]
         rig.say(f"{phase}: {len(names)} names and {len(exact)} values compared, {len(wrong)} differ")
         for name in wrong:
             rig.say(f"  {name}: {ours[name]}, on Apache Kafka {theirs.get(name)}")

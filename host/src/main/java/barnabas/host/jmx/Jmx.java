@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -45,6 +45,9 @@ public final class Jmx {
   private static final long HEAP_BYTES_PER_LISTED = 256 << 10;
 
   private final BiConsumer<MetricsQuery, Consumer<NodeMetrics>> node;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("jmx").daemon().factory());
   private final HostMeter meter;
   private final BooleanSupplier stopping;
   private final Map<String, Bean> beans = new HashMap<>();
@@ -69,21 +72,14 @@ public final class Jmx {
 
   /// To be called once the node's own ports are bound, so that none of them is taken from it.
   public void start(Map<String, String> environment, ServerSettings settings) {
-    Thread.ofPlatform()
-        .name("jmx")
-        .daemon()
-        .start(() -> run(new JmxOptions(environment, settings)));
+    thread.execute(() -> run(new JmxOptions(environment, settings)));
   }
 
   private void run(JmxOptions options) {
     try {
       if (options.wantsBeans()) {
-        long pauseMs = collect();
+        refresh();
         open(options);
-        while (true) {
-          Thread.sleep(pauseMs);
-          pauseMs = collect();
-        }
       }
     } catch (StartRefused e) {
       warn("JMX", e);
@@ -119,12 +115,16 @@ public final class Jmx {
         String.valueOf(reason).replaceAll("\\s+", " "));
   }
 
+  private void refresh() {
+    var _ = thread.schedule(this::refresh, collect(), TimeUnit.MILLISECONDS);
+  }
+
   /// @return the time until the next collection, in milliseconds
-  private long collect() throws InterruptedException {
+  private long collect() {
     var reading = new CompletableFuture<NodeMetrics>();
     node.accept(MetricsQuery.FIRST, reading::complete);
     try {
-      NodeMetrics metrics = reading.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      NodeMetrics metrics = reading.orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
       long listedMax = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_LISTED;
       var table = new KafkaBeans(metrics, listedMax);
       if (listedPartitions && !table.listsPartitions()) {
@@ -137,7 +137,7 @@ public final class Jmx {
       return metrics.large() || metrics.lag().groups().size() > MANY_GROUPS
           ? LONG_INTERVAL_MS
           : INTERVAL_MS;
-    } catch (ExecutionException | TimeoutException | JMException | RuntimeException e) {
+    } catch (JMException | RuntimeException e) {
       LOG.warn("the JMX beans have no values until the next collection: {}", e.toString());
       beans.values().forEach(Bean::expire);
       return LONG_INTERVAL_MS;
