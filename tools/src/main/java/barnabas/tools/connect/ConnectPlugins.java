@@ -62,8 +62,7 @@ record ConnectPlugins(ConnectWorkers workers, Terminal terminal) {
   /// Returns once all workers run with the plugin. A failed installation changes nothing.
   ///
   /// @param wanted if it names no libraries, any installed plugin with its coordinates satisfies it
-  /// @param dryRun whether to require the plugin instead
-  void install(Plugin wanted, boolean dryRun) {
+  void install(Plugin wanted) {
     List<String> others =
         workers.enabled().stream()
             .flatMap(worker -> worker.reported().plugins().stream())
@@ -74,14 +73,7 @@ record ConnectPlugins(ConnectWorkers workers, Terminal terminal) {
     boolean bare = wanted.with().isEmpty() && wanted.without().isEmpty();
     String plugin = bare && !others.isEmpty() ? others.getLast() : wanted.toString();
     boolean isNew = !others.contains(plugin);
-    if (dryRun) {
-      if (isNew) {
-        throw new ToolFailure(
-            "a dry run installs nothing, and needs %s to check the settings; './barnabas connect plugins add' installs it"
-                .formatted(plugin));
-      }
-      return;
-    }
+
     if (isNew) {
       terminal.message("connect: installing " + plugin);
       alter(plugin, true);
