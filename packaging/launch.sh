@@ -4,7 +4,7 @@
 # Java reads arguments, variables and file names in the encoding of the locale; cron and containers often have none.
 # If the locale is not UTF-8, bash counts two characters here.
 letter=ü
-[ ${#letter} -eq 1 ] || export LC_ALL=C.UTF-8
+[ ${#letter} -eq 1 ] || case $OSTYPE in darwin*) export LC_ALL=en_US.UTF-8 ;; *) export LC_ALL=C.UTF-8 ;; esac
 # Java reports a full disk only by the C library's message, which must not be translated.
 case $OSTYPE/${LANGUAGE:-}${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in
   */ | */C | */C.* | */POSIX | */en*) ;;
