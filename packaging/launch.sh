@@ -245,16 +245,16 @@ agent_options='-javaagent:|-Dcom\.sun\.management'
 
 # Appends the user's JVM options to `flags`, and removes the defaults that conflict with them: the JVM refuses
 # two collectors, or an initial heap above the maximum. Environment files leave quotes and carriage returns in values.
-# If `agents` is false, it leaves out agents and JMX options: the running broker has their ports.
+# If `agents` is false, it leaves out Prometheus' agent and JMX options: the running broker has their ports.
 add_options() {
-  local value words given=() flag kept=()
+  local value words given=() flag kept=() with_port='jmx|management|[=:][0-9]+:'
   for value; do
     value=${value//[$'\r\n']/ }
     if [[ $value =~ ^\ *[\"\'](.*)[\"\']\ *$ ]]; then value=${BASH_REMATCH[1]}; fi
     [ -n "$value" ] || continue
     read -ra words <<<"$value"
     for flag in ${words[@]+"${words[@]}"}; do
-      [[ ${agents:-} = false && $flag =~ $agent_options ]] || given+=("$flag")
+      [[ ${agents:-} = false && $flag =~ $agent_options && $flag =~ $with_port ]] || given+=("$flag")
     done
   done
   local all="${given[*]:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} "
@@ -316,7 +316,7 @@ launch() {
     [[ $launcher = /* ]] || launcher=$PWD/${launcher#./}
     flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher" -Dbarnabas.connect="$lib/connect"
       -Dbarnabas.sql="$lib/sql")
-    case " $* " in *' --check '* | *' --help '*) ;; *) agents=true ;; esac
+    case " $* " in *' --check '* | *' --dry-run '* | *' --help '* | *' -h '*) ;; *) agents=true ;; esac
     if [[ -n ${JMX_PORT:-}${KAFKA_JMX_PORT:-}${KAFKA_JMX_OPTS:-}${BARNABAS_JMX:-} ||
       ${KAFKA_OPTS:-}${EXTRA_ARGS:-}${BARNABAS_OPTS:-}${JAVA_TOOL_OPTIONS:-}${JDK_JAVA_OPTIONS:-} =~ $agent_options ]]; then
       flags+=(-Dbarnabas.jmx=true)

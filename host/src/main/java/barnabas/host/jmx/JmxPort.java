@@ -20,7 +20,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import javax.management.Attribute;
+import javax.management.AttributeList;
 import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import javax.management.openmbean.TabularData;
+import javax.management.openmbean.TabularDataSupport;
 import javax.management.remote.JMXServiceURL;
 import javax.management.remote.rmi.RMIConnectorServer;
 import javax.management.remote.rmi.RMIJRMPServerImpl;
@@ -41,13 +46,23 @@ record JmxPort(Registry registry, RMIConnectorServer connector) implements AutoC
   private static final String ARGUMENTS =
       "maxdepth=20;maxarray=100000;maxbytes=1000000;java.lang.*;java.util.Vector;java.rmi.MarshalledObject;javax.management.*;javax.management.relation.*;javax.security.auth.Subject;!*";
 
+  /// The registry's filter keeps local processes from replacing the port's entry.
+  private static final Map<String, String> RMI_LIMITS =
+      Map.of(
+          "sun.rmi.registry.registryFilter",
+          "!*",
+          "sun.rmi.transport.tcp.maxConnectionThreads",
+          "64",
+          "sun.rmi.transport.tcp.readTimeout",
+          "120000");
+
   static JmxPort open(Network.Address address, JmxOptions options)
       throws StartRefused, IOException, GeneralSecurityException {
     Map<String, Object> environment = environment(options);
     InetAddress host = InetAddress.getByName(address.host());
     boolean tls = options.isOn("ssl", true);
     boolean registryTls = options.isOn("registry.ssl", false);
-    RMIServerSocketFactory plain = port -> new ServerSocket(port, 0, host);
+    RMIServerSocketFactory plain = port -> new LimitedServerSocket(new ServerSocket(port, 0, host));
     RMIServerSocketFactory secure = tls || registryTls ? tlsSockets(host, options) : plain;
     var client = new SslRMIClientSocketFactory();
     int rmiPort =
@@ -61,6 +76,7 @@ record JmxPort(Registry registry, RMIConnectorServer connector) implements AutoC
     }
     // RMI would force a full collection every hour.
     System.setProperty("sun.rmi.dgc.server.gcInterval", Long.toString(Long.MAX_VALUE - 1));
+    RMI_LIMITS.forEach(System::setProperty);
     var server =
         new RMIJRMPServerImpl(rmiPort, tls ? client : null, tls ? secure : plain, environment);
     var connector =
@@ -99,6 +115,9 @@ record JmxPort(Registry registry, RMIConnectorServer connector) implements AutoC
         throw new StartRefused(
             "set com.sun.management.jmxremote.password.file, or authenticate=false");
       }
+      if (options.remote("login.config") != null && options.remote("access.file") == null) {
+        throw new StartRefused("login.config needs com.sun.management.jmxremote.access.file");
+      }
       for (String name : List.of("password.file", "access.file", "login.config")) {
         if (options.remote(name) instanceof String value) {
           environment.put("jmx.remote.x." + name, value);
@@ -114,8 +133,24 @@ record JmxPort(Registry registry, RMIConnectorServer connector) implements AutoC
           if (!READS.matcher(method.getName()).matches()) {
             throw new SecurityException("this JMX port is read-only");
           }
+          if (method.getName().startsWith("query")
+              && arguments[1] != null
+              && !(arguments[1] instanceof ObjectName)) {
+            throw new SecurityException("this JMX port selects beans only by name");
+          }
           try {
-            return method.invoke(ManagementFactory.getPlatformMBeanServer(), arguments);
+            Object result = method.invoke(ManagementFactory.getPlatformMBeanServer(), arguments);
+            if (result instanceof AttributeList all) {
+              return new AttributeList(
+                  all.asList().stream()
+                      .map(
+                          each ->
+                              new Attribute(each.getName(), shown(each.getName(), each.getValue())))
+                      .toList());
+            }
+            return method.getName().equals("getAttribute")
+                ? shown((String) arguments[1], result)
+                : result;
           } catch (InvocationTargetException e) {
             throw e.getTargetException();
           }
@@ -123,6 +158,14 @@ record JmxPort(Registry registry, RMIConnectorServer connector) implements AutoC
     return (MBeanServer)
         Proxy.newProxyInstance(
             JmxPort.class.getClassLoader(), new Class<?>[] {MBeanServer.class}, handler);
+  }
+
+  /// The command line and the JVM's options may have passwords.
+  private static @Nullable Object shown(String attribute, @Nullable Object value) {
+    if (attribute.equals("SystemProperties") && value instanceof TabularData table) {
+      return new TabularDataSupport(table.getTabularType());
+    }
+    return attribute.equals("InputArguments") ? new String[0] : value;
   }
 
   private static RMIServerSocketFactory tlsSockets(InetAddress host, JmxOptions options)
@@ -144,7 +187,7 @@ record JmxPort(Registry registry, RMIConnectorServer connector) implements AutoC
       if (options.remote("ssl.enabled.cipher.suites") instanceof String names) {
         socket.setEnabledCipherSuites(names.split(",", -1));
       }
-      return socket;
+      return new LimitedServerSocket(socket);
     };
   }
 

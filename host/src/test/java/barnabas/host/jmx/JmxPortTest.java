@@ -11,11 +11,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.rmi.RemoteException;
 import java.rmi.registry.LocateRegistry;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.management.Attribute;
+import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
+import javax.management.Query;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.rmi.RMIConnector;
 import javax.management.remote.rmi.RMIServer;
@@ -90,7 +93,24 @@ class JmxPortTest {
       assertThatThrownBy(() -> beans.createMBean("javax.management.timer.Timer", memory))
           .hasMessageContaining("read-only");
       assertThatThrownBy(() -> connect(port, Map.of())).isInstanceOf(SecurityException.class);
+      assertHidesOptions(beans);
+      var registry = LocateRegistry.getRegistry("127.0.0.1", port);
+      assertThatThrownBy(() -> registry.lookup("x".repeat(100_000)))
+          .isInstanceOf(RemoteException.class);
+      var stub = registry.lookup("jmxrmi");
+      assertThatThrownBy(() -> registry.rebind("jmxrmi", stub)).hasMessageContaining("REJECTED");
     }
+  }
+
+  private static void assertHidesOptions(MBeanServerConnection beans) throws Exception {
+    var runtime = new ObjectName("java.lang:type=Runtime");
+    assertThat((String[]) beans.getAttribute(runtime, "InputArguments")).isEmpty();
+    assertThat(beans.getAttributes(runtime, new String[] {"SystemProperties"}).toString())
+        .contains("SystemProperties")
+        .doesNotContain("java.home");
+    assertThatThrownBy(
+            () -> beans.queryNames(runtime, Query.match(Query.attr("Name"), Query.value("*"))))
+        .hasMessageContaining("only by name");
   }
 
   private static JMXConnector connect(int port, Map<String, ?> login) throws Exception {

@@ -185,7 +185,7 @@ class LauncherTest {
     Files.writeString(
         script,
         """
-        export BARNABAS_OPTS='-javaagent:missing.jar -Dcom.sun.management.jmxremote.port=none'
+        export BARNABAS_OPTS='-javaagent:missing.jar=7071:rules.yaml -Dcom.sun.management.jmxremote.port=none'
         "$1" topics --help && "$1" start --check --port "$2" --override log.dirs="$0-data"
         """);
 
