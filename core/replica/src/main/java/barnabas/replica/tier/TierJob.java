@@ -253,7 +253,7 @@ final class TierJob {
       change(empty(), NUMBER_SKIP, draft -> draft.deleteBefore(startOffset));
     } else if ((leading && !continues(found.summary()))
         || (lacksTombstonesOf(found.manifest())
-            && log.startOffset() <= found.manifest().startOffset())) {
+            && startOffset <= Math.max(pointer.startOffset(), found.manifest().startOffset()))) {
       LOG.warn(
           "{}: deleting the remote offsets {} to {} from before a recovery: the partition has gone on without them",
           replica.name(),
