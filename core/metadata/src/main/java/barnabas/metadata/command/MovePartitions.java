@@ -85,7 +85,9 @@ public record MovePartitions(List<Wanted> partitions, boolean factorMayChange, S
     List<Integer> target = wanted.target();
     Verdict verdict = target == null ? mayCancel(partition) : mayMove(image, partition, target);
     if (!verdict.refused() && target != null && target.size() != partition.target().size()) {
-      verdict = new TopicRules(situation.configs(), image).replicas(topic.name(), target.size());
+      verdict =
+          new TopicRules(situation.configs(), image)
+              .reassignment(topic.name(), partition.target().size(), target.size());
     }
     if (!verdict.refused() && target != null) {
       verdict =

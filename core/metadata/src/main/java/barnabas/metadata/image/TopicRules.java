@@ -39,14 +39,24 @@ public record TopicRules(Configs configs, ClusterImage image) {
         Stream.of(
             partitions(topic, partitions),
             replicas(topic, replicas),
-            configs(topic, replicas, null, own)));
+            configs(topic, null, new Shape(replicas, own))));
   }
 
   public Verdict partitions(String topic, int count) {
     return count(topic, "A partition count", PARTITIONS, count);
   }
 
-  public Verdict replicas(String topic, int count) {
+  public Verdict reassignment(String topic, int replicasBefore, int replicas) {
+    Map<String, String> own = ownOf(topic);
+    return applyTo(topic, own)
+        ? first(
+            Stream.of(
+                replicas(topic, replicas),
+                configs(topic, new Shape(replicasBefore, own), new Shape(replicas, own))))
+        : Verdict.NONE;
+  }
+
+  private Verdict replicas(String topic, int count) {
     return count(topic, "A replication factor", REPLICAS, count);
   }
 
@@ -54,7 +64,10 @@ public record TopicRules(Configs configs, ClusterImage image) {
   public Verdict alteration(Topic topic, Map<String, String> own) {
     Map<String, String> before = ownOf(topic.name());
     return applyTo(topic.name(), before)
-        ? configs(topic.name(), topic.settledReplicas(), before, own)
+        ? configs(
+            topic.name(),
+            new Shape(topic.settledReplicas(), before),
+            new Shape(topic.settledReplicas(), own))
         : Verdict.NONE;
   }
 
@@ -65,17 +78,16 @@ public record TopicRules(Configs configs, ClusterImage image) {
         : violation(subject + " of " + count, key, setting(key));
   }
 
-  private Verdict configs(
-      String topic, int replicas, @Nullable Map<String, String> before, Map<String, String> after) {
+  private Verdict configs(String topic, @Nullable Shape before, Shape after) {
     for (Map.Entry<String, Bounds> rule : Bounds.ofList(setting(CONFIGS)).entrySet()) {
       String key = rule.getKey();
-      String value = effective(topic, replicas, after, key);
+      String value = effective(topic, after.replicas, after.own, key);
       boolean unlimited = key.contains("retention.") && value.startsWith("-");
-      if ((before == null || !value.equals(effective(topic, replicas, before, key)))
+      if ((before == null || !value.equals(effective(topic, before.replicas, before.own, key)))
           && !Stream.of(value.split(",", -1))
               .allMatch(each -> rule.getValue().allows(each, unlimited))) {
         return violation(
-            (after.containsKey(key) ? "" : "The default ")
+            (after.own.containsKey(key) ? "" : "The default ")
                 + key
                 + "="
                 + ConfigRange.shortened(value),
@@ -128,4 +140,7 @@ public record TopicRules(Configs configs, ClusterImage image) {
         key,
         ConfigRange.shortened(rule));
   }
+
+  /// A topic's replication factor and its own configs.
+  private record Shape(int replicas, Map<String, String> own) {}
 }

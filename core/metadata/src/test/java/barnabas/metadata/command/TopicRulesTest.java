@@ -116,6 +116,16 @@ class TopicRulesTest {
     assertThat(cluster.created("copy", 1, 1, "import.source", "a backup")).isEqualTo(Verdict.NONE);
   }
 
+  @Test
+  void aReassignmentCannotLowerTheInSyncMinimumBelowItsRule() {
+    rule("configs", "min.insync.replicas=2..");
+    cluster.created("t", 1, 3);
+
+    var moved = cluster.decide(CommandRunner.move("t", List.of(1)));
+
+    assertThat(moved.partitions().getFirst().message()).contains("min.insync.replicas=1 violates");
+  }
+
   private Verdict rule(String name, String value) {
     return cluster.alter(ConfigResource.ALL_BROKERS, "topic.rules." + name, SET, value);
   }

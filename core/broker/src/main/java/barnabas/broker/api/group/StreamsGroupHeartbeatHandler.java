@@ -15,6 +15,7 @@ import barnabas.coordinator.streams.StreamsHeartbeats;
 import barnabas.coordinator.streams.TopologyRules;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.CreateTopics;
+import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.image.Features;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
@@ -108,7 +109,10 @@ record StreamsGroupHeartbeatHandler(ApiContext apis, GroupCalls groups) implemen
     List<String> failures = new ArrayList<>();
     List<CreateTopics.Wanted> wanted = new ArrayList<>();
     for (TopicInfo topic : missing) {
-      if (Authorizations.mayCreate(context, topic.name())) {
+      if (wanted(topic).configs().stream()
+          .anyMatch(each -> each.key().equals(TopicSettings.IMPORT_SOURCE))) {
+        failures.add(topic.name() + " (only an import sets " + TopicSettings.IMPORT_SOURCE + ")");
+      } else if (Authorizations.mayCreate(context, topic.name())) {
         wanted.add(wanted(topic));
       } else {
         failures.add(topic.name() + " (the member may not CREATE it)");
