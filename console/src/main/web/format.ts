@@ -77,3 +77,13 @@ export const capitalized = (text: string) => text.charAt(0).toUpperCase() + text
 export const sum = <T>(items: T[], value: (item: T) => number) => items.reduce((total, item) => total + value(item), 0);
 export const max = <T>(items: T[], value: (item: T) => number) =>
   items.reduce((most, item) => Math.max(most, value(item)), 0);
+
+const UNIT_MS: Record<string, number> = { ms: 1, s: 1e3, m: 6e4, min: 6e4, h: 36e5, d: 864e5, w: 6048e5 };
+
+/** A setting's value without its unit, such as that of `3d` or `1.5 GiB`. The broker judges all other texts. */
+export function plainSetting(name: string, value: string): string {
+  const [, number, unit = ""] = /^(\d+(?:\.\d+)?) ?([a-z]{1,3})$/i.exec(value.trim()) ?? [];
+  const isSize = /\.(bytes|throttled\.rate|bytes\.per\.second)$/.test(name) && /^(B|[KMGT]i?B?)$/i.test(unit);
+  const factor = name.endsWith(".ms") ? UNIT_MS[unit] : isSize && 1024 ** "BKMGT".indexOf(unit.charAt(0).toUpperCase());
+  return factor ? String(Math.round(Number(number) * factor)) : value;
+}

@@ -20,7 +20,7 @@ describe("the console of three nodes", () => {
   before(async () => {
     tab = await Tab.open();
     downloads = await mkdtemp(join(tmpdir(), "barnabas-downloads"));
-    demo = await Broker.start("demo", "--nodes", "3");
+    demo = await Broker.start("demo", "--nodes", "3", "--port", "0");
     await demo.call("POST", "topics", { name: "flights", partitions: 4 });
     for (let from = 0; from < flights.length; from += 2_500) {
       const records = flights
@@ -159,7 +159,7 @@ describe("the console of three nodes", () => {
   test("a setting is changed, and partitions are added", async () => {
     await tab.go("topics/flights/settings");
     await tab.click("Edit retention.ms");
-    await tab.fill("Value", "172800000");
+    await tab.fill("Value", "2d");
     await tab.fill("Type “flights” to confirm", "flights");
     await tab.click("Save");
     await tab.sees(/retention\.ms\s+Changed[\s\S]*2 d\s+7 d/);
@@ -256,6 +256,33 @@ describe("the console of three nodes", () => {
     await tab.fill("Schema", '"string"');
     await tab.click("Register");
     await tab.sees("remarks-value", "Version 1");
+  });
+
+  test("settings of a broker, a queue and a subject are changed", async () => {
+    await tab.go("brokers/2?dialog=setting&item=log.retention.ms");
+    await tab.fill("Value", "3d");
+    await tab.fill("Type “broker 2” to confirm", "broker 2");
+    await tab.click("Save");
+    await tab.sees("Replicas in sync", /log\.retention\.ms\s+Changed[\s\S]*3 d/);
+
+    await tab.go("queues/shipping/settings");
+    await tab.click("Edit share.record.lock.duration.ms");
+    await tab.fill("Value", "45s");
+    await tab.click("Save");
+    await tab.sees("locks of 45 s");
+
+    await tab.go("schemas/inventory-value?dialog=compatibility");
+    await tab.choose("Level", "FULL");
+    await tab.click("Save");
+    await tab.sees("compatibility: full");
+  });
+
+  test("dead letters are decoded, and binary data is shown in hex", async () => {
+    await tab.go("queues/shipping/dead-letters");
+    await tab.sees('"city":');
+
+    await tab.go("topics/orders?keyFormat=HEX");
+    await tab.sees(/\s[0-9a-f]{8,}\s/);
   });
 
   test("a quota is set", async () => {

@@ -7,6 +7,7 @@ import { usePlace } from "../router";
 import { Page } from "../ui/Page";
 import { Empty, Failure } from "../ui/states";
 import { Toasts } from "../ui/toast";
+import { Broker } from "../views/Broker";
 import { Connector } from "../views/connectors/Connector";
 import { Connectors } from "../views/connectors/Connectors";
 import { Group } from "../views/groups/Group";
@@ -71,6 +72,8 @@ function view(section: string, name?: string, tab?: string) {
       return <Overview />;
     case "topics":
       return name ? <Topic name={name} tab={tab} /> : <Topics />;
+    case "brokers":
+      return name ? <Broker id={name} /> : <Overview />;
     case "groups":
       return name ? <Group id={name} /> : <Groups />;
     case "queues":

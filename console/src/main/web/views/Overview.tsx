@@ -113,7 +113,7 @@ function Figures({ cluster }: { cluster: Cluster }) {
       <Stat label="Bytes in" value={optional(now?.bytesIn, byteRate)} />
       <Stat label="Bytes out" value={optional(now?.bytesOut, byteRate)} />
       <Stat label="Topics" value={count(cluster.topics)} />
-      <Stat label="Partitions" value={count(cluster.partitions.total)} />
+      <Stat label="Partitions" value={count(cluster.partitions.total - cluster.partitions.internal)} />
       <Stat label="Groups" value={count(cluster.groups)} />
     </Stats>
   );
@@ -126,7 +126,13 @@ function nodeColumns(cluster: Cluster): Column<NodeRow>[] {
       kind: "main",
       cell: (node) => (
         <span class="row">
-          <b>Node {node.id}</b>
+          {node.activity ? (
+            <a href={`#/brokers/${node.id}`}>
+              <b>Node {node.id}</b>
+            </a>
+          ) : (
+            <b>Node {node.id}</b>
+          )}
           <span class="mono muted truncate minor">{node.address}</span>
           {node.rack && <Badge>{node.rack}</Badge>}
         </span>
@@ -161,7 +167,7 @@ function nodeColumns(cluster: Cluster): Column<NodeRow>[] {
 
 type Disk = DiskActivity & { nodeId: number };
 
-const DISK_COLUMNS: Column<Disk>[] = [
+export const DISK_COLUMNS: Column<Disk>[] = [
   {
     title: "Folder",
     kind: "main",

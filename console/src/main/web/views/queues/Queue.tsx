@@ -7,6 +7,7 @@ import { Advice, Stat, State, Stats, TopicLink } from "../../ui/content";
 import { Card, Page, Tabs } from "../../ui/Page";
 import { Await, Empty } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
+import { GroupSettings } from "../Settings";
 import { DeadLetters, RecordLink } from "./DeadLetters";
 import { available, countColumns } from "./Queues";
 
@@ -16,6 +17,7 @@ export function Queue({ id, tab = "records" }: { id: string; tab?: string }) {
   const tabs = [
     { id: "records", title: "Records", href: link(["queues", id]) },
     { id: "dead-letters", title: "Dead letters", href: link(["queues", id, "dead-letters"]) },
+    { id: "settings", title: "Settings", href: link(["queues", id, "settings"]) },
   ];
   return (
     <Page
@@ -32,7 +34,15 @@ export function Queue({ id, tab = "records" }: { id: string; tab?: string }) {
         <>
           <Tabs current={tab} tabs={tabs} />
           <Await loaded={loaded}>
-            {(queue) => (tab === "dead-letters" ? <DeadLetters queue={queue} /> : <Content queue={queue} />)}
+            {(queue) =>
+              tab === "settings" ? (
+                <GroupSettings group={id} />
+              ) : tab === "dead-letters" ? (
+                <DeadLetters queue={queue} />
+              ) : (
+                <Content queue={queue} />
+              )
+            }
           </Await>
         </>
       )}

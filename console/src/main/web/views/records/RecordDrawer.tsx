@@ -7,10 +7,10 @@ import { Action, CopyButton } from "../../ui/controls";
 import { closeDialog, DialogHead, Modal } from "../../ui/dialog";
 import { Card } from "../../ui/Page";
 import { Await, Notice } from "../../ui/states";
-import { useRecord } from "./scan";
+import { useFormats, useRecord } from "./scan";
 
 export function RecordDrawer({ topic, place }: { topic: TopicDetails; place: string }) {
-  const loaded = useRecord(topic.name, place);
+  const loaded = useRecord(topic.name, place, useFormats());
   return (
     <Modal label="Record" class="drawer" onClose={closeDialog} dismissible>
       <DialogHead title="Record" onClose={closeDialog}>
@@ -85,6 +85,7 @@ function Part({ title, data, absent }: { title: string; data?: Data | null; abse
   return (
     <Card title={title} note={note} actions={<CopyButton text={data.text} label={`Copy the ${title.toLowerCase()}`} />}>
       {data.problem && <Notice tone="warning">{data.problem}</Notice>}
+      {data.formatted && <Code text={data.formatted} />}
       <Code text={indented(data.text)} />
     </Card>
   );

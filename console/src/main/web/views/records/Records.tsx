@@ -11,7 +11,7 @@ import { Empty, Failure, Loading, Notice } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
 import { RecordDrawer } from "./RecordDrawer";
 import { SearchForm } from "./SearchForm";
-import { LIVE_RECORDS_MAX, placeOf, type Scan, useScan } from "./scan";
+import { LIVE_RECORDS_MAX, placeOf, type Scan, useFormats, useScan } from "./scan";
 
 const EXCERPT_LENGTH = 240;
 
@@ -24,6 +24,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
     text: params.text,
     field: params.field,
     key: params.key,
+    ...useFormats(),
     partition: numberOrUndefined(params.partition),
     offset: live ? undefined : numberOrUndefined(params.offset),
     time: live ? undefined : params.time,
@@ -194,13 +195,13 @@ function columnsFor(wanted: string | null | undefined): Column<TopicRecord>[] {
 
 /** The beginning of a text, or the part that a search has found. */
 function Excerpt({ data, wanted }: { data: Data; wanted?: string | null }) {
-  const text = data.text.replace(/\s*[\r\n]\s*/g, " ");
+  const text = (data.formatted ?? data.text).replace(/\s*[\r\n]\s*/g, " ");
   const at = wanted ? text.toLowerCase().indexOf(wanted.toLowerCase()) : -1;
   const json = /^[{[]/.test(text);
   if (at < 0 || !wanted) {
     return (
       <span class="mono">
-        {data.encoding === "BASE64" && <Badge>Base64</Badge>}{" "}
+        {data.encoding === "BASE64" && !data.formatted && <Badge>Base64</Badge>}{" "}
         <Coloured text={text.slice(0, EXCERPT_LENGTH)} json={json} />
       </span>
     );

@@ -1,13 +1,19 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { RecordQuery, TopicDetails } from "#api";
 import { request, toError } from "../../api/client";
-import { bytes } from "../../format";
+import { bytes, words } from "../../format";
 import { linkWith, navigate, type Params, useParams } from "../../router";
 import { Badge } from "../../ui/content";
 import { Button, Checkbox, Menu, Segmented } from "../../ui/controls";
-import { TextField, useFields } from "../../ui/form";
+import { SelectField, TextField, useFields } from "../../ui/form";
 import { Icon } from "../../ui/Icon";
 import { toast } from "../../ui/toast";
+import { FORMATS } from "./scan";
+
+const FORMAT_OPTIONS: [string, string][] = [
+  ["", "Automatic"],
+  ...FORMATS.map((one): [string, string] => [one, words(one)]),
+];
 
 /** A browser holds an export in memory until it is saved. */
 const EXPORT_BYTES_MAX = 512 * 2 ** 20;
@@ -24,7 +30,9 @@ export function SearchForm({
   const { text = "", field = "", key = "", partition = "", offset = "", time = "", uncommitted = "" } = useParams();
   const applied = { text, field, key, partition, offset, time, uncommitted };
   const [values, bind, setValues] = useFields(applied);
-  const conditions = [field, key, partition, offset, time, uncommitted].filter(Boolean).length;
+  const conditions = [field, key, partition, offset, time, uncommitted, query.keyFormat, query.valueFormat].filter(
+    Boolean,
+  ).length;
   const [open, setOpen] = useState(conditions > 0);
   useEffect(() => setValues(applied), [JSON.stringify(applied)]);
 
@@ -46,7 +54,11 @@ export function SearchForm({
           <input
             type="search"
             aria-label="Text to search for"
-            placeholder={values.field ? `The whole value of ${values.field}` : "Search keys, values and headers"}
+            placeholder={
+              values.field
+                ? `The whole value of ${values.field}, or a comparison such as >100`
+                : "Search keys, values and headers"
+            }
             spellcheck={false}
             value={values.text}
             onInput={(event) => bind("text").onChange(event.currentTarget.value)}
@@ -78,6 +90,18 @@ export function SearchForm({
           />
           <TextField label="Start at offset" type="number" min={0} disabled={live} {...bind("offset")} />
           <TextField label="Start at time" placeholder="10m, or 2026-01-31 09:00" disabled={live} {...bind("time")} />
+          <SelectField
+            label="Show keys as"
+            options={FORMAT_OPTIONS}
+            value={query.keyFormat ?? ""}
+            onChange={(keyFormat) => search({ keyFormat })}
+          />
+          <SelectField
+            label="Show values as"
+            options={FORMAT_OPTIONS}
+            value={query.valueFormat ?? ""}
+            onChange={(valueFormat) => search({ valueFormat })}
+          />
           <Checkbox
             label="Include open and aborted transactions"
             checked={Boolean(values.uncommitted)}

@@ -3,11 +3,25 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { RecordQuery, TopicRecord } from "#api";
 import { call, hasStatus, toError } from "../../api/client";
 import { type Loaded, pause, useLoad } from "../../api/load";
+import { useParams } from "../../router";
 
 const PAGE_RECORDS = 50;
 export const LIVE_RECORDS_MAX = 200;
 const LIVE_POLL_MS = 500;
 const LIVE_RETRY_MS = 2_000;
+
+export const FORMATS = ["LONG", "INT", "DOUBLE", "HEX"] as const;
+
+type Formats = Pick<RecordQuery, "keyFormat" | "valueFormat">;
+
+/** How the address wants binary data to be shown. */
+export function useFormats(): Formats {
+  const { keyFormat, valueFormat } = useParams();
+  return {
+    keyFormat: FORMATS.find((one) => one === keyFormat),
+    valueFormat: FORMATS.find((one) => one === valueFormat),
+  };
+}
 
 export interface Scan {
   records: TopicRecord[];
@@ -98,13 +112,16 @@ async function read(topic: string, query: RecordQuery, from: Scan, signal: Abort
 export const placeOf = (record: TopicRecord) => `${record.partition}-${record.offset}`;
 
 /** Reads one record with its whole texts. A list has only their beginnings. */
-export function useRecord(topic: string, place: string | undefined): Loaded<TopicRecord> {
+export function useRecord(topic: string, place: string | undefined, formats: Formats = {}): Loaded<TopicRecord> {
   const load = async (signal: AbortSignal) => {
     const [partition, offset] = (place ?? "").split("-").map(Number);
     const query = { topic, partition, offset, order: "OLDEST", limit: 1, full: true, uncommitted: true } as const;
-    const [record] = (await call("POST /topics/{topic}/records/search", query, signal)).records;
+    const [record] = (await call("POST /topics/{topic}/records/search", { ...query, ...formats }, signal)).records;
     if (record && placeOf(record) === place) return record;
     throw new Error("There is no record at this offset. Retention or compaction may have deleted it.");
   };
-  return useLoad(`record ${topic} ${place}`, load, { enabled: place !== undefined, refreshMs: 0 });
+  return useLoad(`record ${topic} ${place} ${JSON.stringify(formats)}`, load, {
+    enabled: place !== undefined,
+    refreshMs: 0,
+  });
 }

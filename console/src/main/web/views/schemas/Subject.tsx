@@ -6,18 +6,22 @@ import { link, linkWith, navigate, setParams, useParams } from "../../router";
 import { Badge, Coloured } from "../../ui/content";
 import { Action, CopyButton, Segmented } from "../../ui/controls";
 import { FormDialog } from "../../ui/dialog";
+import { SelectField, useFields } from "../../ui/form";
 import { Card, Page } from "../../ui/Page";
 import { Await } from "../../ui/states";
 import { formatName, RegisterSchema } from "./RegisterSchema";
 
 const ONCE = { refreshMs: 0, keep: true };
+const LEVELS = ["BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE", "NONE"];
 
 export function Subject({ name }: { name: string }) {
   const loaded = useApi("GET /schemas/{subject}", { subject: name }, ONCE);
   const subject = loaded.data;
+  const { dialog } = useParams();
   const actions = subject && (
     <>
       <Action opens={{ dialog: "delete" }}>Delete</Action>
+      <Action opens={{ dialog: "compatibility" }}>Compatibility</Action>
       <Action kind="primary" icon="plus" opens={{ dialog: "register" }}>
         New version
       </Action>
@@ -29,7 +33,26 @@ export function Subject({ name }: { name: string }) {
   return (
     <Page title={name} parent={{ title: "Schemas", href: "#/schemas" }} summary={summary} actions={actions}>
       <Await loaded={loaded}>{(subject) => <Versions subject={subject} />}</Await>
+      {subject && dialog === "compatibility" && <EditCompatibility subject={subject} />}
     </Page>
+  );
+}
+
+function EditCompatibility({ subject }: { subject: SubjectDetails }) {
+  const [{ compatibility }, bind] = useFields({ compatibility: subject.compatibility });
+  const save = async () => {
+    await call("PATCH /schemas/{subject}", { subject: subject.name, compatibility });
+    return `Changed the compatibility of ${subject.name}.`;
+  };
+  return (
+    <FormDialog title="Compatibility" action="Save" onSubmit={save}>
+      <SelectField
+        label="Level"
+        hint="New versions are checked against it."
+        options={LEVELS}
+        {...bind("compatibility")}
+      />
+    </FormDialog>
   );
 }
 

@@ -11,10 +11,10 @@ import { Page, Tabs } from "../../ui/Page";
 import { Await, Empty, SilentBrokers } from "../../ui/states";
 import { Records } from "../records/Records";
 import { SendRecord } from "../records/SendRecord";
+import { TopicSettings } from "../Settings";
 import { Consumers } from "./Consumers";
 import { AddPartitions, DeleteTopic, TrimTopic } from "./dialogs";
 import { Partitions } from "./Partitions";
-import { Settings } from "./Settings";
 
 const TABS = { records: "Records", partitions: "Partitions", consumers: "Consumers", settings: "Settings" };
 
@@ -60,7 +60,7 @@ export function Topic({ name, tab = "records" }: { name: string; tab?: string })
             ) : tab === "consumers" ? (
               <Consumers lags={topic.activity.lags} />
             ) : tab === "settings" ? (
-              <Settings topic={topic} />
+              <TopicSettings topic={topic} />
             ) : (
               <Records topic={topic} />
             )}

@@ -1,7 +1,7 @@
 import type { OffsetMove, TopicDetails } from "#api";
 import { call } from "../../api/client";
 import { useApi, useSettled } from "../../api/load";
-import { bytes, count, plural, sum } from "../../format";
+import { bytes, count, plainSetting, plural, sum } from "../../format";
 import { link, navigate } from "../../router";
 import { FormDialog } from "../../ui/dialog";
 import { numberOrUndefined, parseSettings, SelectField, TextField, useFields } from "../../ui/form";
@@ -38,7 +38,9 @@ export function CreateTopic() {
       settings: {
         ...(values.cleanup && { "cleanup.policy": values.cleanup }),
         ...(values.retention && !onlyCompacted && { "retention.ms": values.retention }),
-        ...parseSettings(values.more),
+        ...Object.fromEntries(
+          Object.entries(parseSettings(values.more)).map(([key, value]) => [key, plainSetting(key, value)]),
+        ),
       },
     });
     navigate(link(["topics", name]));

@@ -174,7 +174,28 @@ class RecordsTest {
     assertThat(offsets("search", "field=city.name&text=k%C3%B6ln")).containsExactly(0L, 1L);
     assertThat(offsets("search", "field=n&text=5")).containsExactly(0L);
     assertThat(offsets("search", "field=n&text=6")).containsExactly(0L);
+    assertThat(offsets("search", "field=n&text=%3E6")).containsExactly(1L);
+    assertThat(offsets("search", "field=n&text=%3C%3D5")).containsExactly(0L);
+    assertThat(offsets("search", "field=n&text=!%3D15")).containsExactly(0L);
     assertThat(offsets("search", "offset=1")).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void binaryDataIsShownAndSearchedAsNumbersOrHex() {
+    create(
+        "counts",
+        "{'key':{'text':'AAAABw==','encoding':'base64'},'value':{'text':'AAAAAAAAACo=','encoding':'base64'}}",
+        "{'value':{'text':'odd'}}");
+
+    assertThat(
+            api.get("topics/counts/records?valueFormat=long&text=42")
+                .at("/records/0/value")
+                .toString())
+        .contains("AAAAAAAAACo=", "\"formatted\":\"42\"");
+    assertThat(offsets("counts", "valueFormat=long&text=%3E41")).containsExactly(0L);
+    assertThat(offsets("counts", "valueFormat=long&text=%3E42")).isEmpty();
+    assertThat(offsets("counts", "valueFormat=hex&text=002A")).containsExactly(0L);
+    assertThat(offsets("counts", "keyFormat=int&key=7")).containsExactly(0L);
   }
 
   @Test

@@ -81,11 +81,12 @@ public final class Api {
         (_, _) -> OpenApi.of(routes));
     new OverviewRoutes().addTo(routes);
     TopicRoutes.addTo(routes);
+    SettingRoutes.addTo(routes);
     var schemas = (SchemaAccess) context.registry();
     var memory = new RecordMemory(settings.heap());
     new RecordRoutes(schemas, memory).addTo(routes);
     GroupRoutes.addTo(routes);
-    QueueRoutes.addTo(routes, settings.heap(), memory);
+    new QueueRoutes(schemas, settings.heap(), memory).addTo(routes);
     TransactionRoutes.addTo(routes);
     SecurityRoutes.addTo(routes);
     new SchemaRoutes(schemas).addTo(routes);

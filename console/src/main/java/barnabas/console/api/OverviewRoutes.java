@@ -83,8 +83,9 @@ final class OverviewRoutes {
       int inSync,
       Activity.@Nullable NodeActivity activity) {}
 
+  /// @param internal those of the total that belong to internal topics
   record PartitionCounts(
-      int total, int underReplicated, int underMinIsr, int offline, int moving) {}
+      int total, int internal, int underReplicated, int underMinIsr, int offline, int moving) {}
 
   record Moves(List<MoveRow> moves) {}
 
@@ -135,6 +136,10 @@ final class OverviewRoutes {
         cluster.nodeIds().stream().map(id -> node(id, cluster, image, traffic)).toList(),
         new PartitionCounts(
             cluster.partitions().size(),
+            user.topics()
+                .filter(topic -> TopicRoutes.isInternal(topic.name()))
+                .mapToInt(topic -> topic.partitions().size())
+                .sum(),
             cluster.partitions(Partition::isUnderReplicated).size(),
             cluster.partitions(Partition::isUnderMin).size(),
             health.cluster().partitions(Partition::isOffline).size(),

@@ -7,9 +7,11 @@ import barnabas.admin.queues.DeadLetters;
 import barnabas.admin.queues.QueueReport;
 import barnabas.console.http.Call;
 import barnabas.console.http.Routes;
+import barnabas.console.records.RecordCodec;
 import barnabas.console.records.RecordMemory;
 import barnabas.console.user.ApiError;
 import barnabas.http.Permit;
+import barnabas.schemas.rest.SchemaAccess;
 import barnabas.world.HeapBudget;
 import barnabas.world.HeapBudget.Share;
 import java.util.ArrayList;
@@ -21,7 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The routes for share groups and their dead letters.
-final class QueueRoutes {
+record QueueRoutes(SchemaAccess registry, HeapBudget heap, RecordMemory memory) {
   private static final int RECORDS_MAX = 100;
   private static final long SEARCH_NANOS_MAX = 10_000_000_000L;
 
@@ -41,9 +43,7 @@ final class QueueRoutes {
   /// @param confirm the group's id
   record Resend(LetterQuery filter, @Nullable List<String> ids, String confirm) {}
 
-  private QueueRoutes() {}
-
-  static void addTo(Routes routes, HeapBudget heap, RecordMemory memory) {
+  void addTo(Routes routes) {
     // A request holds a batch, a letter and the ids of all letters that were sent again.
     var readers = new Semaphore(1, true);
     routes.reads(
@@ -61,13 +61,13 @@ final class QueueRoutes {
         "Lists the first dead letters that were not sent again.",
         LetterQuery.class,
         LetterList.class,
-        (call, query) -> inTurn(readers, memory, () -> letters(call, query, heap)));
+        (call, query) -> inTurn(readers, memory, () -> letters(call, query)));
     routes.changes(
         "POST queues/{group}/resend",
         "Appends dead letters to their partitions again.",
         Resend.class,
         DeadLetters.Resent.class,
-        (call, resend) -> inTurn(readers, memory, () -> resend(call, resend, heap)));
+        (call, resend) -> inTurn(readers, memory, () -> resend(call, resend)));
   }
 
   private static <T> T inTurn(Semaphore readers, RecordMemory memory, Supplier<T> reading)
@@ -78,11 +78,11 @@ final class QueueRoutes {
     }
   }
 
-  private static LetterList letters(Call call, LetterQuery query, HeapBudget heap) {
+  private LetterList letters(Call call, LetterQuery query) {
     List<DeadLetter> letters = new ArrayList<>();
     long endNanos = System.nanoTime() + SEARCH_NANOS_MAX;
     BooleanSupplier hasTime = () -> System.nanoTime() - endNanos < 0;
-    new DeadLetters(call.admin(), call.path("group"), heap.bytesOfOne(Share.CONSOLE_NOTES))
+    deadLetters(call, call.path("group"))
         .list(
             query.filter(Set.of()),
             hasTime,
@@ -92,12 +92,20 @@ final class QueueRoutes {
         letters.size() > RECORDS_MAX || !hasTime.getAsBoolean());
   }
 
-  private static DeadLetters.Resent resend(Call call, Resend resend, HeapBudget heap) {
+  private DeadLetters deadLetters(Call call, String group) {
+    return new DeadLetters(
+        call.admin(),
+        group,
+        RecordCodec.decoder(registry, call.user().caller(), memory),
+        heap.bytesOfOne(Share.CONSOLE_NOTES));
+  }
+
+  private DeadLetters.Resent resend(Call call, Resend resend) {
     String group = call.confirmed("group", resend.confirm);
     if (resend.ids != null && resend.ids.isEmpty()) {
       throw ApiError.invalid("Give at least one id, or leave out 'ids' for all letters.");
     }
-    return new DeadLetters(call.admin(), group, heap.bytesOfOne(Share.CONSOLE_NOTES))
+    return deadLetters(call, group)
         .resend(
             resend.filter.filter(resend.ids == null ? Set.of() : Set.copyOf(resend.ids)),
             records -> call.user().send(records).stream().map(RecordSender.Sent::failure).toList());

@@ -93,7 +93,7 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
         topic,
         query,
         query.time() == null ? null : call.timeMs("time", query.time()),
-        new RecordCodec(registry, call.user().caller(), topic, memory));
+        new RecordCodec(registry, call.user().caller(), topic, memory, query));
   }
 
   private Download export(Call call, RecordQuery query, String type, String extension) {

@@ -54,6 +54,9 @@ record SchemaRoutes(SchemaAccess registry) {
 
   record SchemaIdentity(int id) {}
 
+  /// @param compatibility a level of the registry, such as `FULL_TRANSITIVE`
+  record SubjectChange(String compatibility) {}
+
   void addTo(Routes routes) {
     routes.reads("GET schemas", "Lists the subjects.", Subjects.class, this::list);
     routes.reads(
@@ -78,6 +81,17 @@ record SchemaRoutes(SchemaAccess registry) {
         NewSchema.class,
         SchemaIdentity.class,
         this::register);
+    routes.changes(
+        "PATCH schemas/{subject}",
+        "Sets a subject's compatibility level.",
+        SubjectChange.class,
+        (call, change) ->
+            registry.call(
+                call.user().caller(),
+                "PUT",
+                List.of("config", call.path("subject")),
+                Map.of(),
+                Binding.JSON.createObjectNode().put("compatibility", change.compatibility)));
     routes.changes(
         "DELETE schemas/{subject}",
         "Soft-deletes a subject.",

@@ -2,7 +2,6 @@ package barnabas.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
-import barnabas.admin.connection.Configs;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.offsets.OffsetPlan;
@@ -18,24 +17,18 @@ import barnabas.console.http.Routes;
 import barnabas.console.user.ApiError;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
-import barnabas.metadata.config.ConfigCatalogue;
-import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import barnabas.wire.CreatePartitionsResponse;
-import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The routes for topics and their settings.
+/// The routes for topics.
 final class TopicRoutes {
-  private static final byte TOPIC_SOURCE = 1;
-
   /// @param silentBrokers those that did not answer in time, whose partitions are not counted
   record Topics(List<TopicRow> topics, List<Integer> silentBrokers) {}
 
@@ -78,23 +71,6 @@ final class TopicRoutes {
   record TopicChange(
       @Nullable Integer partitions, @Nullable Map<String, @Nullable String> settings) {}
 
-  record Settings(List<Setting> settings) {}
-
-  /// @param changed whether the topic has its own value
-  /// @param defaultValue what applies without its own value
-  /// @param choices empty unless only these values are valid
-  /// @param effective false for a key of Kafka's that does nothing here
-  record Setting(
-      String name,
-      @Nullable String value,
-      boolean changed,
-      @Nullable String defaultValue,
-      String source,
-      String type,
-      List<String> choices,
-      String meaning,
-      boolean effective) {}
-
   /// @param previewed the moves of a preview; records beyond these are kept
   /// @param confirm the topic's name; without it, nothing is deleted
   record Trim(
@@ -125,11 +101,6 @@ final class TopicRoutes {
         "Deletes a topic with its records.",
         Confirmation.class,
         TopicRoutes::delete);
-    routes.reads(
-        "GET topics/{topic}/settings",
-        "Lists a topic's settings.",
-        Settings.class,
-        TopicRoutes::settings);
     routes.changes(
         "POST topics/{topic}/trim",
         "Previews or, with confirm, deletes the oldest records.",
@@ -219,48 +190,6 @@ final class TopicRoutes {
   private static void delete(Call call, Confirmation confirmation) {
     String name = call.confirmed("topic", confirmation.confirm());
     call.admin().deleteTopic(name);
-  }
-
-  private static Settings settings(Call call) {
-    ConfigCatalogue catalogue = call.user().clients().configs().catalogue();
-    return new Settings(
-        Configs.describe(call.admin(), ConfigAdmin.Resource.topic(call.path("topic"))).stream()
-            .map(
-                one ->
-                    setting(
-                        one,
-                        requireNonNullElse(
-                            catalogue.topic(one.name()), ConfigKey.unknown(one.name()))))
-            .toList());
-  }
-
-  private static Setting setting(DescribeConfigsResourceResult one, ConfigKey key) {
-    boolean changed = one.configSource() == TOPIC_SOURCE;
-    String valid = key.valid();
-    return new Setting(
-        one.name(),
-        one.value(),
-        changed,
-        changed ? fallback(one, key) : one.value(),
-        Configs.source(one.configSource()),
-        key.type().name().toLowerCase(Locale.ROOT),
-        valid.startsWith("{")
-            ? List.of(valid.substring(1, valid.length() - 1).split(",", -1))
-            : List.of(),
-        requireNonNullElse(one.documentation(), ""),
-        key.mark() != ConfigKey.SupportLevel.KNOWN);
-  }
-
-  /// A broker's key may have another unit than the topic's.
-  private static @Nullable String fallback(DescribeConfigsResourceResult one, ConfigKey key) {
-    for (var synonym : one.synonyms()) {
-      for (ConfigKey.Fallback fallback : key.fallbacks()) {
-        if (synonym.source() != TOPIC_SOURCE && fallback.name().equals(synonym.name())) {
-          return fallback.convert(synonym.value());
-        }
-      }
-    }
-    return key.defaultValue();
   }
 
   private static OffsetPreview trim(Call call, Trim trim) {

@@ -12,6 +12,8 @@ import barnabas.process.FileTrees;
 import barnabas.process.text.LauncherName;
 import barnabas.world.LogLevels;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,14 +36,17 @@ import picocli.CommandLine.Option;
       "Its data is deleted when it stops."
     })
 public final class Demo implements Callable<Integer> {
+  private static final int KAFKA_PORT = 9092;
+  private static final int CONSOLE_PORT = 9481;
+
   @Option(names = "--nodes", paramLabel = "N", description = "The number of brokers (default: 1).")
   int nodes = 1;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "The port for Kafka clients (default: any that is free).")
-  int port;
+      description = "The port for Kafka clients (default: 9092 if it is free; 0 for any).")
+  @Nullable Integer port;
 
   @Option(
       names = {"-h", "--help"},
@@ -58,7 +64,9 @@ public final class Demo implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (nodes < 1 || nodes > LocalNodes.COUNT_MAX || port < 0 || port + 2 * nodes > 65_536) {
+    if (nodes < 1
+        || nodes > LocalNodes.COUNT_MAX
+        || (port != null && (port < 0 || port + 2 * nodes > 65_536))) {
       System.err.println(
           "barnabas demo: --nodes must be from 1 to "
               + LocalNodes.COUNT_MAX
@@ -76,7 +84,8 @@ public final class Demo implements Callable<Integer> {
   }
 
   private void run() throws IOException, StartRefused, InterruptedException {
-    LocalNodes addresses = LocalNodes.of(nodes, port);
+    LocalNodes addresses =
+        LocalNodes.of(nodes, port == null ? ifFree(KAFKA_PORT, 2 * nodes) : port);
     Path folder = Files.createTempDirectory("barnabas-demo");
     List<Server> servers = new CopyOnWriteArrayList<>();
     var starting = new Semaphore(0);
@@ -107,14 +116,31 @@ public final class Demo implements Callable<Integer> {
 
   private static List<Server> startNodes(LocalNodes addresses, Path folder)
       throws IOException, StartRefused {
+    // The nodes share these settings, so several can't have a fixed port.
+    int console =
+        addresses.count() == 1 && addresses.ports().getFirst() == KAFKA_PORT
+            ? ifFree(CONSOLE_PORT, 1)
+            : 0;
     Map<String, String> settings =
         Map.of(
-            "schema.registry.listener", "127.0.0.1:0",
+            "schema.registry.listener", "127.0.0.1:" + console,
             "sql.node", "1",
             "offsets.topic.num.partitions", "3",
             "transaction.state.log.num.partitions", "3",
             "group.initial.rebalance.delay.ms", "0");
     return Server.start(addresses, folder, settings, Demo::failed);
+  }
+
+  /// The first of consecutive ports if all are free; else 0, for any.
+  private static int ifFree(int first, int count) {
+    try {
+      for (int port = first; port < first + count; port++) {
+        new ServerSocket(port, 1, InetAddress.getByName(LocalNodes.HOST)).close();
+      }
+      return first;
+    } catch (IOException _) {
+      return 0;
+    }
   }
 
   private static void failed(String reason) {

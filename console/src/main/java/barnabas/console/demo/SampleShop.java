@@ -4,6 +4,7 @@ import barnabas.application.Admin;
 import barnabas.application.Cluster;
 import barnabas.application.Consumer;
 import barnabas.application.Producer;
+import barnabas.application.QueueConsumer;
 import barnabas.application.Refused;
 import barnabas.console.http.ApiHandler;
 import barnabas.console.http.Binding;
@@ -28,11 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The topics, schemas, producers, groups and query of the demo. Its threads run until the process
-/// ends.
+/// The topics, schemas, producers, groups, queue and query of the demo. Its threads run until the
+/// process ends.
 final class SampleShop {
   private static final Logger LOG = LoggerFactory.getLogger(SampleShop.class);
   private static final long TICK_MS = 100;
+  private static final int ORDERS_PER_REJECTION = 100;
   private static final Duration BACKLOG = Duration.ofMinutes(20);
   private static final long BACKLOG_TICK_MS = 10_000;
   private static final Duration SQL_START_MAX = Duration.ofSeconds(90);
@@ -61,9 +63,24 @@ final class SampleShop {
       CompletableFuture.allOf(
               admin.createTopic("orders", 6, hour),
               admin.createTopic("payments", 3, hour),
+              admin.createTopic(
+                  "dlq.shipping",
+                  1,
+                  Map.of("retention.ms", "3600000", "errors.deadletterqueue.group.enable", "true")),
               admin.createTopic("page-views", 6, hour),
               admin.createTopic(
                   "inventory", 3, Map.of("cleanup.policy", "compact", "segment.ms", "300000")))
+          .join();
+      admin
+          .alterGroup(
+              "shipping",
+              Map.of(
+                  "share.auto.offset.reset",
+                  "earliest",
+                  "errors.deadletterqueue.topic.name",
+                  "dlq.shipping",
+                  "errors.deadletterqueue.copy.record.enable",
+                  "true"))
           .join();
     }
     register("orders-value", "AVRO", SampleRecords.FIRST_ORDER_SCHEMA);
@@ -84,6 +101,7 @@ final class SampleShop {
     consume("warehouse", "inventory", 1_000);
     // It reads less than is written.
     consume("analytics", "page-views", 80);
+    ship();
   }
 
   /// Waits for the SQL server, if the package has one.
@@ -119,6 +137,21 @@ final class SampleShop {
                 Integer.toString(recordsPerPoll)));
     consumer.subscribe(topic);
     repeat(2 * TICK_MS, () -> consumer.poll(Duration.ZERO));
+  }
+
+  /// Works for a queue, and rejects a few orders, which become dead letters.
+  private void ship() {
+    QueueConsumer worker =
+        cluster.queueConsumer(Map.of("group.id", "shipping", "client.id", "shipping-service"));
+    worker.subscribe("orders");
+    repeat(
+        2 * TICK_MS,
+        () -> {
+          for (var task : worker.poll(Duration.ZERO)) {
+            var _ =
+                task.record().offset() % ORDERS_PER_REJECTION == 0 ? task.reject() : task.accept();
+          }
+        });
   }
 
   /// A user may delete a topic, so refusals are expected.

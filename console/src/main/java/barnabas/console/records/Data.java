@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///   bytes in Base64. Send these for an exact copy, since encoding the JSON can give other bytes;
 ///   ignored when sending
 /// @param problem why data that names a schema could not be decoded
+/// @param formatted its first 1,000 bytes in the query's `keyFormat` or `valueFormat`; ignored when
+///   sending
 public record Data(
     String text,
     @Nullable Encoding encoding,
@@ -22,7 +24,8 @@ public record Data(
     @Nullable Integer bytes,
     @Nullable Boolean truncated,
     @Nullable String stored,
-    @Nullable String problem) {
+    @Nullable String problem,
+    @Nullable String formatted) {
 
   /// The mapping between the text and the bytes.
   public enum Encoding {
@@ -41,14 +44,19 @@ public record Data(
     if (text.length() <= length) {
       return stored == null || stored.length() <= length
           ? this
-          : new Data(text, encoding, schemaId, message, bytes, truncated, null, problem);
+          : new Data(text, encoding, schemaId, message, bytes, truncated, null, problem, formatted);
     }
     int end = Character.isLowSurrogate(text.charAt(length)) ? length - 1 : length;
     return new Data(
-        text.substring(0, end), encoding, schemaId, message, bytes, true, null, problem);
+        text.substring(0, end), encoding, schemaId, message, bytes, true, null, problem, formatted);
   }
 
   Data withStored(String base64) {
-    return new Data(text, encoding, schemaId, message, bytes, truncated, base64, problem);
+    return new Data(
+        text, encoding, schemaId, message, bytes, truncated, base64, problem, formatted);
+  }
+
+  Data withFormatted(String shown) {
+    return new Data(text, encoding, schemaId, message, bytes, truncated, stored, null, shown);
   }
 }

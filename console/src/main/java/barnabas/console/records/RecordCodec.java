@@ -3,6 +3,8 @@ package barnabas.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.admin.records.BinaryFormat;
+import barnabas.admin.records.SchemaDecoder;
 import barnabas.admin.records.SchemaFraming;
 import barnabas.admin.text.Utf8;
 import barnabas.auth.Bytes;
@@ -41,10 +43,15 @@ public final class RecordCodec {
   /// Binary data can look like any id, and an unknown one costs a read of the registry's topic.
   private static final int FAILED_LOOKUPS_MAX = 20;
 
+  private static final int FORMATTED_BYTES_MAX = 1_000;
+  private static final int TOPICS_MAX = 16;
+
   private final SchemaAccess registry;
   private final HttpUser caller;
   private final String topic;
   private final RecordMemory memory;
+  private @Nullable BinaryFormat keyFormat;
+  private @Nullable BinaryFormat valueFormat;
   private final Map<SchemaId, String> lookupProblems = new HashMap<>();
 
   /// Only the registry's bounded cache keeps them on the heap.
@@ -59,6 +66,36 @@ public final class RecordCodec {
     this.registry = registry;
     this.caller = caller;
     this.topic = topic;
+  }
+
+  /// Also shows data in the query's formats.
+  public RecordCodec(
+      SchemaAccess registry,
+      HttpUser caller,
+      String topic,
+      RecordMemory memory,
+      RecordQuery query) {
+    this(registry, caller, topic, memory);
+    keyFormat = query.keyFormat();
+    valueFormat = query.valueFormat();
+  }
+
+  /// A decoder for the records of any topics. Owned by one request.
+  public static SchemaDecoder decoder(SchemaAccess registry, HttpUser caller, RecordMemory memory) {
+    Map<String, RecordCodec> codecs = new HashMap<>();
+    return (topic, record, key) -> {
+      if (!mayNameSchema(record, key)) {
+        return null;
+      }
+      if (codecs.size() > TOPICS_MAX) {
+        codecs.clear();
+      }
+      Data data =
+          codecs
+              .computeIfAbsent(topic, _ -> new RecordCodec(registry, caller, topic, memory))
+              .decode(record, key);
+      return data != null && data.encoding() == Encoding.SCHEMA ? data.text() : null;
+    };
   }
 
   /// @param lengthMax of each text
@@ -103,6 +140,9 @@ public final class RecordCodec {
   }
 
   private int decodedLength(Record record, boolean key) {
+    if (formatted(record, key) instanceof String shown) {
+      return shown.length();
+    }
     return mayNameSchema(record, key) && decode(record, key) instanceof Data data
         ? data.text().length()
         : 0;
@@ -116,7 +156,21 @@ public final class RecordCodec {
             || SchemaFraming.header(record, key) != null);
   }
 
+  /// Null without a format, or if the data does not fit it.
+  @Nullable String formatted(Record record, boolean key) {
+    BinaryFormat format = key ? keyFormat : valueFormat;
+    ByteBuffer bytes = key ? record.key() : record.value();
+    return format == null || bytes == null
+        ? null
+        : format.text(
+            bytes.slice(bytes.position(), Math.min(bytes.remaining(), FORMATTED_BYTES_MAX)));
+  }
+
   @Nullable Data decode(Record record, boolean key) {
+    if (formatted(record, key) instanceof String shown
+        && plain(key ? record.key() : record.value(), null) instanceof Data data) {
+      return data.withFormatted(shown);
+    }
     ByteBuffer bytes = key ? record.key() : record.value();
     WireFormat wire = SchemaFraming.read(record, key);
     if (bytes == null || wire == null) {
@@ -144,6 +198,7 @@ public final class RecordCodec {
           bytes.remaining(),
           false,
           key ? base64(bytes) : null,
+          null,
           null);
     } catch (InvalidPayloadException e) {
       if (e.isTooLarge()) {
@@ -156,7 +211,8 @@ public final class RecordCodec {
             bytes.remaining(),
             false,
             null,
-            problem);
+            problem,
+            null);
       }
       return plain(bytes, "It does not match the schema with " + wire.id() + ": " + e.getMessage());
     }
@@ -276,12 +332,11 @@ public final class RecordCodec {
     if (bytes == null) {
       return null;
     }
-    String text = Utf8.text(bytes.duplicate());
-    if (text != null && text.chars().noneMatch(each -> each < '\t')) {
-      return new Data(text, Encoding.TEXT, null, null, bytes.remaining(), false, null, null);
+    if (Utf8.readable(bytes) instanceof String text) {
+      return new Data(text, Encoding.TEXT, null, null, bytes.remaining(), false, null, null, null);
     }
     return new Data(
-        base64(bytes), Encoding.BASE64, null, null, bytes.remaining(), false, null, problem);
+        base64(bytes), Encoding.BASE64, null, null, bytes.remaining(), false, null, problem, null);
   }
 
   private static String base64(ByteBuffer bytes) {

@@ -14,6 +14,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The conditions of a query on a record's content. Owned by one request.
@@ -21,6 +23,9 @@ final class RecordFilter {
   private static final TextSearch SCHEMA_HEADERS = new TextSearch("_schema_id");
 
   private static final JsonFactory JSON = new JsonFactory();
+  private static final String NUMBER = "[-+]?\\d{1,100}(?:\\.\\d{1,100})?(?:[eE][-+]?\\d{1,3})?";
+  private static final Pattern DECIMAL = Pattern.compile(NUMBER);
+  private static final Pattern COMPARISON = Pattern.compile(" *([<>]=?|!?=) *(" + NUMBER + ") *");
 
   private final BatchPeek peek = new BatchPeek();
   private final RecordCodec codec;
@@ -29,6 +34,7 @@ final class RecordFilter {
   private final @Nullable ByteBuffer keyBytes;
   private final String text;
   private final @Nullable BigDecimal number;
+  private final @Nullable Comparison comparison;
   private final @Nullable TextSearch search;
   private final @Nullable String field;
 
@@ -45,11 +51,16 @@ final class RecordFilter {
     keyBytes = key == null ? null : UTF_8.encode(key);
     text = requireNonNullElse(query.text(), "");
     number = text.matches("[-+]?\\d{1,100}(\\.\\d{1,100})?") ? new BigDecimal(text) : null;
+    Matcher parts = COMPARISON.matcher(text);
+    comparison =
+        parts.matches() ? new Comparison(parts.group(1), new BigDecimal(parts.group(2))) : null;
     search = text.isEmpty() ? null : new TextSearch(text);
     String path = requireNonNullElse(query.field(), "").strip();
     field = path.isEmpty() ? null : path;
     literal = text.matches("[A-Za-z][\\w .:@-]*");
-    if (search != null && search.isAscii() && (field == null || literal)) {
+    if (query.keyFormat() != null || query.valueFormat() != null) {
+      required = null;
+    } else if (search != null && search.isAscii() && (field == null || literal)) {
       required = search;
     } else {
       // A binary key is shown in Base64, whose length is a multiple of 4.
@@ -76,6 +87,8 @@ final class RecordFilter {
       return true;
     } else if (field != null) {
       return hasField(record, field);
+    } else if (comparison != null && codec.formatted(record, false) instanceof String value) {
+      return comparison.holdsFor(value);
     }
     return search == null
         || has(record, false, search)
@@ -84,6 +97,9 @@ final class RecordFilter {
   }
 
   private boolean hasKey(Record record) {
+    if (codec.formatted(record, true) instanceof String shown && shown.equals(key)) {
+      return true;
+    }
     ByteBuffer bytes = record.key();
     if (bytes == null || bytes.equals(keyBytes)) {
       return bytes != null;
@@ -98,6 +114,9 @@ final class RecordFilter {
   }
 
   private boolean has(Record record, boolean ofKey, TextSearch wanted) {
+    if (codec.formatted(record, ofKey) instanceof String shown && wanted.isIn(shown)) {
+      return true;
+    }
     ByteBuffer bytes = ofKey ? record.key() : record.value();
     if (RecordCodec.mayNameSchema(record, ofKey)
         && codec.decode(record, ofKey) instanceof Data data
@@ -139,6 +158,7 @@ final class RecordFilter {
     } else if (!in.currentToken().isStructStart()) {
       return path.isEmpty()
           && (in.getText().equalsIgnoreCase(text)
+              || (comparison != null && comparison.holdsFor(in.getText()))
               || (in.currentToken().isNumeric() && isNumber(in)));
     }
     boolean array = in.currentToken() == JsonToken.START_ARRAY;
@@ -170,6 +190,19 @@ final class RecordFilter {
       return number != null && number.compareTo(in.getDecimalValue()) == 0;
     } catch (NumberFormatException _) {
       return false;
+    }
+  }
+
+  /// A condition such as `>=100`. It also applies to numbers in strings, as decimals often are.
+  private record Comparison(String operator, BigDecimal bound) {
+    boolean holdsFor(String value) {
+      if (!DECIMAL.matcher(value).matches()) {
+        return false;
+      }
+      int order = new BigDecimal(value).compareTo(bound);
+      return operator.equals("!=")
+          ? order != 0
+          : operator.contains(order < 0 ? "<" : order > 0 ? ">" : "=");
     }
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.console.records;
 
+import barnabas.admin.records.BinaryFormat;
 import org.jspecify.annotations.Nullable;
 
 /// Which records of a topic to read. All conditions must hold.
@@ -9,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// @param time where to begin: ISO 8601, how long ago (`10m`), or milliseconds since 1970
 /// @param key the whole key, as it is shown
 /// @param text in any letter case: a part of the key, the value or a header; with `field`, that
-///   field's whole value
+///   field's whole value. With `field` or `valueFormat`, also a comparison with a number, such as
+///   `>100`
 /// @param field a path into a value that is JSON or has a schema, such as `customer.address.city`
 /// @param cursor of the page before, which had the same query
 /// @param uncommitted whether to include open and aborted transactions
 /// @param full whether long texts are returned whole
+/// @param keyFormat with `valueFormat`, how binary data is shown and searched
 public record RecordQuery(
     @Nullable Order order,
     @Nullable Integer partition,
@@ -25,7 +28,9 @@ public record RecordQuery(
     @Nullable Integer limit,
     @Nullable String cursor,
     @Nullable Boolean uncommitted,
-    @Nullable Boolean full) {
+    @Nullable Boolean full,
+    @Nullable BinaryFormat keyFormat,
+    @Nullable BinaryFormat valueFormat) {
 
   /// The direction of reading. Partitions are merged by timestamp.
   public enum Order {

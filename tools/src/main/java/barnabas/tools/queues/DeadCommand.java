@@ -3,10 +3,13 @@ package barnabas.tools.queues;
 import barnabas.admin.queues.DeadLetter;
 import barnabas.admin.queues.DeadLetterFilter;
 import barnabas.admin.queues.DeadLetters;
+import barnabas.admin.records.SchemaDecoder;
 import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
+import barnabas.tools.schemas.RecordDecoder;
+import barnabas.tools.schemas.RegistryOptions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,7 @@ public final class DeadCommand implements Runnable {
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin FilterOptions selection = new FilterOptions();
+  @Mixin RegistryOptions registry = new RegistryOptions();
 
   @Parameters(paramLabel = "QUEUE")
   String group = "";
@@ -53,9 +57,11 @@ public final class DeadCommand implements Runnable {
       throw ToolFailure.usage("--count: " + count + " is less than 1");
     }
     DeadLetterFilter filter = selection.filter();
+    registry.check();
+    SchemaDecoder decoder = new RecordDecoder("queues dead", registry, connecting, terminal);
     List<DeadLetter> letters = new ArrayList<>();
     try (var admin = connecting.admin()) {
-      new DeadLetters(admin, group)
+      new DeadLetters(admin, group, decoder)
           .list(filter, () -> true, letter -> letters.add(letter) && letters.size() <= count);
     }
     var table =

@@ -4,11 +4,14 @@ import barnabas.admin.connection.RecordSender;
 import barnabas.admin.connection.ToolLoop;
 import barnabas.admin.queues.DeadLetterFilter;
 import barnabas.admin.queues.DeadLetters;
+import barnabas.admin.records.SchemaDecoder;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ProducerSettings;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
+import barnabas.tools.schemas.RecordDecoder;
+import barnabas.tools.schemas.RegistryOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +36,7 @@ public final class ResendCommand implements Runnable {
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin FilterOptions selection = new FilterOptions();
+  @Mixin RegistryOptions registry = new RegistryOptions();
 
   @Parameters(paramLabel = "QUEUE")
   String group = "";
@@ -53,9 +57,14 @@ public final class ResendCommand implements Runnable {
       throw ToolFailure.usage("give either --all, or a filter such as --key or --since");
     }
     DeadLetterFilter filter = selection.filter();
+    registry.check();
+    SchemaDecoder decoder =
+        filter.key() == null && filter.text() == null
+            ? (_, _, _) -> null
+            : new RecordDecoder("queues resend", registry, connecting, terminal);
     try (var admin = connecting.admin();
         ToolLoop loop = connecting.loop()) {
-      var letters = new DeadLetters(admin, group);
+      var letters = new DeadLetters(admin, group, decoder);
       if (!execute) {
         DeadLetters.Resent counted = letters.resend(filter, null);
         terminal.println(

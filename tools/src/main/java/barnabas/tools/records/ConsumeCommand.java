@@ -3,6 +3,7 @@ package barnabas.tools.records;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.records.BinaryFormat;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.AcquiredRecord.AcknowledgeType;
@@ -20,13 +21,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /// Reads topics and prints their records.
 @Command(
@@ -154,6 +158,20 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Option(names = "--no-decode", description = "Decode nothing, also on a terminal.")
   boolean noDecode;
 
+  @Option(
+      names = "--key-format",
+      paramLabel = "FORMAT",
+      converter = FormatName.class,
+      description = "Print binary keys as long, int, double or hex.")
+  @Nullable BinaryFormat keyFormat;
+
+  @Option(
+      names = "--value-format",
+      paramLabel = "FORMAT",
+      converter = FormatName.class,
+      description = "Print binary values as long, int, double or hex.")
+  @Nullable BinaryFormat valueFormat;
+
   @Mixin RegistryOptions registry = new RegistryOptions();
 
   public ConsumeCommand(Terminal terminal) {
@@ -176,8 +194,11 @@ public final class ConsumeCommand implements Callable<Integer> {
             ? Admin.LATEST
             : Times.toSearchFor("--until: ", until, System.currentTimeMillis());
     boolean decodes = decode || (terminal.screens().out() && !noDecode);
-    RecordDecoder decoder = decodes ? new RecordDecoder(registry, connecting, terminal) : null;
-    RecordFormat printed = (json ? RecordFormat.json() : RecordFormat.of(format)).with(decoder);
+    RecordDecoder decoder =
+        decodes ? new RecordDecoder("consume", registry, connecting, terminal) : null;
+    RecordFormat printed =
+        (json ? RecordFormat.json() : RecordFormat.of(format))
+            .with(decoder, keyFormat, valueFormat);
     if (queue != null) {
       work(queue, printed);
       return 0;
@@ -264,6 +285,10 @@ public final class ConsumeCommand implements Callable<Integer> {
   private void check(StartingPoint start) {
     registry.check();
     checkQueue();
+    if (json && (keyFormat != null || valueFormat != null)) {
+      throw ToolFailure.usage(
+          "--key-format and --value-format can't be used with --json, which keeps the bytes; use --format");
+    }
     if (decode && noDecode) {
       throw ToolFailure.usage("--decode, --no-decode: give one of them");
     }
@@ -309,5 +334,16 @@ public final class ConsumeCommand implements Callable<Integer> {
     return ConsumerSettings.unknownKeys(settings).stream()
         .filter(key -> !key.equals("max.poll.records"))
         .toList();
+  }
+
+  /// Reads a format's name in any letter case.
+  static final class FormatName implements ITypeConverter<BinaryFormat> {
+    @Override
+    public BinaryFormat convert(String name) {
+      return Stream.of(BinaryFormat.values())
+          .filter(each -> each.name().equalsIgnoreCase(name))
+          .findFirst()
+          .orElseThrow(() -> new TypeConversionException("give long, int, double or hex"));
+    }
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.tools.records;
 
+import barnabas.admin.records.BinaryFormat;
 import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
 import barnabas.client.TopicPartition;
@@ -32,8 +33,16 @@ public final class RecordFormat {
 
   private final @Nullable String format;
   private final @Nullable RecordDecoder decoder;
+  private final @Nullable BinaryFormat keyFormat;
+  private final @Nullable BinaryFormat valueFormat;
 
-  private RecordFormat(@Nullable String format, @Nullable RecordDecoder decoder) {
+  private RecordFormat(
+      @Nullable String format,
+      @Nullable RecordDecoder decoder,
+      @Nullable BinaryFormat keyFormat,
+      @Nullable BinaryFormat valueFormat) {
+    this.keyFormat = keyFormat;
+    this.valueFormat = valueFormat;
     this.format = format;
     this.decoder = decoder;
   }
@@ -48,16 +57,17 @@ public final class RecordFormat {
         }
       }
     }
-    return new RecordFormat(text.replace("\\n", "\n").replace("\\t", "\t"), null);
+    return new RecordFormat(text.replace("\\n", "\n").replace("\\t", "\t"), null, null, null);
   }
 
   /// One JSON object a line.
   static RecordFormat json() {
-    return new RecordFormat(null, null);
+    return new RecordFormat(null, null, null, null);
   }
 
-  RecordFormat with(@Nullable RecordDecoder other) {
-    return new RecordFormat(format, other);
+  RecordFormat with(
+      @Nullable RecordDecoder other, @Nullable BinaryFormat keys, @Nullable BinaryFormat values) {
+    return new RecordFormat(format, other, keys, values);
   }
 
   public void print(Terminal terminal, TopicPartition partition, Record record) {
@@ -88,11 +98,17 @@ public final class RecordFormat {
   }
 
   private @Nullable ByteBuffer key(TopicPartition partition, Record record) {
+    if (keyFormat != null && keyFormat.text(record.key()) instanceof String text) {
+      return Utf8.bytes(text);
+    }
     Decoded key = decoder == null ? null : decoder.key(partition.topic(), record);
     return key == null ? record.key() : Utf8.bytes(key.json());
   }
 
   private @Nullable ByteBuffer value(TopicPartition partition, Record record) {
+    if (valueFormat != null && valueFormat.text(record.value()) instanceof String text) {
+      return Utf8.bytes(text);
+    }
     Decoded value = decoder == null ? null : decoder.value(partition.topic(), record);
     return value == null ? record.value() : Utf8.bytes(value.json());
   }

@@ -1,5 +1,6 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.records.SchemaDecoder;
 import barnabas.admin.records.SchemaFraming;
 import barnabas.record.Record;
 import barnabas.schemas.format.InvalidPayloadException;
@@ -13,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts keys and values that name a schema to JSON. It contacts the registry, and loads a
 /// format's libraries, only when a record needs them. Owned by the consumer's loop.
-public final class RecordDecoder {
+public final class RecordDecoder implements SchemaDecoder {
   private static final int WARNINGS_MAX = 5;
 
+  private final String command;
   private final RegistryOptions where;
   private final ConnectionOptions connecting;
   private final Terminal terminal;
@@ -27,7 +29,9 @@ public final class RecordDecoder {
   /// @param schemaId a number, or a GUID
   public record Decoded(Object schemaId, String json) {}
 
-  public RecordDecoder(RegistryOptions where, ConnectionOptions connecting, Terminal terminal) {
+  public RecordDecoder(
+      String command, RegistryOptions where, ConnectionOptions connecting, Terminal terminal) {
+    this.command = command;
     this.where = where;
     this.connecting = connecting;
     this.terminal = terminal;
@@ -41,6 +45,11 @@ public final class RecordDecoder {
   /// Null if the value names no schema, or can't be decoded.
   public @Nullable Decoded value(String topic, Record record) {
     return decode(topic, record, false);
+  }
+
+  @Override
+  public @Nullable String json(String topic, Record record, boolean key) {
+    return decode(topic, record, key) instanceof Decoded decoded ? decoded.json : null;
   }
 
   /// Whether a record was not decoded because the registry failed or refused access.
@@ -76,7 +85,7 @@ public final class RecordDecoder {
   private void warn(String kind, String problem) {
     if (warned.size() < WARNINGS_MAX && warned.add(kind)) {
       terminal.out().flush();
-      terminal.message("consume: " + problem + "; such records are printed as they are");
+      terminal.message(command + ": " + problem + "; such records are printed as they are");
     }
   }
 }

@@ -8,9 +8,11 @@ import static barnabas.tools.schemas.Fixtures.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.record.DeadLetterHeaders;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
 import barnabas.tools.Main;
+import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.Terminal;
 import java.io.ByteArrayOutputStream;
@@ -51,6 +53,51 @@ class EncodedRecordsTest {
     assertThat(broker.run("consume", "orders").out()).isEqualTo("\0\0\0\0\1\2\2a\n");
     assertThat(broker.run("consume", "orders", "--json").out()).doesNotContain("SchemaId");
     assertThat(broker.run("consume", "orders", "--decode").done()).containsExactly(ORDER);
+  }
+
+  @Test
+  void binaryDataIsPrintedAsNumbersOrHex() {
+    broker
+        .input(json("{'key':'k','value':{'base64':'AAAAAAAAACo='}}"), "produce", "counts", "--json")
+        .done();
+
+    assertThat(
+            broker
+                .run(
+                    "consume",
+                    "counts",
+                    "--key-format=hex",
+                    "--value-format=long",
+                    "--format=%k %s")
+                .done())
+        .containsExactly("6b 42");
+  }
+
+  @Test
+  void deadLettersAreDecodedAndSearched() {
+    broker.run("queues", "set", "packers", "--dead-letters").done();
+    Map<String, String> headers =
+        Map.of(
+            DeadLetterHeaders.GROUP,
+            "packers",
+            DeadLetterHeaders.TOPIC,
+            "orders",
+            DeadLetterHeaders.PARTITION,
+            "0",
+            DeadLetterHeaders.OFFSET,
+            "0");
+    broker
+        .input(
+            Json.of(Map.of("headers", headers, "value", ORDER)),
+            "produce",
+            "dlq.packers",
+            "--json",
+            "--value-schema-id=1")
+        .done();
+
+    assertThat(broker.run("queues", "dead", "packers", "--text", "NOTE").out()).contains(ORDER);
+    assertThat(broker.run("queues", "resend", "packers", "--topic=orders", "--text=note").out())
+        .startsWith("1 dead letter");
   }
 
   @Test

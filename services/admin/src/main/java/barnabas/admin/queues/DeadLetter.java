@@ -2,6 +2,7 @@ package barnabas.admin.queues;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.admin.records.SchemaDecoder;
 import barnabas.admin.text.Utf8;
 import barnabas.client.TopicPartition;
 import barnabas.record.DeadLetterHeaders;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param id its place in that topic, as `PARTITION-OFFSET`
 /// @param topic with `partition` and `offset`, where the record was
 /// @param reason rejected, released or timed out: how its last attempt has ended
-/// @param key the start of its text, or of its Base64 after `base64:`; null if it has none or was
-///   not copied
+/// @param key the start of its text or decoded JSON, or of its Base64 after `base64:`; null if it
+///   has none or was not copied
 /// @param omitted why it has no copy although its queue wants one; else null
 /// @param resent whether it was sent again
 public record DeadLetter(
@@ -40,7 +41,11 @@ public record DeadLetter(
 
   /// Null if the record is not one of this group's dead letters.
   static @Nullable DeadLetter of(
-      String group, TopicPartition place, Record record, Predicate<String> resent) {
+      String group,
+      TopicPartition place,
+      Record record,
+      Content content,
+      Predicate<String> resent) {
     String id = place.partition() + "-" + record.offset();
     String partition = header(record, DeadLetterHeaders.PARTITION);
     String offset = header(record, DeadLetterHeaders.OFFSET);
@@ -59,8 +64,8 @@ public record DeadLetter(
         Long.parseLong(offset),
         INT.matcher(attempts).matches() ? Integer.parseInt(attempts) : 0,
         shortened(failure.isEmpty() ? header(record, DeadLetterHeaders.MESSAGE) : failure),
-        shown(record.key()),
-        shown(record.value()),
+        shown(content.key),
+        shown(content.value),
         lastOwnHeader(record, DeadLetterHeaders.OMITTED) instanceof String omitted
             ? shortened(omitted)
             : null,
@@ -102,7 +107,7 @@ public record DeadLetter(
     if (bytes == null) {
       return null;
     }
-    String text = Utf8.text(bytes);
+    String text = Utf8.readable(bytes);
     if (text == null) {
       ByteBuffer start =
           bytes.slice(bytes.position(), Math.min(bytes.remaining(), SHOWN_BYTES_MAX));
@@ -116,5 +121,18 @@ public record DeadLetter(
         ? text
         : text.substring(0, text.offsetByCodePoints(0, text.codePointCount(0, SHOWN_BYTES_MAX) - 1))
             + "…";
+  }
+
+  /// A letter's whole key and value, as JSON if they have a schema.
+  record Content(@Nullable ByteBuffer key, @Nullable ByteBuffer value) {
+    /// The subjects are those of the topic where the record was.
+    static Content of(Record record, SchemaDecoder decoder) {
+      String topic = header(record, DeadLetterHeaders.TOPIC);
+      return new Content(
+          decoder.json(topic, record, true) instanceof String key ? Utf8.bytes(key) : record.key(),
+          decoder.json(topic, record, false) instanceof String value
+              ? Utf8.bytes(value)
+              : record.value());
+    }
   }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
-import barnabas.record.Record;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
@@ -37,14 +36,14 @@ public record DeadLetterFilter(
     }
   }
 
-  boolean matches(DeadLetter letter, Record record) {
-    ByteBuffer value = record.value();
+  boolean matches(DeadLetter letter, DeadLetter.Content content) {
+    ByteBuffer value = content.value();
     return (resent || !letter.resent())
         && letter.timestampMs() >= sinceMs
         && (ids.isEmpty() || ids.contains(letter.id()))
         && (topic == null || topic.equals(letter.topic()))
         && (reason == null || reason.equals(letter.reason()))
-        && (key == null || Utf8.bytes(key).equals(record.key()))
+        && (key == null || Utf8.bytes(key).equals(content.key()))
         && (text == null
             || (value != null
                 && UTF_8

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.records.SchemaDecoder;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
@@ -56,6 +57,7 @@ public final class DeadLetters {
 
   private final BlockingAdmin admin;
   private final String group;
+  private final SchemaDecoder decoder;
   private final Topology.Topic topic;
   private final String notesTopic;
   private final Map<String, FormerIds> formerIds = new HashMap<>();
@@ -78,12 +80,12 @@ public final class DeadLetters {
   public record Resent(int sent, int lost, int foreign, int refused, @Nullable String refusal) {}
 
   /// @throws ToolFailure if the group has no dead-letter topic
-  public DeadLetters(BlockingAdmin admin, String group) {
-    this(admin, group, Long.MAX_VALUE);
+  public DeadLetters(BlockingAdmin admin, String group, SchemaDecoder decoder) {
+    this(admin, group, decoder, Long.MAX_VALUE);
   }
 
   /// @param notesBytesMax the heap for the notes of the letters that were sent again
-  public DeadLetters(BlockingAdmin admin, String group, long notesBytesMax) {
+  public DeadLetters(BlockingAdmin admin, String group, SchemaDecoder decoder, long notesBytesMax) {
     String name = QueueSettings.of(admin, group).deadLetterTopic();
     if (name == null) {
       QueueReport.describe(admin, group);
@@ -94,6 +96,7 @@ public final class DeadLetters {
     }
     this.admin = admin;
     this.group = group;
+    this.decoder = decoder;
     topic = Lookups.existingTopic(admin, name);
     notesTopic = name + ".resent";
     if (Lookups.topic(admin, notesTopic) instanceof Topology.Topic notes) {
@@ -184,15 +187,17 @@ public final class DeadLetters {
         .all(
             topic,
             (place, record) -> {
+              var content = DeadLetter.Content.of(record, decoder);
               DeadLetter letter =
                   DeadLetter.of(
                       group,
                       place,
                       record,
+                      content,
                       id -> record.timestampMs() <= resentUntilMs.getOrDefault(id, Long.MIN_VALUE));
               return goesOn.getAsBoolean()
                   && (letter == null
-                      || !filter.matches(letter, record)
+                      || !filter.matches(letter, content)
                       || visitor.test(letter, record));
             });
   }

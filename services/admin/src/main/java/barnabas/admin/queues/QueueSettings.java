@@ -75,13 +75,17 @@ public record QueueSettings(
             result.configs().stream()
                 .filter(Configs::isOfGroup)
                 .map(DescribeConfigsResourceResult::name)
-                .filter(
-                    key -> key.startsWith("share.") || key.startsWith("errors.deadletterqueue."))
+                .filter(QueueSettings::isKey)
                 .toList());
       }
     }
     found.values().removeIf(List::isEmpty);
     return found;
+  }
+
+  /// Whether a group's config applies to share groups.
+  public static boolean isKey(String key) {
+    return key.startsWith("share.") || key.startsWith("errors.deadletterqueue.");
   }
 
   /// One line.

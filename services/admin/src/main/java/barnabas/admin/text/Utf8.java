@@ -47,4 +47,11 @@ public final class Utf8 {
   }
 
   private Utf8() {}
+
+  /// As [#text], but also null for binary data that happens to be valid UTF-8, such as a small
+  /// number.
+  public static @Nullable String readable(ByteBuffer bytes) {
+    String text = text(bytes.duplicate());
+    return text != null && text.chars().noneMatch(each -> each < '\t') ? text : null;
+  }
 }

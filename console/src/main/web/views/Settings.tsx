@@ -1,25 +1,59 @@
 import type { Setting, TierActivity, TopicDetails } from "#api";
-import { call } from "../../api/client";
-import { useApi } from "../../api/load";
-import { bytes, capitalized, duration, plural, sum } from "../../format";
-import { setParams, useParams } from "../../router";
-import { Badge } from "../../ui/content";
-import { Action, Checkbox, FilterInput, Segmented, useFilter } from "../../ui/controls";
-import { FormDialog } from "../../ui/dialog";
-import { SelectField, TextField, useFields } from "../../ui/form";
-import { Card } from "../../ui/Page";
-import { Await, NoMatch, Notice } from "../../ui/states";
-import { type Column, Table } from "../../ui/Table";
+import { call } from "../api/client";
+import { type Loaded, useApi } from "../api/load";
+import { useUser } from "../api/session";
+import { bytes, capitalized, duration, plainSetting, plural, sum } from "../format";
+import { setParams, useParams } from "../router";
+import { Badge } from "../ui/content";
+import { Action, Checkbox, FilterInput, Segmented, useFilter } from "../ui/controls";
+import { FormDialog } from "../ui/dialog";
+import { SelectField, TextField, useFields } from "../ui/form";
+import { Card } from "../ui/Page";
+import { Await, NoMatch, Notice } from "../ui/states";
+import { type Column, Table } from "../ui/Table";
 
-export function Settings({ topic }: { topic: TopicDetails }) {
+/** The topic, broker or queue whose settings are shown. */
+interface Owner {
+  name: string;
+  change: (settings: Record<string, string | null>) => Promise<unknown>;
+  /** Absent if only the broker knows them. */
+  permissions?: TopicDetails["permissions"];
+  tier?: TierActivity | null;
+}
+
+export function TopicSettings({ topic }: { topic: TopicDetails }) {
   const loaded = useApi("GET /topics/{topic}/settings", { topic: topic.name }, { refreshMs: 0 });
+  const change: Owner["change"] = (settings) => call("PATCH /topics/{topic}", { topic: topic.name, settings });
+  return (
+    <Settings
+      loaded={loaded}
+      owner={{ name: topic.name, change, permissions: topic.permissions, tier: topic.activity.tier }}
+    />
+  );
+}
+
+export function BrokerSettings({ broker }: { broker: string }) {
+  const loaded = useApi("GET /brokers/{broker}/settings", { broker }, { refreshMs: 0 });
+  const change: Owner["change"] = (settings) => call("PATCH /brokers/{broker}/settings", { broker, settings });
+  return (
+    <Settings loaded={loaded} owner={{ name: `broker ${broker}`, change, permissions: useUser().clusterPermissions }} />
+  );
+}
+
+export function GroupSettings({ group }: { group: string }) {
+  const loaded = useApi("GET /queues/{group}/settings", { group }, { refreshMs: 0 });
+  const change: Owner["change"] = (settings) => call("PATCH /queues/{group}/settings", { group, settings });
+  return <Settings loaded={loaded} owner={{ name: group, change }} />;
+}
+
+function Settings({ loaded, owner }: { loaded: Loaded<{ settings: Setting[] }>; owner: Owner }) {
   const { dialog, item, all } = useParams();
   const matches = useFilter();
   const settings = loaded.data?.settings ?? [];
   const shown = settings
     .filter((setting) => (all || setting.effective || setting.changed) && matches(`${setting.name} ${setting.meaning}`))
     .sort((a, b) => Number(b.changed) - Number(a.changed));
-  const edited = dialog === "setting" && settings.find((setting) => setting.name === item);
+  const edited = dialog === "setting" && settings.find((setting) => setting.name === item && setting.editable);
   return (
     <>
       <div class="toolbar">
@@ -37,18 +71,18 @@ export function Settings({ topic }: { topic: TopicDetails }) {
               label="Settings"
               rows={shown}
               rowKey={(setting) => setting.name}
-              columns={columns(topic)}
+              columns={columns(owner)}
               empty={<NoMatch noun="setting" />}
             />
           </Card>
         )}
       </Await>
-      {edited && <EditSetting key={item} topic={topic.name} setting={edited} tier={topic.activity.tier} />}
+      {edited && <EditSetting key={item} owner={owner} setting={edited} />}
     </>
   );
 }
 
-function columns({ permissions }: TopicDetails): Column<Setting>[] {
+function columns({ permissions }: Owner): Column<Setting>[] {
   return [
     {
       title: "Setting",
@@ -64,7 +98,15 @@ function columns({ permissions }: TopicDetails): Column<Setting>[] {
         </>
       ),
     },
-    { title: "Value", cell: (setting) => <Value name={setting.name} value={setting.value} /> },
+    {
+      title: "Value",
+      cell: (setting) =>
+        setting.type === "password" ? (
+          <span class="faint">Hidden</span>
+        ) : (
+          <Value name={setting.name} value={setting.value} />
+        ),
+    },
     {
       title: "Default",
       minor: true,
@@ -77,16 +119,17 @@ function columns({ permissions }: TopicDetails): Column<Setting>[] {
     {
       title: "Actions",
       kind: "actions",
-      cell: ({ name }) => (
-        <Action
-          kind="quiet"
-          icon="edit"
-          aria-label={`Edit ${name}`}
-          opens={{ dialog: "setting", item: name }}
-          needs="ALTER_CONFIGS"
-          permissions={permissions}
-        />
-      ),
+      cell: ({ name, editable }) =>
+        editable && (
+          <Action
+            kind="quiet"
+            icon="edit"
+            aria-label={`Edit ${name}`}
+            opens={{ dialog: "setting", item: name }}
+            needs={permissions && "ALTER_CONFIGS"}
+            permissions={permissions}
+          />
+        ),
     },
   ];
 }
@@ -108,24 +151,30 @@ function readable(name: string, value: string): string | undefined {
   return name.endsWith(".ms") ? duration(Number(value)) : name.endsWith(".bytes") ? bytes(Number(value)) : undefined;
 }
 
-function EditSetting({ topic, setting, tier }: { topic: string; setting: Setting; tier?: TierActivity | null }) {
+function EditSetting({ owner, setting }: { owner: Owner; setting: Setting }) {
+  const { tier } = owner;
   const { name, type, defaultValue } = setting;
-  const [{ value, source }, bind] = useFields({ value: setting.value ?? "", source: "own" });
+  const [{ value: typed, source }, bind] = useFields({ value: setting.value ?? "", source: "own" });
+  const value = plainSetting(name, typed);
   const choices = type === "boolean" ? ["true", "false"] : setting.choices;
   const save = async () => {
-    await call("PATCH /topics/{topic}", { topic, settings: { [name]: source === "own" ? value : null } });
+    await owner.change({ [name]: source === "own" ? value : null });
     return `Changed ${name}.`;
   };
-  const deletes = mayDelete(name, setting.value ?? "", source === "own" ? value : (defaultValue ?? ""));
+  const deletes = mayDelete(
+    name.replace(/^log\./, ""),
+    setting.value ?? "",
+    source === "own" ? value : (defaultValue ?? ""),
+  );
   return (
-    <FormDialog title={name} action="Save" confirm={deletes ? topic : undefined} onSubmit={save}>
+    <FormDialog title={name} action="Save" confirm={deletes ? owner.name : undefined} onSubmit={save}>
       <p class="muted">{capitalized(setting.meaning)}</p>
       {setting.changed && (
         <Segmented label="Source of the value" options={{ own: "Own value", default: "Default" }} {...bind("source")} />
       )}
       {source === "default" ? (
         <p>
-          The topic will follow the cluster's default: <Value name={name} value={defaultValue} />
+          The default will apply: <Value name={name} value={defaultValue} />
         </p>
       ) : choices.length > 0 && type !== "list" ? (
         <SelectField label="Value" options={choices} {...bind("value")} />
@@ -140,7 +189,7 @@ function EditSetting({ topic, setting, tier }: { topic: string; setting: Setting
       )}
       {deletes && (
         <Notice tone="warning">
-          With this value, the broker may delete records of {topic} at once.
+          With this value, the broker may delete records of {owner.name} at once.
           {tier &&
             ` Remote storage has ${bytes(sum(tier.partitions, (one) => one.remoteBytes))}, with ${plural(
               sum(tier.partitions, (one) => one.onlyRemoteOffsets),
@@ -158,5 +207,5 @@ function mayDelete(name: string, before: string, after: string): boolean {
   if (name === "cleanup.policy")
     return (after.toLowerCase().match(/\w+/g) ?? []).some((policy) => !before.includes(policy));
   const limit = (value: string) => (Number(value) < 0 ? Number.POSITIVE_INFINITY : Number(value));
-  return name.startsWith("retention.") && limit(after) < limit(before);
+  return name.startsWith("retention.") && (before === "" || limit(after) < limit(before));
 }

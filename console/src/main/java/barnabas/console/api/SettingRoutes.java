@@ -1,0 +1,153 @@
+package barnabas.console.api;
+
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.admin.connection.Configs;
+import barnabas.admin.queues.QueueSettings;
+import barnabas.client.ConfigAdmin;
+import barnabas.console.http.Call;
+import barnabas.console.http.Routes;
+import barnabas.console.user.ApiError;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
+import barnabas.metadata.config.ConfigResource.Kind;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The routes for the settings of topics, brokers and queues. The brokers check the permissions.
+final class SettingRoutes {
+  private static final byte TOPIC_SOURCE = 1;
+  private static final byte BROKER_SOURCE = 2;
+  private static final byte GROUP_SOURCE = 8;
+
+  record Settings(List<Setting> settings) {}
+
+  /// @param changed whether the topic, broker or queue has its own value
+  /// @param defaultValue what applies without its own value
+  /// @param choices empty unless only these values are valid
+  /// @param effective false for a key of Kafka's that does nothing here
+  /// @param editable false for a secret, and for a key that needs a restart
+  record Setting(
+      String name,
+      @Nullable String value,
+      boolean changed,
+      @Nullable String defaultValue,
+      String source,
+      String type,
+      List<String> choices,
+      String meaning,
+      boolean effective,
+      boolean editable) {}
+
+  /// @param settings null restores a default
+  record SettingChanges(Map<String, @Nullable String> settings) {}
+
+  private SettingRoutes() {}
+
+  static void addTo(Routes routes) {
+    routes.reads(
+        "GET topics/{topic}/settings",
+        "Lists a topic's settings.",
+        Settings.class,
+        call ->
+            new Settings(
+                list(
+                    call,
+                    ConfigAdmin.Resource.topic(call.path("topic")),
+                    Kind.TOPIC,
+                    TOPIC_SOURCE)));
+    routes.reads(
+        "GET brokers/{broker}/settings",
+        "Lists a broker's settings.",
+        Settings.class,
+        call -> new Settings(list(call, broker(call), Kind.BROKER, BROKER_SOURCE)));
+    routes.changes(
+        "PATCH brokers/{broker}/settings",
+        "Changes settings of one running broker.",
+        SettingChanges.class,
+        (call, changes) -> alter(call, broker(call), changes));
+    routes.reads(
+        "GET queues/{group}/settings",
+        "Lists a share group's settings.",
+        Settings.class,
+        call ->
+            new Settings(
+                list(call, group(call), Kind.GROUP, GROUP_SOURCE).stream()
+                    .filter(one -> QueueSettings.isKey(one.name))
+                    .toList()));
+    routes.changes(
+        "PATCH queues/{group}/settings",
+        "Changes a share group's settings.",
+        SettingChanges.class,
+        (call, changes) -> alter(call, group(call), changes));
+  }
+
+  private static ConfigAdmin.Resource group(Call call) {
+    return ConfigAdmin.Resource.group(call.path("group"));
+  }
+
+  private static ConfigAdmin.Resource broker(Call call) {
+    String id = call.path("broker");
+    if (!id.matches("\\d{1,9}")
+        || !call.user().image().brokers().containsKey(Integer.parseInt(id))) {
+      throw new ApiError(404, "There is no broker " + id + ".");
+    }
+    return ConfigAdmin.Resource.broker(Integer.parseInt(id));
+  }
+
+  private static void alter(Call call, ConfigAdmin.Resource resource, SettingChanges changes) {
+    call.admin().alterConfigs(resource, new TreeMap<String, @Nullable String>(changes.settings));
+  }
+
+  private static List<Setting> list(
+      Call call, ConfigAdmin.Resource resource, Kind kind, byte ownSource) {
+    ConfigCatalogue catalogue = call.user().clients().configs().catalogue();
+    return Configs.describe(call.admin(), resource).stream()
+        .map(
+            one ->
+                setting(
+                    one,
+                    requireNonNullElse(
+                        catalogue.key(kind, one.name()), ConfigKey.unknown(one.name())),
+                    ownSource))
+        .toList();
+  }
+
+  private static Setting setting(DescribeConfigsResourceResult one, ConfigKey key, byte ownSource) {
+    boolean changed = one.configSource() == ownSource;
+    String valid = key.valid();
+    return new Setting(
+        one.name(),
+        one.value(),
+        changed,
+        changed ? fallback(one, key, ownSource) : one.value(),
+        Configs.source(one.configSource()),
+        key.type().name().toLowerCase(Locale.ROOT),
+        valid.startsWith("{")
+            ? List.of(valid.substring(1, valid.length() - 1).split(",", -1))
+            : List.of(),
+        requireNonNullElse(one.documentation(), ""),
+        key.mark() != ConfigKey.SupportLevel.KNOWN,
+        !one.readOnly() && !one.isSensitive());
+  }
+
+  /// A broker's key may have another unit than the topic's.
+  private static @Nullable String fallback(
+      DescribeConfigsResourceResult one, ConfigKey key, byte ownSource) {
+    for (var synonym : one.synonyms()) {
+      if (synonym.source() != ownSource && synonym.name().equals(one.name())) {
+        return synonym.value();
+      }
+      for (ConfigKey.Fallback fallback : key.fallbacks()) {
+        if (synonym.source() != ownSource && fallback.name().equals(synonym.name())) {
+          return fallback.convert(synonym.value());
+        }
+      }
+    }
+    return key.defaultValue();
+  }
+}
