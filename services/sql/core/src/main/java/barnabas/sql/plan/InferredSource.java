@@ -2,6 +2,10 @@ package barnabas.sql.plan;
 
 import barnabas.application.Received;
 import barnabas.client.TopicPartition;
+import barnabas.schemas.format.ParsedSchema;
+import barnabas.schemas.format.SchemaId;
+import barnabas.schemas.format.SchemaType;
+import barnabas.schemas.format.WireFormat;
 import barnabas.sql.engine.Result;
 import barnabas.sql.expression.RawTextCodec;
 import barnabas.sql.expression.Records;
@@ -9,6 +13,7 @@ import barnabas.sql.expression.Scope;
 import barnabas.sql.expression.Source;
 import barnabas.sql.format.Envelope;
 import barnabas.sql.format.Format;
+import barnabas.sql.format.SchemaCodec;
 import barnabas.sql.format.SchemaInference;
 import barnabas.sql.format.SchemaInference.Numeric;
 import barnabas.sql.syntax.Select;
@@ -24,7 +29,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +71,9 @@ public final class InferredSource {
   /// The sampled values in an envelope, minus the others.
   private int envelopeLead;
 
+  /// The sampled values that name a schema, minus the others.
+  private int schemaLead;
+
   private InferredSource(Topics topics, Topics.Topic topic, Select select) {
     this.topics = topics;
     this.topic = topic;
@@ -73,15 +83,23 @@ public final class InferredSource {
   }
 
   /// @param select a query that has the topic as one of its sources
-  public static Source of(Topics topics, Topics.Topic topic, Select select) {
-    return new InferredSource(topics, topic, select).guess();
+  /// @param valueSchema the latest of the topic's subject; asked only if most values name a schema
+  public static Source of(
+      Topics topics,
+      Topics.Topic topic,
+      Select select,
+      Supplier<Optional<ParsedSchema>> valueSchema) {
+    return new InferredSource(topics, topic, select).guess(valueSchema);
   }
 
-  private Source guess() {
+  private Source guess(Supplier<Optional<ParsedSchema>> valueSchema) {
     sampleBothEnds();
     inference.endSample();
     List<Field> columns = inference.columns(RESERVED, Numeric.NONE);
     Source sampled = source(columns);
+    if (columns.isEmpty() && schemaLead > 0 && !names.all().contains("ROWVALUE")) {
+      return valueSchema.get().flatMap(this::registered).orElse(sampled);
+    }
     SqlRefusal refusal = refusal(sampled);
     Source unwrapped = unwrapped();
     boolean namesEnvelope = names.all().contains("PAYLOAD") || names.all().contains("SCHEMA");
@@ -108,6 +126,24 @@ public final class InferredSource {
             .map(Field::name)
             .allMatch(scanned.stream().map(Field::name).collect(Collectors.toSet())::contains);
     return refusal == null && keepsNames ? sampled : source(scanned);
+  }
+
+  /// The schema's fields as columns. Empty if the query uses none, or SQL has no type for them.
+  private Optional<Source> registered(ParsedSchema schema) {
+    var format =
+        new Format(schema.type() == SchemaType.JSON ? "JSON_SR" : schema.type().name(), ',', true);
+    try {
+      List<Field> fields =
+          SchemaCodec.columns(schema, format, false).stream()
+              .filter(each -> !RESERVED.contains(each.name()) && names.uses(each))
+              .toList();
+      return fields.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              Sources.ofTopic(topic.name(), fields).withFormats(RawTextCodec.FORMAT, format));
+    } catch (SqlRefusal _) {
+      return Optional.empty();
+    }
   }
 
   /// The payload's fields as columns. Null unless most values have Connect's envelope, and the
@@ -196,6 +232,9 @@ public final class InferredSource {
         ByteBuffer value = record.value();
         if (value != null) {
           inference.add(value);
+          WireFormat wire = WireFormat.read(value.duplicate(), Records.schemaHeader(record, false));
+          // Small numbers begin with zeros, and ids begin at 1.
+          schemaLead += wire == null || wire.id().equals(new SchemaId.Numeric(0)) ? -1 : 1;
           Envelope envelope = Envelope.of(value);
           envelopeLead += envelope == null ? -1 : 1;
           newestEnvelope = envelope == null ? newestEnvelope : envelope;

@@ -334,7 +334,11 @@ final class ClientQueries {
           SqlRefusal.Missing.RELATION,
           Field.shown(from.name()) + " does not exist as a stream, a table or a topic.");
     }
-    return InferredSource.of(topics(caller), topic, select);
+    return InferredSource.of(
+        topics(caller),
+        topic,
+        select,
+        () -> new Subjects(topics.registry(), caller).valueSchema(topic.name()));
   }
 
   private Topics.@Nullable Topic topic(String name, Caller caller) {

@@ -26,6 +26,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -64,6 +65,18 @@ record Subjects(Registry registry, Caller caller) implements RegisteredColumns {
               .formatted(subject));
     }
     return latest == null ? List.of() : SchemaCodec.columns(latest.schema(), format, key);
+  }
+
+  /// The latest schema of a topic's values. Empty if the caller can't get one, since the topic can
+  /// still be read as bytes.
+  Optional<ParsedSchema> valueSchema(String topic) {
+    try {
+      String subject = subject(topic, false);
+      require(Permission.DESCRIBE, subject);
+      return Optional.ofNullable(latest(subject)).map(RegistryClient.Version::schema);
+    } catch (SqlRefusal _) {
+      return Optional.empty();
+    }
   }
 
   /// Checks that the columns can be written, and changes nothing yet.

@@ -68,7 +68,20 @@ class SchemaFormatsTest {
       String key = format.equals("PROTOBUF") ? "k2" : "ROWKEY->k2";
       assertThat(sql.results("SELECT " + key + ", " + values + " FROM i"))
           .containsExactly("[k, " + row);
+      assertThat(sql.results("SELECT " + values + " FROM t")).containsExactly("[" + row);
     }
+  }
+
+  @Test
+  void aTopicWithoutAStreamHasItsSubjectsColumnsOrItsBytes() {
+    int id = register("orders-value", ID, ITEM);
+    write("orders", id, "{'id':1,'item':'tea'}");
+    write("copies", id, "{'id':1,'item':'tea'}");
+
+    assertThat(sql.results("SELECT * FROM orders WHERE id = 1").getFirst()).endsWith(", 1, tea]");
+    assertThat(sql.results("SELECT COUNT(*) FROM orders")).containsExactly("[1]");
+    assertThat(sql.results("SELECT ROWVALUE FROM orders").getFirst()).startsWith("[0x00");
+    assertThat(sql.results("SELECT * FROM copies").getFirst()).contains("0x00");
   }
 
   @Test
