@@ -265,6 +265,8 @@ describe("the console of three nodes", () => {
     await tab.click("Save");
     await tab.sees("Replicas in sync", /log\.retention\.ms\s+Changed[\s\S]*3 d/);
 
+    await tab.inspect("broker");
+
     await tab.go("queues/shipping/settings");
     await tab.click("Edit share.record.lock.duration.ms");
     await tab.fill("Value", "45s");
@@ -371,6 +373,17 @@ describe("the console of three nodes", () => {
     await tab.click("archive");
     await tab.sees("Task 0 has failed", "IOException: No space left on device");
     await tab.inspect("connector");
+
+    await tab.answer("connector-plugins/validate", { fields: [] });
+    await tab.answer("connectors/archive", {});
+    await tab.go("connectors/archive?dialog=edit");
+    await tab.choose("Format of the values", "JSON");
+    const saved = tab.page.waitForRequest((request) => request.method() === "PUT");
+    await tab.click("Save");
+    assert.match(
+      (await (await saved).fetchPostData()) ?? "",
+      /JsonConverter","value.converter.schemas.enable":"false"/,
+    );
   });
 
   test("a list of 10,000 topics has only the visible rows in the document", async (context) => {

@@ -2,7 +2,7 @@ import type { ConnectorAction, ConnectorRow, TaskRow } from "#api";
 import { call } from "../../api/client";
 import { reloadAll, useApi } from "../../api/load";
 import { capitalized } from "../../format";
-import { navigate, useParams } from "../../router";
+import { link, navigate, useParams } from "../../router";
 import { Facts, State } from "../../ui/content";
 import { Action } from "../../ui/controls";
 import { FormDialog } from "../../ui/dialog";
@@ -78,6 +78,23 @@ export function Connector({ name }: { name: string }) {
   );
 }
 
+function SinkLinks({ row: { name, settings } }: { row: ConnectorRow }) {
+  const group = settings["consumer.override.group.id"] ?? `connect-${name}`;
+  const deadLetters = settings["errors.deadletterqueue.topic.name"];
+  return (
+    <div class="toolbar">
+      <a class="button" href={link(["groups", group])}>
+        Lag
+      </a>
+      {deadLetters && (
+        <a class="button" href={link(["topics", deadLetters])}>
+          Dead letters
+        </a>
+      )}
+    </div>
+  );
+}
+
 function Content({ row }: { row: ConnectorRow }) {
   const { dialog } = useParams();
   const failures = [
@@ -86,6 +103,7 @@ function Content({ row }: { row: ConnectorRow }) {
   ];
   return (
     <>
+      {row.type === "sink" && <SinkLinks row={row} />}
       {failures.map(
         ({ who, error }) =>
           error && (

@@ -4,6 +4,7 @@ import type { ConnectorRow, FormField } from "#api";
 import { call } from "../../api/client";
 import { useApi, useSettled } from "../../api/load";
 import { link, navigate } from "../../router";
+import { Checkbox } from "../../ui/controls";
 import { FormDialog } from "../../ui/dialog";
 import { parseSettings, SelectField, TextField } from "../../ui/form";
 import { Await } from "../../ui/states";
@@ -16,14 +17,29 @@ const CLASS = "connector.class";
 const COMMON_GROUP =
   /^(Common|Transforms|Predicates|Error Handling|Topic Creation|Exactly Once Support|offsets\.topic)/;
 
+const JSON_CONVERTER = "org.apache.kafka.connect.json.JsonConverter";
+
+/** The converter of each format, and its `schemas.enable`. */
+const FORMATS: Record<string, [string, string?]> = {
+  Text: ["org.apache.kafka.connect.storage.StringConverter"],
+  JSON: [JSON_CONVERTER, "false"],
+  "JSON with schema and payload": [JSON_CONVERTER, "true"],
+  Avro: ["io.confluent.connect.avro.AvroConverter"],
+  Protobuf: ["io.confluent.connect.protobuf.ProtobufConverter"],
+  "JSON Schema": ["io.confluent.connect.json.JsonSchemaConverter"],
+  Bytes: ["org.apache.kafka.connect.converters.ByteArrayConverter"],
+};
+
 export function NewConnector({ taken }: { taken: string[] }) {
   const plugins = useApi("GET /connector-plugins", {}, { refreshMs: 0 });
   const [name, setName] = useState("");
   const [plugin, setPlugin] = useState("");
   const form = useSettings({}, { name: name.trim(), [CLASS]: plugin });
+  const [deadLetters, setDeadLetters] = useState(true);
+  const isSink = plugins.data?.plugins.some(({ className, type }) => className === plugin && type === "sink");
   const exists = taken.includes(name.trim());
   const create = async () => {
-    await form.save();
+    await form.save(isSink && deadLetters);
     navigate(link(["connectors", name.trim()]));
     return `Created ${name}.`;
   };
@@ -53,6 +69,13 @@ export function NewConnector({ taken }: { taken: string[] }) {
         />
       </div>
       {plugin && form.fields}
+      {isSink && (
+        <Checkbox
+          label="Send records that fail to a dead-letter topic"
+          checked={deadLetters}
+          onChange={setDeadLetters}
+        />
+      )}
     </FormDialog>
   );
 }
@@ -85,13 +108,13 @@ function useSettings(initial: Settings, fixed: Settings & { name: string }) {
     { enabled: Boolean(settings[CLASS]), refreshMs: 0, keep: true },
   );
 
-  const save = async () => {
+  const save = async (deadLetters = false) => {
     setSubmitted(true);
     const all = { ...given, ...parseSettings(more), ...fixed };
     const { fields } = await call("POST /connector-plugins/validate", { settings: all });
     const errors = fields.flatMap((field) => field.errors.map((error) => `${field.name}: ${error}`));
     if (errors.length > 0) throw new Error(errors.join("\n"));
-    await call("PUT /connectors/{connector}", { connector: fixed.name, settings: all });
+    await call("PUT /connectors/{connector}", { connector: fixed.name, settings: all, deadLetters });
   };
   const input = (field: FormField) => (
     <SettingField
@@ -124,6 +147,10 @@ function useSettings(initial: Settings, fixed: Settings & { name: string }) {
         return (
           <>
             {all.filter(isMain).map(input)}
+            <div class="fields">
+              <FormatField part="key" values={values} onChange={setValues} />
+              <FormatField part="value" values={values} onChange={setValues} />
+            </div>
             <div class="stack tight">
               {[...groups].map(([group, own]) => (
                 <details key={group}>
@@ -153,6 +180,37 @@ function useSettings(initial: Settings, fixed: Settings & { name: string }) {
     </Await>
   );
   return { fields, save, clear: () => setValues(initial) };
+}
+
+/** Sets the converter of keys or values by the name of a format. */
+function FormatField({
+  part,
+  values,
+  onChange,
+}: {
+  part: string;
+  values: Settings;
+  onChange: (values: Settings) => void;
+}) {
+  const classKey = `${part}.converter`;
+  const schemasKey = `${classKey}.schemas.enable`;
+  const given = values[classKey] ?? "";
+  const known = Object.entries(FORMATS).find(
+    ([, [converter, schemas]]) => converter === given && (!schemas || schemas === (values[schemasKey] || "true")),
+  )?.[0];
+  const choose = (name: string) => {
+    const [converter, schemas = ""] = FORMATS[name] ?? [name];
+    onChange({ ...values, [classKey]: converter, [schemasKey]: schemas });
+  };
+  return (
+    <SelectField
+      label={`Format of the ${part}s`}
+      hint={given ? undefined : "Unless it was changed, the default is JSON with schema and payload."}
+      options={[["", "The worker's default"], ...Object.keys(FORMATS), ...(given && !known ? [given] : [])]}
+      value={known ?? given}
+      onChange={choose}
+    />
+  );
 }
 
 function undefinedField(name: string): FormField {

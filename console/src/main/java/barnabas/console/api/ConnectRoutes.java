@@ -1,5 +1,6 @@
 package barnabas.console.api;
 
+import barnabas.admin.queues.SinkDefaults;
 import barnabas.client.NodeAdmin;
 import barnabas.client.Topology;
 import barnabas.console.http.Call;
@@ -43,7 +44,9 @@ record ConnectRoutes(ServiceClient services) {
   record Plugin(String className, String type, String version) {}
 
   /// They include `connector.class`.
-  record ConnectorSettings(Map<String, String> settings) {}
+  ///
+  /// @param deadLetters for a sink: whether to add the dead-letter settings of `connect add`
+  record ConnectorSettings(Map<String, String> settings, @Nullable Boolean deadLetters) {}
 
   record ConnectorForm(List<FormField> fields) {}
 
@@ -80,7 +83,7 @@ record ConnectRoutes(ServiceClient services) {
         "PUT connectors/{connector}",
         "Creates or changes a connector.",
         ConnectorSettings.class,
-        (call, given) -> change(call, "PUT", connector(call) + "/config", given.settings));
+        this::put);
     routes.changes(
         "POST connectors/{connector}/actions",
         "Pauses, resumes or restarts a connector.",
@@ -120,6 +123,14 @@ record ConnectRoutes(ServiceClient services) {
       rows.sort(Comparator.comparing(ConnectorRow::name));
     }
     return new Connectors(worker.state(), worker.reason(), rows);
+  }
+
+  private void put(Call call, ConnectorSettings given) throws IOException, InterruptedException {
+    Map<String, String> settings = new TreeMap<>(given.settings);
+    if (Boolean.TRUE.equals(given.deadLetters)) {
+      SinkDefaults.addDeadLetters(settings, call.path("connector"));
+    }
+    change(call, "PUT", connector(call) + "/config", settings);
   }
 
   private static ConnectorRow row(JsonNode json) {

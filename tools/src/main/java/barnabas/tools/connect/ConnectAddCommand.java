@@ -1,5 +1,6 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.queues.SinkDefaults;
 import barnabas.admin.text.ToolFailure;
 import barnabas.connect.Plugin;
 import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
@@ -77,7 +78,7 @@ public final class ConnectAddCommand implements Runnable {
       settings.put(ConnectorSettings.NAME, connector);
       ConnectorSettings.bind(settings, chosen);
       if (chosen.type().equals("sink")) {
-        ConnectorSettings.addDeadLetters(settings, connector);
+        SinkDefaults.addDeadLetters(settings, connector);
       } else if (chosen.name().startsWith("io.debezium.")) {
         // With Debezium's default of 500 ms, a change may take over a second to reach its topic.
         settings.putIfAbsent("poll.interval.ms", "50");

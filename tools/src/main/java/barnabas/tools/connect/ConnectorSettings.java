@@ -8,7 +8,6 @@ import barnabas.tools.output.JsonText;
 import barnabas.tools.output.JsonValue;
 import barnabas.tools.output.Terminal;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +17,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.zip.CRC32;
 
 /// Reads, completes, checks and shows the settings of a connector.
 final class ConnectorSettings {
   static final String NAME = "name";
   static final String CLASS = "connector.class";
   static final String VERSION = "connector.plugin.version";
-
-  private static final String DEAD_LETTERS = "errors.deadletterqueue.";
-  private static final int TOPIC_LETTERS_MAX = 200;
 
   private ConnectorSettings() {}
 
@@ -105,19 +100,6 @@ final class ConnectorSettings {
         .findFirst();
   }
 
-  /// Gives a sink a dead-letter topic, unless the user has configured error handling differently.
-  static void addDeadLetters(Map<String, String> settings, String name) {
-    if (settings.getOrDefault("errors.tolerance", "all").equalsIgnoreCase("all")
-        && !"".equals(settings.get(DEAD_LETTERS + "topic.name"))) {
-      settings.put("errors.tolerance", "all");
-      // A converter that cannot reach the schema registry must not dead-letter a good record.
-      settings.putIfAbsent("errors.retry.timeout", "-1");
-      settings.putIfAbsent(DEAD_LETTERS + "topic.name", "dead-letters." + asTopic(name));
-      settings.putIfAbsent(DEAD_LETTERS + "topic.replication.factor", "-1");
-      settings.putIfAbsent(DEAD_LETTERS + "context.headers.enable", "true");
-    }
-  }
-
   /// Runs the connector's own validation, which may connect to its database.
   ///
   /// @throws ToolFailure after a line for each setting that is wrong
@@ -151,16 +133,5 @@ final class ConnectorSettings {
     SortedMap<String, String> shown = new TreeMap<>(settings);
     shown.replaceAll(SecretKeys::shown);
     return shown;
-  }
-
-  /// Two names never give the same topic.
-  private static String asTopic(String name) {
-    if (name.matches("[\\w.-]{1," + TOPIC_LETTERS_MAX + "}")) {
-      return name;
-    }
-    var checksum = new CRC32();
-    checksum.update(name.getBytes(StandardCharsets.UTF_8));
-    String plain = name.replaceAll("[^\\w.-]", "-");
-    return ("%." + TOPIC_LETTERS_MAX + "s-%08x").formatted(plain, checksum.getValue());
   }
 }

@@ -3,6 +3,7 @@ package barnabas.tools.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.admin.queues.SinkDefaults;
 import barnabas.process.text.SecretKeys;
 import barnabas.tools.CommandResult;
 import barnabas.tools.connection.PropertiesFile;
@@ -123,8 +124,8 @@ class ConnectorSettingsTest {
     Map<String, String> usual = new TreeMap<>();
     Map<String, String> strict = new TreeMap<>(Map.of("errors.tolerance", "none"));
 
-    ConnectorSettings.addDeadLetters(usual, "to Zürich");
-    ConnectorSettings.addDeadLetters(strict, "strict");
+    SinkDefaults.addDeadLetters(usual, "to Zürich");
+    SinkDefaults.addDeadLetters(strict, "strict");
 
     assertThat(usual.get("errors.deadletterqueue.topic.name"))
         .matches("dead-letters\\.to-Z-rich-\\p{XDigit}{8}");
