@@ -200,7 +200,8 @@ final class SecurityRoutes {
     if (policy == null) {
       throw new ApiError(409, "This cluster has no ACLs, so everything is allowed.");
     }
-    var review = new AccessReview(policy, user.image().acls());
+    List<String> groups = principal.equals(own) ? user.caller().identity().groups() : List.of();
+    var review = new AccessReview(policy, user.image().acls(), groups);
     Set<String> hosts =
         aboutSelf
             ? Set.of(user.caller().from().host())

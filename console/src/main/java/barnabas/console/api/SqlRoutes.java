@@ -158,7 +158,7 @@ record SqlRoutes(ServiceClient services, boolean readOnly) {
 
   /// The SQL server sees the broker's address, so it would misjudge ACLs that name a host.
   private static String url(User user) {
-    List<String> principals = List.of(user.caller().principal(), Acl.EVERYONE);
+    List<String> principals = AccessPolicy.principals(user.caller().identity());
     AccessPolicy policy = AccessPolicy.of(user.clients().configs().fixed());
     if (policy != null
         && !policy.superUsers().contains(user.caller().principal())

@@ -7,7 +7,7 @@ import barnabas.admin.connection.RecordSender;
 import barnabas.admin.connection.RecordSender.Sent;
 import barnabas.admin.connection.ToolLoop;
 import barnabas.application.ClientThread;
-import barnabas.auth.Principal;
+import barnabas.auth.UserIdentity;
 import barnabas.broker.Impersonation;
 import barnabas.broker.Node;
 import barnabas.broker.session.ImpersonatedUser;
@@ -72,9 +72,9 @@ public final class Clients implements AutoCloseable {
 
   private volatile boolean closing;
 
-  /// ACLs depend on the principal and the host. A client from before a broker's failure would send
-  /// its next request there, and wait for the timeout.
-  private record Key(String principal, String host, List<Integer> activeBrokers) {}
+  /// ACLs depend on user, groups and host. A client from before a broker's failure would send its
+  /// next request there, and wait for the timeout.
+  private record Key(UserIdentity user, String host, List<Integer> activeBrokers) {}
 
   public Clients(Node node) throws IOException {
     var _ =
@@ -121,7 +121,7 @@ public final class Clients implements AutoCloseable {
 
   BlockingAdmin admin(HttpUser caller, List<Integer> activeBrokers) {
     return admins.get(
-        new Key(caller.principal(), caller.from().host(), activeBrokers), _ -> newAdmin(caller));
+        new Key(caller.identity(), caller.from().host(), activeBrokers), _ -> newAdmin(caller));
   }
 
   private BlockingAdmin newAdmin(HttpUser caller) {
@@ -155,7 +155,7 @@ public final class Clients implements AutoCloseable {
   }
 
   private ToolLoop loop(HttpUser caller) {
-    var user = new ImpersonatedUser(Principal.parse(caller.principal()), caller.from());
+    var user = new ImpersonatedUser(caller.identity(), caller.from());
     return new ToolLoop(thread, Connector.plain(impersonation.networkOf(user)));
   }
 }

@@ -5,6 +5,7 @@ import barnabas.world.Loop;
 import barnabas.world.Meter;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +41,13 @@ public final class Audit {
   ///
   /// @param mechanism the SASL mechanism, or `SSL` for a certificate
   public void loggedIn(Actor who, String mechanism) {
+    loggedIn(who, mechanism, List.of());
+  }
+
+  /// Records a successful authentication, with the groups that it gave.
+  public void loggedIn(Actor who, String mechanism, List<String> groups) {
     meter.counter("logins", "listener", who.listener()).add(1);
-    write(Kind.LOGIN, who, "mechanism", mechanism);
+    write(Kind.LOGIN, who, "mechanism", mechanism, "groups", String.join(",", groups));
   }
 
   /// Records a successful authentication with a delegation token.

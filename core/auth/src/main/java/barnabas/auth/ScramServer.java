@@ -151,7 +151,11 @@ public record ScramServer(Scram scram) implements ServerMechanism {
       String signature = "v=" + ScramText.encode(scram.hmac(credential.serverKey(), authMessage));
       return token == null
           ? new Accepted(Principal.user(user), signature.getBytes(UTF_8), Accepted.NEVER)
-          : new Accepted(token.owner(), signature.getBytes(UTF_8), token.expiryMs(), token.id());
+          : new Accepted(
+              UserIdentity.withoutGroups(token.owner()),
+              signature.getBytes(UTF_8),
+              token.expiryMs(),
+              token.id());
     }
   }
 

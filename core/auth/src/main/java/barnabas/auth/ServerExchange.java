@@ -24,12 +24,16 @@ public interface ServerExchange {
   /// @param token the final token for the client, often empty
   /// @param expiresAtMs wall-clock time at which its credential expires, or [#NEVER]
   /// @param tokenId the delegation token with which it authenticated, if any
-  record Accepted(Principal principal, byte[] token, long expiresAtMs, @Nullable String tokenId)
+  record Accepted(UserIdentity identity, byte[] token, long expiresAtMs, @Nullable String tokenId)
       implements Step {
     public static final long NEVER = Long.MAX_VALUE;
 
     public Accepted(Principal principal, byte[] token, long expiresAtMs) {
-      this(principal, token, expiresAtMs, null);
+      this(UserIdentity.withoutGroups(principal), token, expiresAtMs, null);
+    }
+
+    public Principal principal() {
+      return identity.principal();
     }
   }
 

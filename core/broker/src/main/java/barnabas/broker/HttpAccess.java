@@ -8,6 +8,7 @@ import barnabas.auth.Principal;
 import barnabas.auth.PrincipalRules;
 import barnabas.auth.ServerExchange;
 import barnabas.auth.ServerMechanism;
+import barnabas.auth.UserIdentity;
 import barnabas.broker.session.AuthenticationContext;
 import barnabas.metadata.acl.Access;
 import barnabas.metadata.acl.AccessPolicy;
@@ -48,9 +49,9 @@ public final class HttpAccess {
   /// @param token a name and a password, as PLAIN sends them
   /// @param audited whether a success is audited, which it is not for a session that is already
   ///   authenticated. A failure always is.
-  /// @param then also gets the principal; empty unless the verdict is ALLOWED
+  /// @param then also gets the encoded [UserIdentity]; empty unless the verdict is ALLOWED
   public void login(Address from, byte[] token, boolean audited, BiConsumer<Verdict, String> then) {
-    Consumer<String> accepted = loggingIn(from, PlainServer.NAME, audited, then);
+    Consumer<UserIdentity> accepted = loggingIn(from, PlainServer.NAME, audited, then);
     Consumer<Verdict> refused = verdict -> then.accept(verdict, "");
     ServerMechanism plain = Objects.requireNonNull(security.offer(PlainServer.NAME)).mechanism();
     loop.post(
@@ -61,17 +62,17 @@ public final class HttpAccess {
                 .evaluate(token, step -> checked(from, step, accepted, refused)));
   }
 
-  /// @param principal as returned by [#login]
+  /// @param user as returned by [#login]
   public void toTopic(
-      Address from, String principal, RequiredTopicPermission need, Consumer<Verdict> then) {
-    loop.post(() -> then.accept(decideOnTopic(from, principal, need)));
+      Address from, UserIdentity user, RequiredTopicPermission need, Consumer<Verdict> then) {
+    loop.post(() -> then.accept(decideOnTopic(from, user, need)));
   }
 
   /// Takes a snapshot of a principal's permissions, for a request that checks many topics.
   ///
   /// @param then receives null while the node does not know its ACLs
-  public void permissions(Address from, String principal, Consumer<@Nullable Permissions> then) {
-    if (policy == null || policy.superUsers().contains(principal)) {
+  public void permissions(Address from, UserIdentity user, Consumer<@Nullable Permissions> then) {
+    if (policy == null || policy.isSuperUser(user.principal())) {
       then.accept((_, _) -> true);
       return;
     }
@@ -83,14 +84,19 @@ public final class HttpAccess {
               acls == null
                   ? null
                   : (operation, resource) ->
-                      rules.decide(acls, principal, from.host(), operation, resource).allowed());
+                      rules.decide(acls, user, from.host(), operation, resource).allowed());
         });
   }
 
   /// Notes in the audit log that a request lacks a permission.
   public void refused(
-      Address from, String principal, String api, Operation operation, Resource resource) {
-    loop.post(() -> decide(from, principal, operation, resource, api));
+      Address from, UserIdentity user, String api, Operation operation, Resource resource) {
+    loop.post(() -> decide(from, user, operation, resource, api));
+  }
+
+  /// Whether ACLs can limit this user.
+  public boolean limits(Principal principal) {
+    return policy != null && !policy.isSuperUser(principal);
   }
 
   /// Notes a change in the audit log.
@@ -106,7 +112,7 @@ public final class HttpAccess {
     loop.post(
         () -> {
           if (principal != null) {
-            loggingIn(from, "SSL", audited, then).accept(principal.toString());
+            loggingIn(from, "SSL", audited, then).accept(UserIdentity.withoutGroups(principal));
           } else if (PasswordLogin.acceptsCertificates(security)) {
             fail(who("", from), "SSL", PrincipalRules.refusal(certificate.subject()), refused);
           } else {
@@ -116,20 +122,25 @@ public final class HttpAccess {
         });
   }
 
-  private Consumer<String> loggingIn(
+  private Consumer<UserIdentity> loggingIn(
       Address from, String mechanism, boolean audited, BiConsumer<Verdict, String> then) {
-    return principal -> {
+    return user -> {
       if (audited) {
-        authenticationContext.audit().loggedIn(who(principal, from), mechanism);
+        authenticationContext
+            .audit()
+            .loggedIn(who(user.principal().toString(), from), mechanism, user.groups());
       }
-      then.accept(Verdict.ALLOWED, principal);
+      then.accept(Verdict.ALLOWED, user.encode());
     };
   }
 
   private void checked(
-      Address from, ServerExchange.Step step, Consumer<String> known, Consumer<Verdict> then) {
+      Address from,
+      ServerExchange.Step step,
+      Consumer<UserIdentity> known,
+      Consumer<Verdict> then) {
     switch (step) {
-      case ServerExchange.Accepted accepted -> known.accept(accepted.principal().toString());
+      case ServerExchange.Accepted accepted -> known.accept(accepted.identity());
       case ServerExchange.Refused refused ->
           fail(who(refused.claimed(), from), PlainServer.NAME, refused.reason(), then);
       case ServerExchange.Unavailable _ -> then.accept(Verdict.UNAVAILABLE);
@@ -144,14 +155,14 @@ public final class HttpAccess {
   }
 
   /// As in Kafka, who may create in the cluster may create any topic.
-  private Verdict decideOnTopic(Address from, String principal, RequiredTopicPermission need) {
+  private Verdict decideOnTopic(Address from, UserIdentity user, RequiredTopicPermission need) {
     if (need.operation() == Operation.CREATE
-        && decide(from, principal, Operation.CREATE, Resource.CLUSTER, null) == Verdict.ALLOWED) {
+        && decide(from, user, Operation.CREATE, Resource.CLUSTER, null) == Verdict.ALLOWED) {
       return Verdict.ALLOWED;
     }
     return decide(
         from,
-        principal,
+        user,
         need.operation(),
         Resource.topic(need.topic()),
         need.audited() ? need.api() : null);
@@ -160,17 +171,17 @@ public final class HttpAccess {
   /// @param api under which a refusal is audited; null to ask silently
   private Verdict decide(
       Address from,
-      String principal,
+      UserIdentity user,
       Operation operation,
       Resource resource,
       @Nullable String api) {
-    if (policy == null || policy.superUsers().contains(principal)) {
+    if (policy == null || policy.isSuperUser(user.principal())) {
       return Verdict.ALLOWED;
     }
     if (!node.metadata().hasCaughtUp()) {
       return Verdict.UNAVAILABLE;
     }
-    Access access = policy.decide(node.image().acls(), principal, from.host(), operation, resource);
+    Access access = policy.decide(node.image().acls(), user, from.host(), operation, resource);
     if (access.allowed()) {
       return Verdict.ALLOWED;
     }
@@ -178,7 +189,7 @@ public final class HttpAccess {
       authenticationContext
           .audit()
           .refused(
-              who(principal, from),
+              who(user.principal().toString(), from),
               api,
               operation.name(),
               resource.toString(),

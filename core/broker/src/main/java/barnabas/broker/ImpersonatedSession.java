@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.auth.Bytes;
 import barnabas.auth.Principal;
+import barnabas.auth.UserIdentity;
 import barnabas.broker.peer.ActFor;
+import barnabas.broker.peer.ActForMember;
 import barnabas.broker.peer.BrokerMessage;
 import barnabas.broker.session.ImpersonatedUser;
 import barnabas.broker.session.ListenerContext;
@@ -49,13 +51,15 @@ final class ImpersonatedSession implements ConnectionHandler {
   static List<Payload> firstFrame(byte[] secret, ImpersonatedUser user) {
     var out = new Writer();
     int start = out.beginFrame();
-    new ActFor(
-            ByteBuffer.wrap(secret),
-            user.principal().type(),
-            user.principal().name(),
-            user.address().host(),
-            user.address().port())
-        .write(out);
+    Principal principal = user.identity().principal();
+    List<String> groups = user.identity().groups();
+    Network.Address from = user.address();
+    var bytes = ByteBuffer.wrap(secret);
+    if (groups.isEmpty()) {
+      new ActFor(bytes, principal.type(), principal.name(), from.host(), from.port()).write(out);
+    } else {
+      new ActForMember(bytes, principal.name(), groups, from.host(), from.port()).write(out);
+    }
     out.endFrame(start);
     return out.payloads();
   }
@@ -106,16 +110,32 @@ final class ImpersonatedSession implements ConnectionHandler {
       }
       hasLength = true;
       input = ByteBuffer.allocate(length);
-    } else if (BrokerMessage.read(new Reader(bytes)) instanceof ActFor user
-        && MessageDigest.isEqual(secret, Bytes.copy(user.secret()))) {
+    } else if (named(BrokerMessage.read(new Reader(bytes))) instanceof ImpersonatedUser user) {
       deadline.cancel();
-      var principal = new Principal(user.principalType(), user.principalName());
-      var address = new Network.Address(user.host(), user.port());
-      session = Session.onBehalfOf(new ImpersonatedUser(principal, address), context);
+      session = Session.onBehalfOf(user, context);
       session.opened(requireNonNull(connection));
     } else {
       close("it is not this node's console");
     }
+  }
+
+  /// Null for another message, or a wrong secret.
+  private @Nullable ImpersonatedUser named(BrokerMessage first) {
+    if (first instanceof ActFor user && isSecret(user.secret())) {
+      return new ImpersonatedUser(
+          UserIdentity.withoutGroups(new Principal(user.principalType(), user.principalName())),
+          new Network.Address(user.host(), user.port()));
+    }
+    if (first instanceof ActForMember member && isSecret(member.secret())) {
+      return new ImpersonatedUser(
+          new UserIdentity(Principal.user(member.user()), member.groups()),
+          new Network.Address(member.host(), member.port()));
+    }
+    return null;
+  }
+
+  private boolean isSecret(ByteBuffer given) {
+    return MessageDigest.isEqual(secret, Bytes.copy(given));
   }
 
   private void close(String reason) {

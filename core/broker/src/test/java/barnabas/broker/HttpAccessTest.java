@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.auth.ListenerSecurity;
+import barnabas.auth.Principal;
+import barnabas.auth.UserIdentity;
 import barnabas.broker.HttpAccess.RequiredTopicPermission;
 import barnabas.broker.HttpAccess.Verdict;
 import barnabas.metadata.acl.Operation;
@@ -61,7 +63,7 @@ class HttpAccessTest {
     new HttpAccess(broker.node.node, "SQL", ListenerSecurity.PLAINTEXT)
         .toTopic(
             CLIENT,
-            "User:ANONYMOUS",
+            UserIdentity.withoutGroups(Principal.ANONYMOUS),
             new RequiredTopicPermission("Sql", operation, topic, audited),
             verdicts::add);
     broker.node.world.runFor(100);

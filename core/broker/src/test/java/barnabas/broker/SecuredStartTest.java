@@ -9,6 +9,7 @@ import barnabas.auth.Principal;
 import barnabas.auth.PrincipalRules;
 import barnabas.auth.Secret;
 import barnabas.auth.SecurityProtocol;
+import barnabas.auth.UserIdentity;
 import barnabas.broker.shard.ClusterTrust;
 import barnabas.link.DialCredentials;
 import barnabas.link.Peer;
@@ -102,8 +103,12 @@ class SecuredStartTest {
             () -> caughtUp,
             () -> List.of("joined"));
 
-    assertThat(trust.allowsClusterAction(Principal.user("other"), "one")).isEqualTo(caughtUp);
-    assertThat(trust.allowsClusterAction(Principal.user("listed"), "one")).isTrue();
+    assertThat(
+            trust.allowsClusterAction(UserIdentity.withoutGroups(Principal.user("other")), "one"))
+        .isEqualTo(caughtUp);
+    assertThat(
+            trust.allowsClusterAction(UserIdentity.withoutGroups(Principal.user("listed")), "one"))
+        .isTrue();
     assertThat(trust.nodeHosts()).containsExactly("joined");
   }
 

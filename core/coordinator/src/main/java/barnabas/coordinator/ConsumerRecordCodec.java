@@ -1,5 +1,6 @@
 package barnabas.coordinator;
 
+import barnabas.auth.UserIdentity;
 import barnabas.coordinator.assignment.PartitionsByTopic;
 import barnabas.coordinator.engine.RecordCodec;
 import barnabas.coordinator.schema.ConsumerCurrentValue;
@@ -125,7 +126,7 @@ final class ConsumerRecordCodec {
             read.clientHost(),
             new TreeSet<>(read.subscribedTopicNames()),
             regex == null ? "" : regex,
-            read.principal(),
+            read.principalGroups() + read.principal(),
             read.rebalanceTimeoutMs(),
             read.serverAssignor(),
             classic(read.classicMemberMetadata()));
@@ -224,7 +225,8 @@ final class ConsumerRecordCodec {
         .withClientHost(member.clientHost())
         .withSubscribedTopicNames(List.copyOf(member.topics()))
         .withSubscribedTopicRegex(member.regex().isEmpty() ? null : member.regex())
-        .withPrincipal(member.principal())
+        .withPrincipalGroups(member.principal().substring(0, userIndex(member)))
+        .withPrincipal(member.principal().substring(userIndex(member)))
         .withRebalanceTimeoutMs(member.rebalanceTimeoutMs())
         .withServerAssignor(member.assignor())
         .withClassicMemberMetadata(value(member.classic()));
@@ -285,5 +287,11 @@ final class ConsumerRecordCodec {
     return new RecordCodec.KeyValue(
         RecordCodec.bytes(kind, VERSION, key),
         value == null ? null : RecordCodec.bytes(VERSION, VERSION, value));
+  }
+
+  /// Where the user follows its groups, which have a tag of their own that release 0.3 skips.
+  private static int userIndex(ConsumerGroupMember member) {
+    String identity = member.principal();
+    return identity.startsWith(UserIdentity.GROUP) ? identity.indexOf("\nUser:") + 1 : 0;
   }
 }

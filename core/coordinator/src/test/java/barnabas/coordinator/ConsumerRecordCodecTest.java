@@ -229,7 +229,7 @@ class ConsumerRecordCodecTest {
         "/127.0.0.1",
         topics,
         random.chance(30) ? "a.*" : "",
-        random.chance(30) ? "User:alice" : "",
+        random.chance(30) ? "Group:a\n".repeat(random.nextInt(3)) + "User:alice" : "",
         random.nextInt(100_000),
         random.chance(30) ? "range" : null,
         random.chance(30)

@@ -8,11 +8,13 @@ import barnabas.auth.PrincipalRules;
 import barnabas.auth.SecurityProtocol;
 import barnabas.auth.ServerExchange;
 import barnabas.auth.ServerLogin;
+import barnabas.auth.UserIdentity;
 import barnabas.world.Certificate;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ final class AcceptedLogin extends LoginPhase {
   private @Nullable ServerLogin login;
   private @Nullable ConnectionHandler link;
   private Loop.Timer timer = Loop.Timer.NONE;
+  private List<String> groups = List.of();
   private boolean refused;
 
   AcceptedLogin(NodeAuthenticator gate) {
@@ -117,7 +120,10 @@ final class AcceptedLogin extends LoginPhase {
   private void proceed(ServerExchange.Step step) {
     switch (step) {
       case ServerExchange.Challenge challenge -> send(challenge.token());
-      case ServerExchange.Accepted accepted -> loggedIn(accepted.principal(), accepted.token());
+      case ServerExchange.Accepted accepted -> {
+        groups = accepted.identity().groups();
+        loggedIn(accepted.principal(), accepted.token());
+      }
       case ServerExchange.Unavailable unavailable -> abort(unavailable.reason());
       case ServerExchange.Refused refusal -> {
         gate.audit().loginFailed(who(refusal.claimed()), mechanism, refusal.reason());
@@ -127,7 +133,7 @@ final class AcceptedLogin extends LoginPhase {
   }
 
   private void loggedIn(Principal principal, byte[] lastToken) {
-    gate.audit().loggedIn(who(principal.toString()), mechanism);
+    gate.audit().loggedIn(who(principal.toString()), mechanism, groups);
     admitIfNode(principal, lastToken);
   }
 
@@ -148,7 +154,8 @@ final class AcceptedLogin extends LoginPhase {
   }
 
   private boolean isNodeByPermission(Principal principal) {
-    return gate.isNodeByPermission(principal, connection().peerCertificate(), host());
+    return gate.isNodeByPermission(
+        new UserIdentity(principal, groups), connection().peerCertificate(), host());
   }
 
   private void reviewLater(Principal principal) {

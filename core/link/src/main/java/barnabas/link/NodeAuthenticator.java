@@ -7,6 +7,7 @@ import barnabas.auth.LoginContext;
 import barnabas.auth.Principal;
 import barnabas.auth.ServerLogin;
 import barnabas.auth.ServerMechanism;
+import barnabas.auth.UserIdentity;
 import barnabas.world.Certificate;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Loop;
@@ -126,14 +127,18 @@ public final class NodeAuthenticator {
         && (trust.isSuperUser(principal) || (isOwn(principal) && !isAnybodys(principal)));
   }
 
-  /// The answer may change with the metadata.
-  boolean isNodeByPermission(Principal principal, @Nullable Certificate certificate, String host) {
+  /// The answer may change with the metadata. A link outlives its token, so groups can only deny.
+  boolean isNodeByPermission(UserIdentity user, @Nullable Certificate certificate, String host) {
+    if (!user.groups().isEmpty() && !trust.allowsClusterAction(user, host)) {
+      return false;
+    }
+    Principal principal = user.principal();
     boolean namesNode =
         certificate != null
             && trust.nodeHosts().stream()
                 .filter(each -> !isLoopback(each) || isLoopback(host))
                 .anyMatch(certificate::names);
-    return (namesNode && trust.allowsClusterAction(principal, host))
+    return (namesNode && trust.allowsClusterAction(UserIdentity.withoutGroups(principal), host))
         || (!principal.name().isEmpty() && trust.hasAcl(principal, host));
   }
 

@@ -2,6 +2,7 @@ package barnabas.link;
 
 import barnabas.auth.Principal;
 import barnabas.auth.ScramUsers;
+import barnabas.auth.UserIdentity;
 import java.util.List;
 
 /// The settings and metadata that decide whether a peer may act as a node. Used on one loop.
@@ -16,7 +17,7 @@ public interface NodeTrust {
 
   /// Whether the principal has `CLUSTER_ACTION` by any means; always true without an authorizer.
   /// With one, only super users have it until the metadata is up to date.
-  boolean allowsClusterAction(Principal principal, String host);
+  boolean allowsClusterAction(UserIdentity user, String host);
 
   /// The hosts of the configured controllers, of the current voters, and of the brokers'
   /// inter-broker listeners.

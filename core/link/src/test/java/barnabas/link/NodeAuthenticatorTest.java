@@ -17,6 +17,7 @@ import barnabas.auth.ScramUsers;
 import barnabas.auth.Secret;
 import barnabas.auth.SecurityProtocol;
 import barnabas.auth.ServerMechanism;
+import barnabas.auth.UserIdentity;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
 import barnabas.world.Certificate;
@@ -194,7 +195,9 @@ class NodeAuthenticatorTest {
 
     var certificate = new Certificate(subject, List.of(), List.of(host));
 
-    assertThat(gate.isNodeByPermission(Principal.user(subject), certificate, "one"))
+    assertThat(
+            gate.isNodeByPermission(
+                UserIdentity.withoutGroups(Principal.user(subject)), certificate, "one"))
         .isEqualTo(admitted);
   }
 
@@ -211,7 +214,9 @@ class NodeAuthenticatorTest {
 
     var certificate = new Certificate("CN=alice", List.of(), List.of(name));
 
-    assertThat(gate.isNodeByPermission(Principal.user("CN=alice"), certificate, from))
+    assertThat(
+            gate.isNodeByPermission(
+                UserIdentity.withoutGroups(Principal.user("CN=alice")), certificate, from))
         .isEqualTo(admitted);
   }
 
@@ -222,7 +227,10 @@ class NodeAuthenticatorTest {
     NodeAuthenticator gate = gate(security(SecurityProtocol.SSL), null, "");
 
     assertThat(gate.isNodeBySettings(Principal.user(""))).isFalse();
-    assertThat(gate.isNodeByPermission(Principal.user(""), new Certificate(""), "one")).isFalse();
+    assertThat(
+            gate.isNodeByPermission(
+                UserIdentity.withoutGroups(Principal.user("")), new Certificate(""), "one"))
+        .isFalse();
   }
 
   @Test
@@ -322,8 +330,8 @@ class NodeAuthenticatorTest {
     }
 
     @Override
-    public boolean allowsClusterAction(Principal principal, String host) {
-      return !authorizes || isSuperUser(principal) || hasAcl(principal, host);
+    public boolean allowsClusterAction(UserIdentity user, String host) {
+      return !authorizes || isSuperUser(user.principal()) || hasAcl(user.principal(), host);
     }
 
     @Override

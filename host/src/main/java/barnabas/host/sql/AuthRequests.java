@@ -1,5 +1,7 @@
 package barnabas.host.sql;
 
+import barnabas.auth.Principal;
+import barnabas.auth.UserIdentity;
 import barnabas.broker.HttpAccess;
 import barnabas.broker.HttpAccess.RequiredTopicPermission;
 import barnabas.host.http.HttpGuard;
@@ -24,7 +26,8 @@ record AuthRequests(HttpAccess access) {
   boolean answer(Message question, Consumer<Message> reply) {
     if (question.kind() == Kind.LOGIN) {
       BiConsumer<HttpAccess.Verdict, String> then =
-          (verdict, principal) -> reply.accept(verdict(question, verdict, principal));
+          (verdict, identity) ->
+              reply.accept(verdict(question, verdict, identity.isEmpty() ? "" : forSql(identity)));
       boolean audited = Boolean.parseBoolean(question.field(5));
       List<String> names = question.fields().subList(SUBJECT_FIELD, question.fields().size());
       Credentials given =
@@ -43,7 +46,7 @@ record AuthRequests(HttpAccess access) {
       String principal = question.field(3);
       access.toTopic(
           from(question),
-          principal,
+          UserIdentity.decode(principal),
           need,
           verdict -> reply.accept(verdict(question, verdict, principal)));
     } else if (question.kind() == Kind.CHANGED) {
@@ -52,6 +55,12 @@ record AuthRequests(HttpAccess access) {
       return false;
     }
     return true;
+  }
+
+  /// Groups mean nothing to a user whom no ACL limits, but would bar it from persistent queries.
+  private String forSql(String identity) {
+    Principal principal = UserIdentity.decode(identity).principal();
+    return access.limits(principal) ? identity : principal.toString();
   }
 
   private static Address from(Message question) {

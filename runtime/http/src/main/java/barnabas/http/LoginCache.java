@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Caches the principals of credentials, since checking a password takes milliseconds. Wrong ones
+/// Caches the identities of credentials, since checking a password takes milliseconds. Wrong ones
 /// are not cached, so that each is audited and delayed. Thread-safe.
 public final class LoginCache implements CredentialCheck<String> {
   private final CredentialCheck<String> broker;

@@ -53,13 +53,13 @@ public record Message(Kind kind, List<String> fields) {
     /// success is audited. In place of a password, the subject and alternative names of a
     /// certificate may follow.
     LOGIN(6),
-    /// From the server: a client's host and port, number of the question, principal, operation,
-    /// topic, whether a refusal is audited.
+    /// From the server: a client's host and port, number of the question, encoded `UserIdentity`,
+    /// operation, topic, whether a refusal is audited.
     RIGHT(7),
     /// From the server: a client's host and port, principal, what it has changed.
     CHANGED(4),
-    /// To the server: number of the question; ALLOWED, UNKNOWN, FORBIDDEN or UNAVAILABLE;
-    /// principal.
+    /// To the server: number of the question; ALLOWED, UNKNOWN, FORBIDDEN or UNAVAILABLE; encoded
+    /// `UserIdentity`.
     VERDICT(3),
     /// Output that is not a message.
     PRINTED(1);

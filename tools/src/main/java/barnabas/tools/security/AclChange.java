@@ -25,7 +25,7 @@ final class AclChange {
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      description = "A user, a certificate's subject, or '*' for all. May be repeated.")
+      description = "A user, a certificate's subject, Group:NAME, or '*' for all. May be repeated.")
   List<String> users = new ArrayList<>();
 
   @Mixin ResourceOptions resources = new ResourceOptions();

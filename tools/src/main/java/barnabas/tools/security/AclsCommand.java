@@ -138,8 +138,13 @@ public record AclsCommand(Terminal terminal) {
               names = "--user",
               paramLabel = "NAME",
               required = true,
-              description = "The user to check.")
+              description = "The user to check, or Group:NAME.")
           String user,
+      @Option(
+              names = "--member-of",
+              paramLabel = "NAME",
+              description = "A group in the user's token. May be repeated.")
+          @Nullable List<String> groups,
       @Option(
               names = "--host",
               paramLabel = "ADDRESS",
@@ -154,7 +159,7 @@ public record AclsCommand(Terminal terminal) {
     }
     String principal = OperationOptions.principal(user);
     Set<ResourcePattern> patterns = resources.single();
-    AccessReview review = review(here);
+    AccessReview review = review(here, groups == null ? List.of() : groups);
     var table = new Table("RESOURCE", "NAME", "OPERATION", "HOST", "ALLOWED", "REASON");
     boolean allowed = true;
     for (ResourcePattern pattern : patterns) {
@@ -189,7 +194,7 @@ public record AclsCommand(Terminal terminal) {
       @Mixin OperationOptions rights,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     Set<ResourcePattern> patterns = resources.single();
-    AccessReview review = review(here);
+    AccessReview review = review(here, List.of());
     var table = new Table("RESOURCE", "NAME", "PRINCIPAL", "HOST", "OPERATIONS");
     for (ResourcePattern one : patterns) {
       for (var grant : review.grants(ResourceOptions.named(one), rights.asked(one.type()))) {
@@ -241,7 +246,7 @@ public record AclsCommand(Terminal terminal) {
                         + " has no ACL for a group, which most consumers need; give --group or --group-prefix"));
   }
 
-  private AccessReview review(ConnectionOptions here) {
+  private AccessReview review(ConnectionOptions here, List<String> groups) {
     try (var admin = here.admin()) {
       var cluster = new ClusterAcls(admin);
       Acls acls = Acls.of(cluster.all());
@@ -252,7 +257,8 @@ public record AclsCommand(Terminal terminal) {
                 + " the result is based on the ACLs alone");
         policy = new AccessPolicy(Set.of(), false);
       }
-      return new AccessReview(policy, acls);
+      return new AccessReview(
+          policy, acls, groups.stream().map(each -> each.replaceFirst("^Group:", "")).toList());
     }
   }
 

@@ -1,5 +1,6 @@
 package barnabas.tools.security;
 
+import static barnabas.auth.UserIdentity.GROUP;
 import static barnabas.metadata.acl.Subjects.USER;
 
 import barnabas.admin.text.ToolFailure;
@@ -31,7 +32,15 @@ final class OperationOptions {
 
   /// The principal for a name, with or without the `User:` prefix. An unprefixed name that looks
   /// like a list or a misspelled prefix is rejected, since its ACLs would match no user.
+  /// `Group:NAME` is a group of users.
   static String principal(String user) {
+    if (user.regionMatches(true, 0, GROUP, 0, GROUP.length())) {
+      if (!user.startsWith(GROUP) || user.equals(GROUP) || user.equals(GROUP + "*")) {
+        throw ToolFailure.usage(
+            "--user: give one group, such as Group:sales, or '*' for all users");
+      }
+      return user;
+    }
     boolean list = user.contains(",") && !user.contains("=");
     if (!user.startsWith(USER) && (list || user.regionMatches(true, 0, USER, 0, USER.length()))) {
       throw ToolFailure.usage(

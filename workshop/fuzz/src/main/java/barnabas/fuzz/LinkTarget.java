@@ -9,6 +9,7 @@ import barnabas.auth.PlainServer;
 import barnabas.auth.Principal;
 import barnabas.auth.Scram;
 import barnabas.auth.ScramUsers;
+import barnabas.auth.UserIdentity;
 import barnabas.link.DialCredentials;
 import barnabas.link.Handshake;
 import barnabas.link.Hello;
@@ -140,7 +141,7 @@ final class LinkTarget implements Target {
     }
 
     @Override
-    public boolean allowsClusterAction(Principal principal, String host) {
+    public boolean allowsClusterAction(UserIdentity user, String host) {
       return true;
     }
 

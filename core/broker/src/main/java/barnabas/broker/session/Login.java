@@ -5,6 +5,7 @@ import barnabas.auth.ListenerSecurity;
 import barnabas.auth.ListenerSecurity.EnabledMechanism;
 import barnabas.auth.Principal;
 import barnabas.auth.ServerExchange.Accepted;
+import barnabas.auth.UserIdentity;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ResponseMessage;
@@ -114,6 +115,16 @@ public final class Login {
     Objects.requireNonNull(bareHandshake).request.step(() -> current.evaluate(token, reply));
   }
 
+  /// The user and groups of a session's latest authentication, of any kind.
+  public static UserIdentity identity(Session session) {
+    if (session.impersonated != null) {
+      return session.impersonated.identity();
+    }
+    return session.login() instanceof Login login && login.grant != null
+        ? login.grant.identity
+        : UserIdentity.withoutGroups(session.principal());
+  }
+
   /// Whether the client has ever authenticated.
   boolean isGranted() {
     return grant != null;
@@ -201,11 +212,18 @@ public final class Login {
         mechanism.startsWith("SCRAM-")
             || (mechanism.equals("PLAIN")
                 && session.authenticationContext().hasUser(accepted.principal().name()));
-    grant = new Grant(mechanism, loop.nanos(), lifetimeMs, accepted.tokenId(), byStoredPassword);
+    grant =
+        new Grant(
+            mechanism,
+            loop.nanos(),
+            lifetimeMs,
+            accepted.tokenId(),
+            byStoredPassword,
+            accepted.identity());
     session.identify(accepted.principal());
     Audit.Actor who = session.who(accepted.principal().toString(), clientId);
     if (grant.tokenId == null) {
-      session.audit().loggedIn(who, grant.mechanism);
+      session.audit().loggedIn(who, grant.mechanism, grant.identity.groups());
     } else {
       session.audit().loggedIn(who, grant.mechanism, grant.tokenId);
     }
@@ -303,7 +321,8 @@ public final class Login {
       long beganNanos,
       long lifetimeMs,
       @Nullable String tokenId,
-      boolean byStoredPassword) {
+      boolean byStoredPassword,
+      UserIdentity identity) {
     boolean hasExpired(long nowNanos) {
       return lifetimeMs > 0 && (nowNanos - beganNanos) / 1_000_000 >= lifetimeMs;
     }

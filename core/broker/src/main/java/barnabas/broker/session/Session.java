@@ -41,7 +41,7 @@ public final class Session implements ConnectionHandler {
   private final InFlight inFlight;
   private final Attachments attachments = new Attachments();
   private final @Nullable SessionMove move;
-  private final @Nullable ImpersonatedUser impersonated;
+  final @Nullable ImpersonatedUser impersonated;
   private @Nullable SessionState inherited;
   @Nullable Connection connection;
   private @Nullable Login login;
@@ -101,7 +101,7 @@ public final class Session implements ConnectionHandler {
     }
     Certificate certificate = opened.peerCertificate();
     if (impersonated != null) {
-      principal = impersonated.principal();
+      principal = impersonated.identity().principal();
     } else if (listenerContext.security().protocol().hasSasl()) {
       login = new Login(this, opened);
       frames.continueWith(

@@ -1,7 +1,8 @@
 package barnabas.broker.shard;
 
-import barnabas.auth.Principal;
+import barnabas.auth.UserIdentity;
 import barnabas.broker.session.Authorizer;
+import barnabas.broker.session.Login;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Session;
 import barnabas.metadata.acl.Access;
@@ -24,6 +25,9 @@ import java.util.function.Supplier;
 public final class AclAuthorizer implements Authorizer {
   private static final int REMEMBERED_MAX = 4_096;
 
+  /// Of users with groups. Each takes up to 25 KB, which its cached decisions share.
+  private static final int MEMBERS_MAX = 256;
+
   /// Longer names can't be topics, and would let a client control the cache's memory use.
   private static final int REMEMBERED_NAME_MAX = 249;
 
@@ -32,6 +36,7 @@ public final class AclAuthorizer implements Authorizer {
   private final Supplier<ClusterImage> image;
   private final BooleanSupplier caughtUp;
   private final Map<Question, Access> remembered = new HashMap<>();
+  private final Map<UserIdentity, UserIdentity> members = new HashMap<>();
   private Acls rememberedOf = Acls.EMPTY;
 
   private AclAuthorizer(
@@ -66,17 +71,17 @@ public final class AclAuthorizer implements Authorizer {
   public BiPredicate<Operation, Resource> snapshot(RequestContext request) {
     AccessPolicy deciding = policy();
     Acls acls = acls();
-    String principal = request.session().principal().toString();
+    UserIdentity user = acls.narrow(Login.identity(request.session()));
     String host = request.session().host();
     return (operation, resource) ->
-        deciding.decide(acls, principal, host, operation, resource).allowed();
+        deciding.decide(acls, user, host, operation, resource).allowed();
   }
 
   @Override
   public boolean allowsAny(RequestContext request, Operation operation, ResourceType type) {
     Session client = request.session();
     return policy()
-        .decideForAny(acls(), client.principal().toString(), client.host(), operation, type)
+        .decideForAny(acls(), Login.identity(request.session()), client.host(), operation, type)
         .allowed();
   }
 
@@ -99,25 +104,29 @@ public final class AclAuthorizer implements Authorizer {
 
   private Access decide(RequestContext request, Operation operation, Resource resource) {
     Session client = request.session();
-    var question = new Question(client.principal(), client.host(), operation, resource);
+    var question =
+        new Question(Login.identity(request.session()), client.host(), operation, resource);
     if (!knowsAcls() || resource.name().length() > REMEMBERED_NAME_MAX) {
       return decide(question);
     }
-    if (isOutdated() || remembered.size() >= REMEMBERED_MAX) {
+    if (isOutdated() || remembered.size() >= REMEMBERED_MAX || members.size() >= MEMBERS_MAX) {
       remembered.clear();
+      members.clear();
       rememberedOf = acls();
     }
-    return remembered.computeIfAbsent(question, this::decide);
+    Access access = remembered.get(question);
+    if (access == null) {
+      access = decide(question);
+      UserIdentity user = question.user();
+      UserIdentity shared =
+          user.groups().isEmpty() ? user : members.computeIfAbsent(user, first -> first);
+      remembered.put(new Question(shared, client.host(), operation, resource), access);
+    }
+    return access;
   }
 
   private Access decide(Question asked) {
-    return policy()
-        .decide(
-            acls(),
-            asked.principal().toString(),
-            asked.host(),
-            asked.operation(),
-            asked.resource());
+    return policy().decide(acls(), asked.user(), asked.host(), asked.operation(), asked.resource());
   }
 
   private boolean isOutdated() {
@@ -138,7 +147,7 @@ public final class AclAuthorizer implements Authorizer {
 
   /// The cache key of a decision. It is comparable, so that lookups stay fast when names have the
   /// same hash.
-  private record Question(Principal principal, String host, Operation operation, Resource resource)
+  private record Question(UserIdentity user, String host, Operation operation, Resource resource)
       implements Comparable<Question> {
     @Override
     public int compareTo(Question other) {

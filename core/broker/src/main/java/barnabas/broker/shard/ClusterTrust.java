@@ -2,6 +2,7 @@ package barnabas.broker.shard;
 
 import barnabas.auth.Principal;
 import barnabas.auth.ScramUsers;
+import barnabas.auth.UserIdentity;
 import barnabas.link.NodeTrust;
 import barnabas.metadata.acl.Access;
 import barnabas.metadata.acl.AccessPolicy;
@@ -57,21 +58,21 @@ public final class ClusterTrust implements NodeTrust {
 
   @Override
   public boolean hasAcl(Principal principal, String host) {
-    return policy != null && clusterAction(policy, principal, host).isExplicit();
+    return policy != null
+        && clusterAction(policy, UserIdentity.withoutGroups(principal), host).isExplicit();
   }
 
   @Override
-  public boolean allowsClusterAction(Principal principal, String host) {
+  public boolean allowsClusterAction(UserIdentity user, String host) {
     if (policy != null && !caughtUp.getAsBoolean()) {
       // An ACL that is not known yet may deny it.
-      return isSuperUser(principal);
+      return isSuperUser(user.principal());
     }
-    return policy == null || clusterAction(policy, principal, host).allowed();
+    return policy == null || clusterAction(policy, user, host).allowed();
   }
 
-  private Access clusterAction(AccessPolicy rules, Principal principal, String host) {
-    return rules.decide(
-        image.get().acls(), principal.toString(), host, Operation.CLUSTER_ACTION, Resource.CLUSTER);
+  private Access clusterAction(AccessPolicy rules, UserIdentity user, String host) {
+    return rules.decide(image.get().acls(), user, host, Operation.CLUSTER_ACTION, Resource.CLUSTER);
   }
 
   @Override

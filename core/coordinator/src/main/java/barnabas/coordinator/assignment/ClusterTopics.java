@@ -1,5 +1,6 @@
 package barnabas.coordinator.assignment;
 
+import barnabas.auth.UserIdentity;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
@@ -12,6 +13,7 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ public final class ClusterTopics implements TopicCatalogue {
   private ClusterImage image;
   private long version;
 
+  /// The last member that was checked, since its topics are checked in a row.
+  private Map.@Nullable Entry<String, UserIdentity> decoded;
+
   /// @param policy null if the node enforces no ACLs
   public ClusterTopics(ClusterImage image, @Nullable AccessPolicy policy) {
     this.policy = policy;
@@ -40,6 +45,7 @@ public final class ClusterTopics implements TopicCatalogue {
   /// Applies a metadata change.
   public void follow(ClusterDelta delta) {
     image = delta.after();
+    decoded = null;
     if (image.acls().mayDifferFrom(delta.before().acls())) {
       version++;
     }
@@ -90,8 +96,16 @@ public final class ClusterTopics implements TopicCatalogue {
     String host = clientHost.substring(clientHost.indexOf('/') + 1);
     return policy == null
         || policy
-            .decide(image.acls(), principal, host, Operation.DESCRIBE, Resource.topic(topic))
+            .decide(
+                image.acls(), identity(principal), host, Operation.DESCRIBE, Resource.topic(topic))
             .allowed();
+  }
+
+  private UserIdentity identity(String encoded) {
+    if (decoded == null || !decoded.getKey().equals(encoded)) {
+      decoded = Map.entry(encoded, image.acls().narrow(UserIdentity.decode(encoded)));
+    }
+    return decoded.getValue();
   }
 
   @Override

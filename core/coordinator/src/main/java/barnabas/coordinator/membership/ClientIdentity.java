@@ -4,8 +4,8 @@ package barnabas.coordinator.membership;
 ///
 /// @param id the client id of the request header; empty if it has none
 /// @param host its address, such as `/127.0.0.1`
-/// @param principal the principal whose ACLs limit what its regular expression matches; empty for
-///   no limit
+/// @param principal the encoded `UserIdentity` whose ACLs limit what its regular expression
+///   matches; empty for no limit
 public record ClientIdentity(String id, String host, String principal) {
   public ClientIdentity(String id, String host) {
     this(id, host, "");

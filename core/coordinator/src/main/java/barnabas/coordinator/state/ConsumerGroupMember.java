@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param instanceId the `group.instance.id` of a static member
 /// @param topics the subscribed topic names
 /// @param regex the subscribed regular expression; empty for none
-/// @param principal the expression matches only topics that this principal may describe; empty for
-///   no limit
+/// @param principal the expression matches only topics that this encoded `UserIdentity` may
+///   describe; empty for no limit
 /// @param rebalanceTimeoutMs the time limit for revoking partitions
 /// @param assignor its preferred assignor, or null
 /// @param classic the extra state of a classic member; null for a consumer-protocol member

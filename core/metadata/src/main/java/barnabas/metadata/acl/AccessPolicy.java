@@ -1,5 +1,7 @@
 package barnabas.metadata.acl;
 
+import barnabas.auth.Principal;
+import barnabas.auth.UserIdentity;
 import barnabas.metadata.acl.Access.Reason;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,16 +48,27 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
     return superUsers;
   }
 
-  /// Whether a principal may do this.
+  /// Whether `super.users` names this user. Groups do not count there.
+  public boolean isSuperUser(Principal principal) {
+    return principal.type().equals(Principal.USER) && superUsers.contains(principal.toString());
+  }
+
+  /// The principals whose ACLs apply to a user.
+  public static List<String> principals(UserIdentity user) {
+    List<String> all = new ArrayList<>(user.principals());
+    all.add(Acl.EVERYONE);
+    return all;
+  }
+
+  /// Whether a user may do this. A denial for the user or any of its groups wins.
   ///
-  /// @param principal such as `User:alice`
   /// @param host the IP address of the client
   public Access decide(
-      Acls acls, String principal, String host, Operation operation, Resource resource) {
-    if (superUsers.contains(principal)) {
+      Acls acls, UserIdentity user, String host, Operation operation, Resource resource) {
+    if (isSuperUser(user.principal())) {
       return new Access(Reason.SUPER_USER, null);
     }
-    List<Acl> applying = applying(acls, principal, host, operation, resource);
+    List<Acl> applying = applying(acls, user, host, operation, resource);
     Acl denial = denial(applying);
     if (denial != null) {
       return new Access(Reason.DENIED_BY_ACL, denial);
@@ -71,18 +84,18 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
   /// Whether a principal may do this with at least one resource of a type, which need not exist
   /// (KIP-679).
   public Access decideForAny(
-      Acls acls, String principal, String host, Operation operation, ResourceType type) {
+      Acls acls, UserIdentity user, String host, Operation operation, ResourceType type) {
     // Only the wildcard covers the empty name.
-    Access toAll = decide(acls, principal, host, operation, new Resource(type, ""));
+    Access toAll = decide(acls, user, host, operation, new Resource(type, ""));
     if (toAll.reason() != Reason.NOT_ALLOWED) {
       return toAll;
     }
-    for (String named : List.of(principal, Acl.EVERYONE)) {
+    for (String named : principals(user)) {
       for (Acl acl : acls.naming(named).sorted()) {
         ResourcePattern pattern = acl.pattern();
         if (pattern.type() == type && !acl.denies() && acl.appliesTo(operation, host)) {
           List<Acl> wider =
-              applying(acls, principal, host, operation, new Resource(type, pattern.name()));
+              applying(acls, user, host, operation, new Resource(type, pattern.name()));
           wider.removeIf(other -> !other.pattern().includes(pattern));
           if (denial(wider) == null) {
             return new Access(Reason.ALLOWED_BY_ACL, acl);
@@ -94,9 +107,11 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
   }
 
   private static List<Acl> applying(
-      Acls acls, String principal, String host, Operation operation, Resource resource) {
-    List<Acl> applying = new ArrayList<>(acls.naming(principal).covering(resource));
-    applying.addAll(acls.naming(Acl.EVERYONE).covering(resource));
+      Acls acls, UserIdentity user, String host, Operation operation, Resource resource) {
+    List<Acl> applying = new ArrayList<>();
+    for (String named : principals(user)) {
+      applying.addAll(acls.naming(named).covering(resource));
+    }
     applying.removeIf(acl -> !acl.appliesTo(operation, host));
     return applying;
   }

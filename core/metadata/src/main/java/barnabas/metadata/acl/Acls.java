@@ -1,5 +1,6 @@
 package barnabas.metadata.acl;
 
+import barnabas.auth.UserIdentity;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
@@ -75,6 +76,15 @@ public final class Acls {
   @SuppressWarnings("ReferenceEquality") // Comparing them would take as long as they are many.
   public boolean mayDifferFrom(Acls other) {
     return this != other;
+  }
+
+  /// The user without the groups that no ACL names, which makes a series of decisions faster.
+  public UserIdentity narrow(UserIdentity user) {
+    return new UserIdentity(
+        user.principal(),
+        user.groups().stream()
+            .filter(group -> byPrincipal.containsKey(UserIdentity.GROUP + group))
+            .toList());
   }
 
   /// The sum of their [Acl#characters].

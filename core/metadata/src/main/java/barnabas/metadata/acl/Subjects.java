@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// Checks principals that name a certificate's subject. They are compared as text in RFC 2253 form,
 /// but keytool and OpenSSL print other forms.
 public final class Subjects {
-  /// The type of all principals.
+  /// The type of users' principals.
   public static final String USER = "User:";
 
   private Subjects() {}

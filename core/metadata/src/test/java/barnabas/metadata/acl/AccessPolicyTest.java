@@ -9,6 +9,7 @@ import static barnabas.metadata.acl.Permission.DENY;
 import static barnabas.metadata.acl.ResourceType.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.auth.UserIdentity;
 import barnabas.metadata.acl.Access.Reason;
 import barnabas.sim.ports.SimRandomness;
 import java.util.ArrayList;
@@ -110,8 +111,13 @@ class AccessPolicyTest {
       String granted, String denied, boolean allowed) {
     Acls acls = Acls.of(List.of(acl(ALLOW, WRITE, granted), acl(DENY, WRITE, denied)));
 
-    assertThat(CLOSED.decideForAny(acls, ALICE, HOST, WRITE, TOPIC).allowed()).isEqualTo(allowed);
-    assertThat(CLOSED.decideForAny(acls, "User:bob", HOST, WRITE, TOPIC).allowed()).isFalse();
+    assertThat(CLOSED.decideForAny(acls, UserIdentity.decode(ALICE), HOST, WRITE, TOPIC).allowed())
+        .isEqualTo(allowed);
+    assertThat(
+            CLOSED
+                .decideForAny(acls, UserIdentity.decode("User:bob"), HOST, WRITE, TOPIC)
+                .allowed())
+        .isFalse();
   }
 
   @Test
@@ -146,7 +152,7 @@ class AccessPolicyTest {
               null,
               null);
 
-      Reason reason = OPEN.decide(acls, ALICE, HOST, READ, resource).reason();
+      Reason reason = OPEN.decide(acls, UserIdentity.decode(ALICE), HOST, READ, resource).reason();
 
       assertThat(reason).isEqualTo(search(all, resource));
       assertThat(new TreeSet<>(acls.matching(filter)))
@@ -195,6 +201,11 @@ class AccessPolicyTest {
   }
 
   private static Access decide(AccessPolicy policy, Operation operation, Acl... acls) {
-    return policy.decide(Acls.of(List.of(acls)), ALICE, HOST, operation, Resource.topic("orders"));
+    return policy.decide(
+        Acls.of(List.of(acls)),
+        UserIdentity.decode(ALICE),
+        HOST,
+        operation,
+        Resource.topic("orders"));
   }
 }

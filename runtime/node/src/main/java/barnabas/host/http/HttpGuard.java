@@ -2,6 +2,8 @@ package barnabas.host.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.auth.Principal;
+import barnabas.auth.UserIdentity;
 import barnabas.broker.HttpAccess;
 import barnabas.broker.HttpAccess.Permissions;
 import barnabas.broker.HttpAccess.Verdict;
@@ -72,7 +74,8 @@ public record HttpGuard(@Nullable TlsContext tls, @Nullable CredentialCheck<Http
   @Override
   public @Nullable HttpUser login(InetSocketAddress from, Credentials given, boolean audited) {
     return check == null
-        ? new HttpUser(address(from), "User:ANONYMOUS", (_, _) -> true, null)
+        ? new HttpUser(
+            address(from), UserIdentity.withoutGroups(Principal.ANONYMOUS), (_, _) -> true, null)
         : check.login(from, given, audited);
   }
 
@@ -89,7 +92,9 @@ public record HttpGuard(@Nullable TlsContext tls, @Nullable CredentialCheck<Http
         security.tls(),
         (from, given, audited) -> {
           String principal = principals.login(from, given, audited);
-          return principal == null ? null : user(access, address(from), principal);
+          return principal == null
+              ? null
+              : user(access, address(from), UserIdentity.decode(principal));
         });
   }
 
@@ -107,10 +112,10 @@ public record HttpGuard(@Nullable TlsContext tls, @Nullable CredentialCheck<Http
     return login.verdict == Verdict.ALLOWED ? login.principal : null;
   }
 
-  private static HttpUser user(HttpAccess access, Address from, String principal) {
+  private static HttpUser user(HttpAccess access, Address from, UserIdentity identity) {
     var snapshot = new CompletableFuture<@Nullable Permissions>();
-    access.permissions(from, principal, snapshot::complete);
-    return new HttpUser(from, principal, await(snapshot), access);
+    access.permissions(from, identity, snapshot::complete);
+    return new HttpUser(from, identity, await(snapshot), access);
   }
 
   /// @param answer null if the node can't decide

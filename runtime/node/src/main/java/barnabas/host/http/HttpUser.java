@@ -1,5 +1,6 @@
 package barnabas.host.http;
 
+import barnabas.auth.UserIdentity;
 import barnabas.broker.HttpAccess;
 import barnabas.broker.HttpAccess.Permissions;
 import barnabas.metadata.acl.Operation;
@@ -12,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param access null without authentication
 public record HttpUser(
-    Address from, String principal, Permissions permissions, @Nullable HttpAccess access) {
+    Address from, UserIdentity identity, Permissions permissions, @Nullable HttpAccess access) {
+
+  /// Such as `User:alice`.
+  public String principal() {
+    return identity.principal().toString();
+  }
 
   /// Checks a permission, and audits a refusal.
   public boolean allows(String api, Operation operation, Resource resource) {
@@ -26,14 +32,14 @@ public record HttpUser(
   /// Audits that a permission is missing.
   public void refused(String api, Operation operation, Resource resource) {
     if (access != null) {
-      access.refused(from, principal, api, operation, resource);
+      access.refused(from, identity, api, operation, resource);
     }
   }
 
   /// Audits a change, if there is authentication.
   public void changed(String api, String change) {
     if (access != null) {
-      access.administered(from, principal, api, change);
+      access.administered(from, principal(), api, change);
     }
   }
 }

@@ -41,7 +41,10 @@ public final class OAuth {
             ? 0
             : settings.number("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000);
     try {
-      return new OAuthServer(new ProviderKeys(endpoint, refreshMs, readPauseMs), rules);
+      return new OAuthServer(
+          new ProviderKeys(endpoint, refreshMs, readPauseMs),
+          rules,
+          new GroupsClaim(settings.text(GroupsClaim.KEY)));
     } catch (IOException e) {
       throw new IllegalArgumentException(KEYS_URL + ": " + e.getMessage(), e);
     }

@@ -7,6 +7,7 @@ import barnabas.auth.ServerExchange.Refused;
 import barnabas.auth.ServerExchange.Step;
 import barnabas.auth.ServerExchange.Unavailable;
 import barnabas.auth.ServerMechanism;
+import barnabas.auth.UserIdentity;
 import barnabas.world.Outcome;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// This server fails immediately with the same text, since Kafka's protocol has a field for it.
 /// Otherwise a client could disconnect early and learn the result without the failure delay or an
 /// audit log entry.
-record OAuthServer(ProviderKeys keys, ClaimRules rules) implements ServerMechanism {
+record OAuthServer(ProviderKeys keys, ClaimRules rules, GroupsClaim groups)
+    implements ServerMechanism {
   private static final String INVALID = "{\"status\":\"invalid_token\"}";
 
   @Override
@@ -96,7 +98,12 @@ record OAuthServer(ProviderKeys keys, ClaimRules rules) implements ServerMechani
       if (!message.authorizationId().isEmpty() && !message.authorizationId().equals(user)) {
         return Refused.actingAsAnother(user);
       }
-      return new Accepted(Principal.user(user), new byte[0], rules.expiresAtMs(claims, nowMs));
+      try {
+        var identity = new UserIdentity(Principal.user(user), groups.read(claims.getClaims()));
+        return new Accepted(identity, new byte[0], rules.expiresAtMs(claims, nowMs), null);
+      } catch (ParseException e) {
+        return new Refused(user, String.valueOf(e.getMessage()), INVALID);
+      }
     }
 
     private @Nullable String forgery(SignedJWT token, SigningKeys known) {

@@ -73,6 +73,31 @@ class OAuthServerTest {
   }
 
   @Test
+  void groupsComeOnlyFromTheNamedClaim() {
+    assertThat(groups("groups", "a")).isEmpty();
+
+    server = server("groups.claim.name", "access.my.app.roles");
+
+    assertThat(groups("groups", "a")).isEmpty();
+    assertThat(groups("access.my.app.roles", "a, b")).containsExactly("a, b");
+    assertThat(groups("access", Map.of("my.app", Map.of("roles", List.of("b", "a", "b")))))
+        .containsExactly("a", "b");
+  }
+
+  @Test
+  void aTokenGivesAllItsGroupsOrIsRefused() {
+    server = server("groups.claim.name", "g");
+    List<String> many = IntStream.range(0, 201).mapToObj(Integer::toString).toList();
+
+    assertThat(groups("g", many.subList(0, 200))).hasSize(200);
+    for (Object bad : List.of(many, "ä".repeat(4_001), List.of("a", 1), "a\nb", Map.of())) {
+      assertRefused(signed(FIRST, claims().claim("g", bad)), "claim 'g'");
+    }
+    assertRefused(
+        signed(FIRST, claims().claim("_claim_names", Map.of("g", "s"))), "another source");
+  }
+
+  @Test
   void theOperatorHearsWhichClaimIsWrong() {
     assertRefused(signed(FIRST, claims().issuer("us/")), "issuer is us/, but");
     assertRefused(signed(FIRST, claims().issuer(null)), "issuer is missing");
@@ -299,5 +324,9 @@ class OAuthServerTest {
     String fault = keys.fault(SignedJWT.parse(signed(FIRST, claims())));
 
     assertThat(fault).isEqualTo(verifies ? null : "the provider has no ES256 key 'first'");
+  }
+
+  private List<String> groups(String claim, Object value) {
+    return ((Accepted) show(signed(FIRST, claims().claim(claim, value)))).identity().groups();
   }
 }

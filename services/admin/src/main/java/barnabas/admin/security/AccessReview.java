@@ -1,5 +1,7 @@
 package barnabas.admin.security;
 
+import barnabas.auth.Principal;
+import barnabas.auth.UserIdentity;
 import barnabas.metadata.acl.Access;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.acl.Acl;
@@ -14,19 +16,24 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// Evaluates permissions with the broker's own authorization logic. Has no side effects.
-public record AccessReview(AccessPolicy policy, Acls acls) {
+///
+/// @param groups those that the reviewed principal is taken to be in
+public record AccessReview(AccessPolicy policy, Acls acls, List<String> groups) {
+  public AccessReview(AccessPolicy policy, Acls acls) {
+    this(policy, acls, List.of());
+  }
 
   /// @param host an address; a subnet stands for its first address, `*` for one that no ACL names
   public Access decide(String principal, String host, Operation operation, Resource resource) {
     String address = host.replaceFirst("/.*", "");
     if (operation == Operation.CREATE && resource.type() == ResourceType.TOPIC) {
       // CREATE on the cluster allows creating any topic (KIP-277).
-      Access toAny = policy.decide(acls, principal, address, operation, Resource.CLUSTER);
+      Access toAny = policy.decide(acls, identity(principal), address, operation, Resource.CLUSTER);
       if (toAny.allowed()) {
         return toAny;
       }
     }
-    return policy.decide(acls, principal, address, operation, resource);
+    return policy.decide(acls, identity(principal), address, operation, resource);
   }
 
   /// The hosts for which a principal's permissions on a resource may differ, `*` first.
@@ -39,6 +46,7 @@ public record AccessReview(AccessPolicy policy, Acls acls) {
   public List<Grant> grants(Resource resource, Collection<Operation> operations) {
     List<Acl> concerning = concerning(resource);
     var principals = new TreeSet<>(policy.superUsers());
+    principals.removeIf(each -> !each.startsWith("User:"));
     principals.add(Acl.EVERYONE);
     concerning.forEach(acl -> principals.add(acl.principal()));
     List<Grant> all = new ArrayList<>();
@@ -68,10 +76,15 @@ public record AccessReview(AccessPolicy policy, Acls acls) {
         .toList();
   }
 
-  private static SortedSet<String> hosts(String principal, List<Acl> concerning) {
+  private UserIdentity identity(String principal) {
+    return new UserIdentity(Principal.parse(principal), groups);
+  }
+
+  private SortedSet<String> hosts(String principal, List<Acl> concerning) {
+    List<String> principals = AccessPolicy.principals(identity(principal));
     var hosts = new TreeSet<>(List.of(Acl.ANY_HOST));
     for (Acl acl : concerning) {
-      if (acl.principal().equals(principal) || acl.principal().equals(Acl.EVERYONE)) {
+      if (principals.contains(acl.principal())) {
         hosts.add(acl.host());
       }
     }

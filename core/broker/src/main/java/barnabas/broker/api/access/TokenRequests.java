@@ -22,8 +22,22 @@ record TokenRequests(AdminContext parts) {
   static final int TIMEOUT_MS = 30_000;
 
   /// The node's key; null if the request is refused, and thereby answered. A token cannot be used
-  /// to get or prolong a token, or it would never expire.
+  /// to get or prolong a token, or it would never expire. Nor can a login with groups: the token
+  /// would have none, and so escape their denials.
   @Nullable TokenKey admit(RequestContext context) {
+    if (context.authorizer().enforcesAcls()
+        && !Login.identity(context.session()).groups().isEmpty()) {
+      refuse(
+          context,
+          Verdict.of(
+              ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+              "A login with groups can only remove delegation tokens."));
+      return null;
+    }
+    return admitToRemove(context);
+  }
+
+  private @Nullable TokenKey admitToRemove(RequestContext context) {
     Login login = context.session().login();
     if (context.session().principal().equals(Principal.ANONYMOUS)
         || (login != null && login.isByToken())) {
@@ -72,7 +86,7 @@ record TokenRequests(AdminContext parts) {
       ByteBuffer hmac,
       long periodMs,
       LongFunction<ResponseMessage> response) {
-    if (admit(context) == null) {
+    if ((periodMs < 0 ? admitToRemove(context) : admit(context)) == null) {
       return;
     }
     DelegationToken token = stored().withFingerprint(TokenKey.fingerprint(Bytes.copy(hmac)));

@@ -5,6 +5,7 @@ import static barnabas.metadata.acl.Operation.READ;
 
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
+import barnabas.broker.session.Login;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Session;
 import barnabas.coordinator.membership.ClientIdentity;
@@ -46,7 +47,8 @@ record ConsumerGroupHeartbeatHandler(ApiContext apis, GroupCalls groups) impleme
       }
     }
     Session session = context.session();
-    String principal = context.authorizer().enforcesAcls() ? session.principal().toString() : "";
+    String principal =
+        context.authorizer().enforcesAcls() ? Login.identity(context.session()).encode() : "";
     ClientIdentity client = new ClientIdentity(context.clientId(), session.clientHost(), principal);
     groups.<ConsumerGroupHeartbeatResponse>ask(
         context,

@@ -1,5 +1,6 @@
 package barnabas.sql.server;
 
+import barnabas.auth.UserIdentity;
 import barnabas.http.Credentials;
 import barnabas.security.tls.TlsContext;
 import barnabas.sql.service.Authenticator;
@@ -81,20 +82,30 @@ final class BrokerGate implements Authenticator, OwnerPermissions {
   private final class User implements Caller {
     private final InetSocketAddress from;
     private final String principal;
+
+    /// The encoded [UserIdentity], by which the broker decides and decisions are cached.
+    private final String identity;
+
     private final Credentials given;
 
     /// Permanent, so that the audit log has one failed authentication instead of one per check.
     private volatile boolean withdrawn;
 
-    User(InetSocketAddress from, String principal, Credentials given) {
+    User(InetSocketAddress from, String identity, Credentials given) {
       this.from = from;
-      this.principal = principal;
+      this.identity = identity;
+      this.principal = UserIdentity.decode(identity).principal().toString();
       this.given = given;
     }
 
     @Override
     public String principal() {
       return principal;
+    }
+
+    @Override
+    public boolean hasGroups() {
+      return !identity.equals(principal);
     }
 
     /// Without an IPv6 scope, which another machine may not know.
@@ -105,7 +116,7 @@ final class BrokerGate implements Authenticator, OwnerPermissions {
 
     @Override
     public boolean may(Permission right, String topic) {
-      return otherMay(principal, right, topic);
+      return otherMay(identity, right, topic);
     }
 
     @Override
@@ -121,7 +132,7 @@ final class BrokerGate implements Authenticator, OwnerPermissions {
       if (topic.length() > TOPIC_LETTERS_MAX) {
         throw SqlRefusal.invalid("A topic name has at most " + TOPIC_LETTERS_MAX + " characters.");
       }
-      if (hasAcls && !broker.mayElseAudited(from, principal, right, topic)) {
+      if (hasAcls && !broker.mayElseAudited(from, identity, right, topic)) {
         throw SqlRefusal.forbidden(
             "%s lacks the permission %s on the topic %s.".formatted(principal, right, topic));
       }
@@ -133,7 +144,7 @@ final class BrokerGate implements Authenticator, OwnerPermissions {
     }
 
     private void requireLogin() {
-      if (withdrawn || !principal.equals(broker.login(from, given, false))) {
+      if (withdrawn || !identity.equals(broker.login(from, given, false))) {
         withdrawn = true;
         throw SqlRefusal.forbidden(
             "The credentials of %s are no longer valid. Connect again.".formatted(principal));

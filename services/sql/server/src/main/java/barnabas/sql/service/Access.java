@@ -71,6 +71,15 @@ final class Access {
     }
   }
 
+  /// A persistent query outlives its owner's token, after which the owner's groups are unknown.
+  static void requireWithoutGroups(Caller caller) {
+    if (caller.hasGroups()) {
+      throw SqlRefusal.forbidden(
+          "A persistent query would outlive the token that has your groups."
+              + " Create it as a user without groups, or as a super user.");
+    }
+  }
+
   static boolean sees(Caller caller, Source source) {
     return caller.may(Permission.DESCRIBE, source.topic());
   }

@@ -20,6 +20,11 @@ public interface Caller {
   /// Such as `User:alice`.
   String principal();
 
+  /// Whether its permissions depend on the groups in its token.
+  default boolean hasGroups() {
+    return false;
+  }
+
   /// The IP address that ACLs see; empty without authentication.
   default String host() {
     return "";

@@ -363,6 +363,7 @@ record Changes(
   private QueryEntry query(
       String id, List<Source> sources, Definitions.Checked checked, @Nullable QueryEntry replaced) {
     Source sink = checked.target();
+    Access.requireWithoutGroups(session.caller());
     SourceTopics.requireWritable(session.caller(), Permission.WRITE, sink.topic());
     if (sources.stream().anyMatch(source -> source.topic().equals(sink.topic()))) {
       throw SqlRefusal.invalid(

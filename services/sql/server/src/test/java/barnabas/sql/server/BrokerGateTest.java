@@ -22,6 +22,7 @@ class BrokerGateTest {
   private final AuthCache verdicts = new AuthCache(this::answer, () -> this.nanos);
   private final BrokerGate gate = new BrokerGate(null, verdicts, true, true);
   private long nanos;
+  private String groups = "";
   private String verdict = "ALLOWED";
 
   @Test
@@ -41,6 +42,21 @@ class BrokerGateTest {
         .require(Permission.READ, "t");
 
     assertThat(asked).extracting(Message::kind).containsExactly(Kind.LOGIN);
+  }
+
+  @Test
+  void loginsWithOtherGroupsShareNoDecision() {
+    groups = "Group:staff\n";
+    Caller member = gate.login(HERE, "alice", "a");
+    member.require(Permission.READ, "orders");
+    groups = "";
+    Caller plain = gate.login(HERE, "alice", "b");
+
+    verdict = "FORBIDDEN";
+
+    assertThat(plain.may(Permission.READ, "orders")).isFalse();
+    assertThat(member.principal()).isEqualTo(plain.principal());
+    assertThat(List.of(member.hasGroups(), plain.hasGroups())).containsExactly(true, false);
   }
 
   @Test
@@ -168,7 +184,8 @@ class BrokerGateTest {
   private void answer(Kind kind, String... fields) {
     asked.add(Message.of(kind, fields));
     if (kind != Kind.CHANGED) {
-      verdicts.onMessage(Message.of(Kind.VERDICT, fields[2], verdict, "User:" + fields[3]));
+      verdicts.onMessage(
+          Message.of(Kind.VERDICT, fields[2], verdict, groups + "User:" + fields[3]));
     }
   }
 }

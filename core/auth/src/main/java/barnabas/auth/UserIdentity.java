@@ -1,0 +1,48 @@
+package barnabas.auth;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// A user with the groups of one login, as ACLs see it (ADR 39). Quotas and ownership use only the
+/// principal.
+///
+/// @param groups names without `Group:`, and without line breaks
+public record UserIdentity(Principal principal, List<String> groups) {
+  /// The prefix of a group's principal.
+  public static final String GROUP = "Group:";
+
+  public UserIdentity {
+    groups = List.copyOf(groups);
+  }
+
+  public static UserIdentity withoutGroups(Principal principal) {
+    return new UserIdentity(principal, List.of());
+  }
+
+  /// The inverse of [#encode].
+  public static UserIdentity decode(String text) {
+    List<String> groups = new ArrayList<>();
+    int start = 0;
+    while (text.startsWith(GROUP, start)) {
+      int end = text.indexOf('\n', start);
+      groups.add(text.substring(start + GROUP.length(), end));
+      start = end + 1;
+    }
+    return new UserIdentity(Principal.parse(text.substring(start)), groups);
+  }
+
+  /// A line for each of [#principals]. The user is last, so that no name can pass for a group.
+  public String encode() {
+    return String.join("\n", principals());
+  }
+
+  /// The groups and then the user, as ACLs name them.
+  public List<String> principals() {
+    List<String> all = new ArrayList<>();
+    for (String group : groups) {
+      all.add(GROUP + group);
+    }
+    all.add(principal.toString());
+    return all;
+  }
+}
