@@ -1,10 +1,12 @@
 package barnabas.sql.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.sql.format.Registry;
 import barnabas.sql.service.Caller.Permission;
 import barnabas.testkit.Barnabas;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +44,18 @@ class OwnerPermissionsTest {
 
     assertThat(engine.jobs).hasSize(1);
     assertThat(query().error()).contains("lacks the permission READ", "keeps running");
+  }
+
+  @Test
+  void aLoginWithGroupsStartsNoQuery() {
+    startQuery("10.0.0.7");
+    var member = new Session(new TestUser("User:anna", "10.0.0.7", (_, _) -> true, true));
+
+    for (String start :
+        List.of("CREATE STREAM b AS", "CREATE OR REPLACE STREAM copy AS", "INSERT INTO copy")) {
+      assertThatThrownBy(() -> sql.service().execute(start + " SELECT * FROM s", member))
+          .hasMessageContaining("outlive the token");
+    }
   }
 
   private void startQuery(String host) {

@@ -4,8 +4,13 @@ import barnabas.sql.type.SqlRefusal;
 import java.util.function.BiPredicate;
 
 /// A caller with fixed permissions, whose changes are not audited.
-public record TestUser(String principal, String host, BiPredicate<Permission, String> rights)
+public record TestUser(
+    String principal, String host, BiPredicate<Permission, String> rights, boolean hasGroups)
     implements Caller {
+  public TestUser(String principal, String host, BiPredicate<Permission, String> rights) {
+    this(principal, host, rights, false);
+  }
+
   /// A user with all permissions.
   public TestUser(String principal) {
     this(principal, (_, _) -> true);
