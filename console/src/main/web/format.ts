@@ -78,7 +78,7 @@ export const sum = <T>(items: T[], value: (item: T) => number) => items.reduce((
 export const max = <T>(items: T[], value: (item: T) => number) =>
   items.reduce((most, item) => Math.max(most, value(item)), 0);
 
-const UNIT_MS: Record<string, number> = { ms: 1, s: 1e3, m: 6e4, min: 6e4, h: 36e5, d: 864e5, w: 6048e5 };
+const UNIT_MS: Record<string, number> = { ms: 1, s: 1e3, min: 6e4, h: 36e5, d: 864e5, w: 6048e5 };
 
 /** A setting's value without its unit, such as that of `3d` or `1.5 GiB`. The broker judges all other texts. */
 export function plainSetting(name: string, value: string): string {

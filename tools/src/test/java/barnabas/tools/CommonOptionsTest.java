@@ -3,6 +3,7 @@ package barnabas.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.host.config.StartRefused;
+import barnabas.tools.connection.Units;
 import barnabas.tools.output.JsonText;
 import barnabas.tools.output.JsonValue;
 import java.io.IOException;
@@ -188,5 +189,12 @@ class CommonOptionsTest {
         Stream.of(line.split(" "))
             .map(word -> word.replace("~", folder.toString()))
             .toArray(String[]::new));
+  }
+
+  @Test
+  void aUnitThatMayMeanMonthsOrBitsIsNotConverted() {
+    var typed = Map.of("retention.ms", "6m", "producer_byte_rate", "100Mb/s");
+
+    assertThat(Units.plain(typed)).isEqualTo(typed);
   }
 }

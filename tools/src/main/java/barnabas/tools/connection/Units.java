@@ -20,6 +20,11 @@ public final class Units {
   }
 
   private static String plain(String key, String value) {
+    if ((key.contains("retention.ms") && value.matches("\\d+ ?m"))
+        || value.matches("[\\d.]+ ?[KMGT]b(/s)?")) {
+      // Months or bits may be meant, so the value stays one that is refused.
+      return value;
+    }
     if (key.endsWith(".ms") && value.matches(DURATION)) {
       return Long.toString(Times.spanMs("", value));
     }
