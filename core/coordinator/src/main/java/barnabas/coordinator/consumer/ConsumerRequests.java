@@ -102,6 +102,9 @@ final class ConsumerRequests {
   /// An upper estimate of the memory that the member will take.
   static long bytes(MemberHeartbeat heartbeat) {
     long chars = (long) heartbeat.clientId().length() + heartbeat.memberId().length();
+    if (heartbeat.regex() != null && !heartbeat.regex().isEmpty()) {
+      chars += heartbeat.principal().length();
+    }
     SortedSet<String> topics = heartbeat.topics();
     if (topics != null) {
       for (String topic : topics) {
