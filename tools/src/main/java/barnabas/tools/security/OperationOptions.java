@@ -37,7 +37,8 @@ final class OperationOptions {
     if (user.regionMatches(true, 0, GROUP, 0, GROUP.length())) {
       if (!user.startsWith(GROUP) || user.equals(GROUP) || user.equals(GROUP + "*")) {
         throw ToolFailure.usage(
-            "--user: give one group, such as Group:sales, or '*' for all users");
+            "--user: give one group, such as Group:sales, or '*' for all users."
+                + " For a user of this name, write User: before it");
       }
       return user;
     }
