@@ -33,7 +33,7 @@ final class Bean implements DynamicMBean {
   private double ageSeconds;
   private double[] weights = {};
 
-  /// What one collection has found for a bean.
+  /// The values of a bean in one collection.
   sealed interface Sample {}
 
   /// Attributes that are served as they are.

@@ -37,7 +37,7 @@ record Diagnosis(List<BrokerFacts> brokers) {
           "num.partitions",
           "super.users");
 
-  /// What each check has measured, for those that pass.
+  /// The measurement of each check that passes.
   Map<String, String> measurements(int partitionCount) {
     if (brokers.isEmpty()) {
       return Map.of();

@@ -76,9 +76,10 @@ public record ClaimStore(long brokerEpoch, String storeId) implements Command.Wi
   /// Whether the store may have records that a recovery of the quorum has forgotten.
   private static boolean awaitsAdoption(ClusterImage image) {
     for (Topic topic : image.topics().values()) {
-      for (int i = 0;
-          i < topic.partitions().size() && TierConfigs.isEnabled(image, topic.name());
-          i++) {
+      if (!TierConfigs.isEnabled(image, topic.name())) {
+        continue;
+      }
+      for (int i = 0; i < topic.partitions().size(); i++) {
         RemotePointer pointer = image.remoteLogs().pointer(new PartitionId(topic.id(), i));
         if (RecoveredImage.isRecoveryBetween(
             pointer.manifest().leaderEpoch(), topic.partitions().get(i).leaderEpoch())) {

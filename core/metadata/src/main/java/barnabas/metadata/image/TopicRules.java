@@ -117,7 +117,7 @@ public record TopicRules(Configs configs, ClusterImage image) {
         && !InternalTopic.isWrittenByBrokers(topic)
         && !InternalTopic.isOfService(topic)
         && own.getOrDefault("import.source", "").isBlank()
-        && !Pattern.matches(setting(EXEMPT), topic);
+        && (setting(EXEMPT).isEmpty() || !Pattern.matches(setting(EXEMPT), topic));
   }
 
   private Map<String, String> ownOf(String topic) {

@@ -19,10 +19,6 @@ import java.util.TreeSet;
 ///
 /// @param groups those that the reviewed principal is taken to be in
 public record AccessReview(AccessPolicy policy, Acls acls, List<String> groups) {
-  public AccessReview(AccessPolicy policy, Acls acls) {
-    this(policy, acls, List.of());
-  }
-
   /// @param host an address; a subnet stands for its first address, `*` for one that no ACL names
   public Access decide(String principal, String host, Operation operation, Resource resource) {
     String address = host.replaceFirst("/.*", "");

@@ -109,11 +109,11 @@ record StreamsGroupHeartbeatHandler(ApiContext apis, GroupCalls groups) implemen
     List<String> failures = new ArrayList<>();
     List<CreateTopics.Wanted> wanted = new ArrayList<>();
     for (TopicInfo topic : missing) {
-      if (wanted(topic).configs().stream()
-          .anyMatch(each -> each.key().equals(TopicSettings.IMPORT_SOURCE))) {
+      CreateTopics.Wanted one = wanted(topic);
+      if (one.configs().stream().anyMatch(each -> each.key().equals(TopicSettings.IMPORT_SOURCE))) {
         failures.add(topic.name() + " (only an import sets " + TopicSettings.IMPORT_SOURCE + ")");
       } else if (Authorizations.mayCreate(context, topic.name())) {
-        wanted.add(wanted(topic));
+        wanted.add(one);
       } else {
         failures.add(topic.name() + " (the member may not CREATE it)");
       }
