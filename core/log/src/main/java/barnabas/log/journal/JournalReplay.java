@@ -131,9 +131,10 @@ public final class JournalReplay {
     return head.clean();
   }
 
-  /// Whether groups were released, which a log with files allows only after a checkpoint.
+  /// Whether a used journal was stopped, which follows a checkpoint. Unlike the clean-shutdown
+  /// marker, this outlasts an interrupted start. Groups can be released before any checkpoint.
   public boolean followsCheckpoint() {
-    return head.tailPosition() > 0;
+    return head.clean() && head.tailPosition() > 0;
   }
 
   /// Visits every intact batch since the last checkpoint, across all logs, in write order. This may

@@ -60,6 +60,11 @@ final class CrashTest {
   }
 
   @Test
+  void aTornWriteBeforeTheFirstCheckpointIsNotDamage() {
+    run(CrashRig.VOLUME_SEEDS + 94, Kind.FAILURES, CrashTrace.UNTOLD);
+  }
+
+  @Test
   void groupNumbersStayAboveTheJournalFloorsAfterDamage() {
     run(245, Kind.DAMAGE, CrashTrace.UNTOLD);
   }
