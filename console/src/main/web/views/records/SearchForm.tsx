@@ -123,7 +123,8 @@ function Export({ topic, query }: { topic: string; query: RecordQuery }) {
     try {
       const order = query.order === "LIVE" ? "NEWEST" : query.order;
       const input = Object.fromEntries(Object.entries({ ...query, order }).filter(([, value]) => value != null));
-      const response = await request(`GET /topics/{topic}/records.${format}`, { topic, ...input }, signal);
+      const route = format === "csv" ? "GET /topics/{topic}/records.csv" : "GET /topics/{topic}/records/export";
+      const response = await request(route, { topic, ...input }, signal);
       const blob = await collect(response, setReceived);
       const anchor = Object.assign(document.createElement("a"), {
         href: URL.createObjectURL(blob),

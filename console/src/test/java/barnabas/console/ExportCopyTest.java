@@ -53,7 +53,7 @@ class ExportCopyTest {
 
   @Test
   void decodedValuesWithoutTheirBytesNeedASchema() {
-    String lines = export("typed", "newest").replaceAll("\"stored\":\"[^\"]*\"", "\"stored\":null");
+    String lines = export("typed", "newest").replaceAll(",\"storedValue\":\\{[^}]*}", "");
 
     assertThat(run(1, lines, "produce --json encoded")).contains("line 1", "--value-subject");
     run(0, lines, "produce --json encoded --value-subject typed-value");
@@ -63,24 +63,20 @@ class ExportCopyTest {
 
   @Test
   void incompleteRecordsAreRefused() {
-    String lines = export("original", "oldest");
+    String line = "{\"offset\":0,\"value\":null,\"exportProblem\":\"large\"}";
 
-    assertThat(
-            run(
-                1,
-                lines.replace("\"truncated\":false", "\"truncated\":true"),
-                "produce --json cut"))
-        .contains("lacks the whole text");
-    assertThat(
-            run(
-                1,
-                lines.replace("\"problem\":null}\n", "\"problem\":\"large\"}\n"),
-                "produce --json cut"))
-        .contains("without its value");
+    assertThat(run(1, line, "produce --json cut")).contains("without its value");
+  }
+
+  @Test
+  void anExportOfTheNewestEndsWhereItsQueryBegins() {
+    assertThat(export("original", "newest&offset=1"))
+        .hasLineCount(2)
+        .isEqualTo(export("original", "oldest&limit=2"));
   }
 
   private static String export(String topic, String order) {
-    return node.api().send("GET topics/" + topic + "/records.jsonl?order=" + order, "").text();
+    return node.api().send("GET topics/" + topic + "/records/export?order=" + order, "").text();
   }
 
   /// A command's output and messages.

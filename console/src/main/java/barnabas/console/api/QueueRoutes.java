@@ -7,10 +7,11 @@ import barnabas.admin.queues.DeadLetters;
 import barnabas.admin.queues.QueueReport;
 import barnabas.console.http.Call;
 import barnabas.console.http.Routes;
-import barnabas.console.records.RecordCodec;
 import barnabas.console.records.RecordMemory;
+import barnabas.console.records.UserSchemas;
 import barnabas.console.user.ApiError;
 import barnabas.http.Permit;
+import barnabas.schemas.format.RecordDecoder;
 import barnabas.schemas.rest.SchemaAccess;
 import barnabas.world.HeapBudget;
 import barnabas.world.HeapBudget.Share;
@@ -96,7 +97,7 @@ record QueueRoutes(SchemaAccess registry, HeapBudget heap, RecordMemory memory) 
     return new DeadLetters(
         call.admin(),
         group,
-        RecordCodec.decoder(registry, call.user().caller(), memory),
+        new RecordDecoder(new UserSchemas(registry, call.user().caller(), memory)),
         heap.bytesOfOne(Share.CONSOLE_NOTES));
   }
 

@@ -11,6 +11,7 @@ import barnabas.console.http.Routes;
 import barnabas.console.records.Data;
 import barnabas.console.records.RecordCodec;
 import barnabas.console.records.RecordExport;
+import barnabas.console.records.RecordExport.Format;
 import barnabas.console.records.RecordMemory;
 import barnabas.console.records.RecordQuery;
 import barnabas.console.records.RecordScan;
@@ -65,17 +66,23 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
         RecordPage.class,
         (call, query) -> scan(call, query).page());
     routes.reads(
-        "GET" + path + ".jsonl",
-        "Exports all matching records as JSON Lines.",
+        "GET" + path + "/export",
+        "Exports all matching records, oldest first, as the JSON Lines that 'produce --json' reads.",
         RecordQuery.class,
         Download.class,
-        (call, query) -> export(call, query, "application/jsonl", "jsonl"));
+        (call, query) -> export(call, query, Format.RECORDS));
+    routes.reads(
+        "GET" + path + ".jsonl",
+        "Streams the records of all pages, one on each line.",
+        RecordQuery.class,
+        Download.class,
+        (call, query) -> export(call, query, Format.PAGES));
     routes.reads(
         "GET" + path + ".csv",
         "Exports all matching records as CSV.",
         RecordQuery.class,
         Download.class,
-        (call, query) -> export(call, query, "text/csv; charset=utf-8", "csv"));
+        (call, query) -> export(call, query, Format.CSV));
     routes.changes(
         "POST" + path,
         "Sends records. It fails as a whole only if none is acknowledged.",
@@ -96,12 +103,17 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
         new RecordCodec(registry, call.user().caller(), topic, memory, query));
   }
 
-  private Download export(Call call, RecordQuery query, String type, String extension) {
+  private Download export(Call call, RecordQuery query, Format format) {
     if (query.cursor() != null || (query.limit() != null && query.limit() < 1)) {
       throw ApiError.invalid("An export takes no 'cursor', and a 'limit' from 1.");
+    } else if (format == Format.RECORDS && query.limit() != null && query.isBackward()) {
+      throw ApiError.invalid(
+          "This export begins with the oldest record, so 'limit' needs order=OLDEST.");
     }
-    var export = new RecordExport(scan(call, query), extension.equals("csv"), query.limit());
-    return new Download(type, call.path("topic") + "." + extension, export);
+    var export = new RecordExport(scan(call, query), format, query.limit());
+    return format == Format.CSV
+        ? new Download("text/csv; charset=utf-8", call.path("topic") + ".csv", export)
+        : new Download("application/jsonl", call.path("topic") + ".jsonl", export);
   }
 
   private Receipts send(Call call, NewRecords given) throws InterruptedException {

@@ -4,15 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.records.BinaryFormat;
-import barnabas.admin.records.SchemaDecoder;
+import barnabas.admin.records.RecordJson;
 import barnabas.admin.records.SchemaFraming;
 import barnabas.admin.text.Utf8;
 import barnabas.auth.Bytes;
+import barnabas.client.TopicPartition;
 import barnabas.console.records.Data.Encoding;
 import barnabas.console.records.TopicRecord.RecordHeader;
 import barnabas.console.user.ApiError;
 import barnabas.host.http.HttpUser;
-import barnabas.http.HttpError;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Header;
 import barnabas.record.Record;
@@ -20,11 +20,15 @@ import barnabas.schemas.format.InvalidPayloadException;
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.ParsedSchema;
 import barnabas.schemas.format.PayloadCodec;
+import barnabas.schemas.format.RecordDecoder;
+import barnabas.schemas.format.RecordDecoder.Decoded;
+import barnabas.schemas.format.RecordDecoder.Invalid;
+import barnabas.schemas.format.RecordDecoder.Unknown;
 import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.format.SchemaType;
 import barnabas.schemas.format.WireFormat;
 import barnabas.schemas.rest.SchemaAccess;
-import java.lang.ref.WeakReference;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -40,11 +44,7 @@ public final class RecordCodec {
   /// The highest first byte of data that begins with a schema's id.
   static final int MAGIC_MAX = 1;
 
-  /// Binary data can look like any id, and an unknown one costs a read of the registry's topic.
-  private static final int FAILED_LOOKUPS_MAX = 20;
-
   private static final int FORMATTED_BYTES_MAX = 1_000;
-  private static final int TOPICS_MAX = 16;
 
   private final SchemaAccess registry;
   private final HttpUser caller;
@@ -52,20 +52,17 @@ public final class RecordCodec {
   private final RecordMemory memory;
   private @Nullable BinaryFormat keyFormat;
   private @Nullable BinaryFormat valueFormat;
-  private final Map<SchemaId, String> lookupProblems = new HashMap<>();
-
-  /// Only the registry's bounded cache keeps them on the heap.
-  private final Map<SchemaId, WeakReference<ParsedSchema>> schemas = new HashMap<>();
-
+  private final UserSchemas schemas;
+  private final RecordDecoder decoder;
   private final Map<SchemaId, List<String>> subjects = new HashMap<>();
-
-  private record Lookup(@Nullable ParsedSchema schema, @Nullable String problem) {}
 
   public RecordCodec(SchemaAccess registry, HttpUser caller, String topic, RecordMemory memory) {
     this.memory = memory;
     this.registry = registry;
     this.caller = caller;
     this.topic = topic;
+    schemas = new UserSchemas(registry, caller, memory);
+    decoder = new RecordDecoder(schemas);
   }
 
   /// Also shows data in the query's formats.
@@ -80,22 +77,20 @@ public final class RecordCodec {
     valueFormat = query.valueFormat();
   }
 
-  /// A decoder for the records of any topics. Owned by one request.
-  public static SchemaDecoder decoder(SchemaAccess registry, HttpUser caller, RecordMemory memory) {
-    Map<String, RecordCodec> codecs = new HashMap<>();
-    return (topic, record, key) -> {
-      if (!mayNameSchema(record, key)) {
-        return null;
-      }
-      if (codecs.size() > TOPICS_MAX) {
-        codecs.clear();
-      }
-      Data data =
-          codecs
-              .computeIfAbsent(topic, _ -> new RecordCodec(registry, caller, topic, memory))
-              .decode(record, key);
-      return data != null && data.encoding() == Encoding.SCHEMA ? data.text() : null;
-    };
+  /// See [RecordJson].
+  Map<String, @Nullable Object> exported(int partition, Record record) {
+    return RecordJson.of(
+        new TopicPartition(topic, partition),
+        record,
+        decoded(record, true),
+        decoded(record, false),
+        RawValue::new);
+  }
+
+  private @Nullable Decoded decoded(Record record, boolean key) {
+    return SchemaFraming.decode(decoder, topic, record, key) instanceof Decoded decoded
+        ? decoded
+        : null;
   }
 
   /// @param lengthMax of each text
@@ -140,12 +135,11 @@ public final class RecordCodec {
   }
 
   private int decodedLength(Record record, boolean key) {
-    if (formatted(record, key) instanceof String shown) {
-      return shown.length();
-    }
-    return mayNameSchema(record, key) && decode(record, key) instanceof Data data
-        ? data.text().length()
-        : 0;
+    // An export decodes it whatever the format.
+    return (formatted(record, key) instanceof String shown ? shown.length() : 0)
+        + (mayNameSchema(record, key) && decoded(record, key) instanceof Decoded decoded
+            ? decoded.json().length()
+            : 0);
   }
 
   /// Whether a key or value may be encoded by a schema. It is quick, and rarely true otherwise.
@@ -172,50 +166,36 @@ public final class RecordCodec {
       return data.withFormatted(shown);
     }
     ByteBuffer bytes = key ? record.key() : record.value();
-    WireFormat wire = SchemaFraming.read(record, key);
-    if (bytes == null || wire == null) {
-      return plain(bytes, null);
+    if (bytes == null) {
+      return null;
     }
-    Lookup lookup = lookUp(wire.id(), key);
-    if (lookup.schema == null) {
-      return plain(bytes, lookup.problem);
-    }
-    if (bytes.remaining() == Long.BYTES && !isOfSubject(wire.id(), key)) {
-      return plain(
-          bytes,
-          "It is a 64-bit number, or is encoded by the schema with "
-              + wire.id()
-              + ", which is not of this topic.");
-    }
-    try {
-      PayloadCodec codec = wire.codecIn(lookup.schema);
-      String json = memory.convert(codec, limited -> limited.toJson(wire.payload()));
-      return new Data(
-          json,
-          Encoding.SCHEMA,
-          text(wire.id()),
-          codec.recordName(),
-          bytes.remaining(),
-          false,
-          key ? base64(bytes) : null,
-          null,
-          null);
-    } catch (InvalidPayloadException e) {
-      if (e.isTooLarge()) {
-        String problem = "It is too large to decode with this broker's heap: " + e.getMessage();
-        return new Data(
-            base64(bytes),
-            Encoding.BASE64,
-            text(wire.id()),
-            null,
-            bytes.remaining(),
-            false,
-            null,
-            problem,
-            null);
+    int size = bytes.remaining();
+    return switch (SchemaFraming.decode(decoder, topic, record, key)) {
+      case null -> plain(bytes, null);
+      case Unknown(SchemaId id) ->
+          plain(
+              bytes,
+              "It may be encoded by the schema with "
+                  + id
+                  + ": "
+                  + schemas.problem(id, subject(key)));
+      case Decoded decoded when size == Long.BYTES && !isOfSubject(decoded.id(), key) ->
+          plain(
+              bytes,
+              "It is a 64-bit number, or is encoded by the schema with %s, which is not of this topic."
+                  .formatted(decoded.id()));
+      case Decoded(SchemaId id, var message, String json) -> {
+        String stored = key ? base64(bytes) : null;
+        yield new Data(json, Encoding.SCHEMA, text(id), message, size, false, stored, null, null);
       }
-      return plain(bytes, "It does not match the schema with " + wire.id() + ": " + e.getMessage());
-    }
+      case Invalid(SchemaId id, var cause) when cause.isTooLarge() -> {
+        String problem = "It is too large to decode with this broker's heap: " + cause.getMessage();
+        yield new Data(
+            base64(bytes), Encoding.BASE64, text(id), null, size, false, null, problem, null);
+      }
+      case Invalid(SchemaId id, var cause) ->
+          plain(bytes, "It does not match the schema with " + id + ": " + cause.getMessage());
+    };
   }
 
   /// @throws ApiError if the data is not valid for its encoding
@@ -256,7 +236,7 @@ public final class RecordCodec {
           WireFormat.write(
               id,
               codec.messageIndexes(),
-              memory.convert(codec, limited -> limited.fromJson(data.text()))));
+              memory.convert(limits -> codec.with(limits).fromJson(data.text()))));
     } catch (InvalidPayloadException | InvalidSchemaException e) {
       if (e instanceof InvalidPayloadException payload && payload.isTooLarge()) {
         throw new ApiError(413, "A record is too large to encode: " + e.getMessage());
@@ -276,29 +256,6 @@ public final class RecordCodec {
             ? List.of("subjects", subject(key), "versions", "latest")
             : List.of("schemas", "guids", given, "ids");
     return registry.call(caller, "GET", path, Map.of(), null).findPath("id").asInt();
-  }
-
-  private Lookup lookUp(SchemaId id, boolean key) {
-    WeakReference<ParsedSchema> known = schemas.get(id);
-    ParsedSchema schema = known == null ? null : known.get();
-    if (schema != null || lookupProblems.containsKey(id)) {
-      return new Lookup(schema, lookupProblems.get(id));
-    }
-    boolean latest = lookupProblems.size() < FAILED_LOOKUPS_MAX;
-    try {
-      schema = registry.schema(caller, id, subject(key), latest);
-      schemas.put(id, new WeakReference<>(schema));
-      return new Lookup(schema, null);
-    } catch (HttpError | InvalidSchemaException e) {
-      if (e instanceof HttpError refusal && refusal.status() >= 500) {
-        throw e;
-      }
-      String problem = "It may be encoded by the schema with " + id + ": " + e.getMessage();
-      if (latest) {
-        lookupProblems.put(id, problem);
-      }
-      return new Lookup(null, problem);
-    }
   }
 
   private boolean isOfSubject(SchemaId id, boolean key) {

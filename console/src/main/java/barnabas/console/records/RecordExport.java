@@ -14,6 +14,7 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.time.Instant;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,35 +25,49 @@ public final class RecordExport implements Route.Body {
       Pattern.compile("(?s)(?![-+]?[\\d.]+$)(\\s*[=+@-]|[\\t\\r]).*");
 
   private final RecordScan scan;
-  private final boolean csv;
+  private final Format format;
   private final long limit;
   private final SortedMap<TopicPartition, Long> ends;
 
+  /// What a line is.
+  public enum Format {
+    /// What `produce` reads. The oldest comes first, so that a copy ends with each key's newest
+    /// value.
+    RECORDS,
+    /// A [TopicRecord], as in a page.
+    PAGES,
+    CSV
+  }
+
   /// @param limit null for all
-  public RecordExport(RecordScan scan, boolean csv, @Nullable Integer limit) {
+  public RecordExport(RecordScan scan, Format format, @Nullable Integer limit) {
     this.scan = scan;
-    this.csv = csv;
+    this.format = format;
     this.limit = limit == null ? Long.MAX_VALUE : limit;
-    this.ends = scan.ends();
+    this.ends = new TreeMap<>(scan.ends());
+    if (format == Format.RECORDS) {
+      scan.readForward();
+    }
   }
 
   @Override
   public void writeTo(OutputStream body) throws IOException, InterruptedException {
     Writer out = new BufferedWriter(new OutputStreamWriter(body, UTF_8));
+    if (!scan.offlinePartitions().isEmpty()) {
+      throw ApiError.unavailable(
+          "The export would lack the offline partitions " + scan.offlinePartitions() + ".");
+    } else if (format == Format.CSV) {
+      out.write(
+          "partition,offset,timestamp,key,value,headers,key_encoding,value_encoding,problem\r\n");
+    }
+    RecordScan.Form<Object> form =
+        format == Format.RECORDS ? RecordCodec::exported : RecordScan.shown(true)::of;
     String cursor = null;
     for (long left = limit; left > 0; ) {
-      RecordScan.RecordPage page =
-          scan.page(cursor, (int) Math.min(left, RecordScan.LIMIT_MAX), true, ends);
-      if (!page.offlinePartitions().isEmpty()) {
-        throw ApiError.unavailable(
-            "The export would lack the offline partitions " + page.offlinePartitions() + ".");
-      } else if (csv && cursor == null) {
-        out.write(
-            "partition,offset,timestamp,key,value,headers,key_encoding,value_encoding,problem\r\n");
-      }
-      for (TopicRecord record : page.records()) {
-        if (csv) {
-          out.append(row(record)).append("\r\n");
+      var page = scan.page(cursor, (int) Math.min(left, RecordScan.LIMIT_MAX), true, ends, form);
+      for (Object record : page.records()) {
+        if (format == Format.CSV && record instanceof TopicRecord shown) {
+          out.append(row(shown)).append("\r\n");
         } else {
           Binding.STREAMING.writeValue(out, record);
           out.write('\n');

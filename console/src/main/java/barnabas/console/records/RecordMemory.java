@@ -1,7 +1,6 @@
 package barnabas.console.records;
 
 import barnabas.http.Permit;
-import barnabas.schemas.format.PayloadCodec;
 import barnabas.schemas.format.PayloadLimits;
 import barnabas.world.HeapBudget;
 import barnabas.world.HeapBudget.Share;
@@ -70,11 +69,10 @@ public final class RecordMemory {
   }
 
   /// Runs one conversion at a time, with limits that follow the heap.
-  <T> T convert(PayloadCodec codec, Function<PayloadCodec, T> conversion) {
+  <T> T convert(Function<PayloadLimits, T> conversion) {
     conversions.acquireUninterruptibly();
     try {
-      return conversion.apply(
-          codec.with(PayloadLimits.ofHeap(heap.bytesOfOne(Share.CONSOLE_CONVERSION))));
+      return conversion.apply(PayloadLimits.ofHeap(heap.bytesOfOne(Share.CONSOLE_CONVERSION)));
     } finally {
       conversions.release();
     }

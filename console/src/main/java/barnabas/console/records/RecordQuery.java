@@ -40,7 +40,7 @@ public record RecordQuery(
     LIVE
   }
 
-  boolean isBackward() {
+  public boolean isBackward() {
     return order == null || order == Order.NEWEST;
   }
 }

@@ -12,6 +12,7 @@ import barnabas.client.Topology;
 import barnabas.console.http.Call;
 import barnabas.console.user.ApiError;
 import barnabas.console.user.User;
+import barnabas.record.Record;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,6 +52,9 @@ public final class RecordScan {
   private final Topology.Topic topic;
   private final List<Integer> offline;
 
+  /// Whether a query for the newest records first is read from its oldest.
+  private boolean reversed;
+
   /// Some records, and where to continue.
   ///
   /// @param cursor for the next page. Going forward, it also gives records that are written later
@@ -63,6 +67,19 @@ public final class RecordScan {
       long scannedBytes,
       long remainingOffsets,
       List<Integer> offlinePartitions) {}
+
+  /// A [RecordPage] with records in any form.
+  record Page<T>(
+      List<T> records,
+      String cursor,
+      long scannedOffsets,
+      long scannedBytes,
+      long remainingOffsets) {}
+
+  /// Converts a record while its batch is in memory.
+  interface Form<T> {
+    T of(RecordCodec codec, int partition, Record record);
+  }
 
   private record Place(int partition, long offset) {}
 
@@ -105,7 +122,30 @@ public final class RecordScan {
     if (limit < 1 || limit > LIMIT_MAX) {
       throw ApiError.invalid("'limit' must be from 1 to " + LIMIT_MAX + ".");
     }
-    return page(query.cursor(), limit, Boolean.TRUE.equals(query.full()), ends());
+    boolean full = Boolean.TRUE.equals(query.full());
+    Page<TopicRecord> page = page(query.cursor(), limit, full, ends(), shown(full));
+    return new RecordPage(
+        page.records,
+        page.cursor,
+        page.scannedOffsets,
+        page.scannedBytes,
+        page.remainingOffsets,
+        offline);
+  }
+
+  static Form<TopicRecord> shown(boolean full) {
+    return (codec, partition, record) ->
+        codec.show(partition, record, full ? Integer.MAX_VALUE : SHORT_TEXT_LENGTH);
+  }
+
+  List<Integer> offlinePartitions() {
+    return offline;
+  }
+
+  /// Makes the pages give the query's records in the order of their offsets. The first page then
+  /// lowers its `ends` to where the query begins.
+  void readForward() {
+    reversed = query.isBackward();
   }
 
   /// The partitions' current end offsets.
@@ -127,15 +167,19 @@ public final class RecordScan {
 
   /// Repeats a page whose records retention has deleted while it was read. A page with a large
   /// batch is repeated with the memory of all scans.
-  RecordPage page(
-      @Nullable String cursor, int limit, boolean full, SortedMap<TopicPartition, Long> ends)
+  <T> Page<T> page(
+      @Nullable String cursor,
+      int limit,
+      boolean full,
+      SortedMap<TopicPartition, Long> ends,
+      Form<T> form)
       throws InterruptedException {
     boolean alone = memory.isShort();
     for (int attempt = 1; ; attempt++) {
       call.releaseMemory();
       try (var _ = memory.scan(alone)) {
         var buffer = new FetchBuffer(memory.batchBytesMax(alone));
-        return read(buffer, positions(buffer, cursor, ends), limit, full, ends);
+        return read(buffer, positions(buffer, cursor, ends), limit, full, ends, form);
       } catch (ToolFailure e) {
         if (e.code() == ErrorCode.MESSAGE_TOO_LARGE && alone) {
           throw new ApiError(
@@ -157,6 +201,10 @@ public final class RecordScan {
       FetchBuffer buffer, @Nullable String text, SortedMap<TopicPartition, Long> ends) {
     SortedMap<Integer, Long> positions =
         text == null ? firstPositions(buffer, ends) : Cursor.parse(text, topic.id());
+    if (text == null && reversed) {
+      ends.replaceAll((each, end) -> Math.min(end, positions.getOrDefault(each.partition(), end)));
+      positions.replaceAll((_, _) -> 0L);
+    }
     if (positions.containsValue(Cursor.NOT_BEGUN)) {
       firstPositions(buffer, ends)
           .forEach((partition, first) -> positions.replace(partition, Cursor.NOT_BEGUN, first));
@@ -165,25 +213,25 @@ public final class RecordScan {
     return positions;
   }
 
-  private RecordPage read(
+  private <T> Page<T> read(
       FetchBuffer buffer,
       SortedMap<Integer, Long> positions,
       int limit,
       boolean full,
-      SortedMap<TopicPartition, Long> ends)
+      SortedMap<TopicPartition, Long> ends,
+      Form<T> form)
       throws InterruptedException {
     List<PartitionScan> parts = parts(buffer, positions, limit, ends);
     long before = parts.stream().mapToLong(PartitionScan::remainingOffsets).sum();
     List<Place> found = scan(parts, limit, full);
     parts.forEach(part -> positions.put(part.partition(), part.cursor()));
     long remaining = parts.stream().mapToLong(PartitionScan::remainingOffsets).sum();
-    return new RecordPage(
-        load(parts, found, full ? Integer.MAX_VALUE : SHORT_TEXT_LENGTH),
+    return new Page<>(
+        load(parts, found, form),
         Cursor.text(topic.id(), positions),
         before - remaining,
         parts.stream().mapToLong(PartitionScan::scannedBytes).sum(),
-        remaining,
-        offline);
+        remaining);
   }
 
   /// Finds the records of a page, and reserves the memory to load them.
@@ -223,18 +271,18 @@ public final class RecordScan {
     return found;
   }
 
-  private List<TopicRecord> load(List<PartitionScan> parts, List<Place> found, int lengthMax) {
+  private <T> List<T> load(List<PartitionScan> parts, List<Place> found, Form<T> form) {
     Map<Integer, SortedSet<Long>> offsets = new HashMap<>();
     found.forEach(
         each -> offsets.computeIfAbsent(each.partition, _ -> new TreeSet<>()).add(each.offset));
-    Map<Place, TopicRecord> records = new HashMap<>();
+    Map<Place, T> records = new HashMap<>();
     for (PartitionScan part : parts) {
       part.load(
           offsets.getOrDefault(part.partition(), new TreeSet<>()),
           record ->
               records.put(
                   new Place(part.partition(), record.offset()),
-                  codec.show(part.partition(), record, lengthMax)));
+                  form.of(codec, part.partition(), record)));
     }
     return found.stream().map(records::get).filter(Objects::nonNull).toList();
   }
@@ -254,7 +302,7 @@ public final class RecordScan {
                 new PartitionScan(
                     reader(partition, buffer),
                     codec,
-                    query.isBackward(),
+                    query.isBackward() && !reversed,
                     hitsMax,
                     starts.getOrDefault(partition, 0L),
                     end,

@@ -3,12 +3,12 @@ package barnabas.tools.queues;
 import barnabas.admin.queues.DeadLetter;
 import barnabas.admin.queues.DeadLetterFilter;
 import barnabas.admin.queues.DeadLetters;
-import barnabas.admin.records.SchemaDecoder;
 import barnabas.admin.text.ToolFailure;
+import barnabas.schemas.format.RecordDecoder;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.schemas.RecordDecoder;
+import barnabas.tools.schemas.CommandSchemas;
 import barnabas.tools.schemas.RegistryOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +58,8 @@ public final class DeadCommand implements Runnable {
     }
     DeadLetterFilter filter = selection.filter();
     registry.check();
-    SchemaDecoder decoder = new RecordDecoder("queues dead", registry, connecting, terminal);
+    var decoder =
+        new RecordDecoder(new CommandSchemas("queues dead", registry, connecting, terminal));
     List<DeadLetter> letters = new ArrayList<>();
     try (var admin = connecting.admin()) {
       new DeadLetters(admin, group, decoder)

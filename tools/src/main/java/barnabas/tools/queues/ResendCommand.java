@@ -4,13 +4,13 @@ import barnabas.admin.connection.RecordSender;
 import barnabas.admin.connection.ToolLoop;
 import barnabas.admin.queues.DeadLetterFilter;
 import barnabas.admin.queues.DeadLetters;
-import barnabas.admin.records.SchemaDecoder;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ProducerSettings;
+import barnabas.schemas.format.RecordDecoder;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.schemas.RecordDecoder;
+import barnabas.tools.schemas.CommandSchemas;
 import barnabas.tools.schemas.RegistryOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,10 +58,8 @@ public final class ResendCommand implements Runnable {
     }
     DeadLetterFilter filter = selection.filter();
     registry.check();
-    SchemaDecoder decoder =
-        filter.key() == null && filter.text() == null
-            ? (_, _, _) -> null
-            : new RecordDecoder("queues resend", registry, connecting, terminal);
+    var decoder =
+        new RecordDecoder(new CommandSchemas("queues resend", registry, connecting, terminal));
     try (var admin = connecting.admin();
         ToolLoop loop = connecting.loop()) {
       var letters = new DeadLetters(admin, group, decoder);

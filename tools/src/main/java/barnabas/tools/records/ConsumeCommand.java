@@ -11,10 +11,11 @@ import barnabas.client.Admin;
 import barnabas.client.ConsumerSettings;
 import barnabas.client.ShareConsumerSettings;
 import barnabas.client.Topology;
+import barnabas.schemas.format.RecordDecoder;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.schemas.RecordDecoder;
+import barnabas.tools.schemas.CommandSchemas;
 import barnabas.tools.schemas.RegistryOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -194,8 +195,8 @@ public final class ConsumeCommand implements Callable<Integer> {
             ? Admin.LATEST
             : Times.toSearchFor("--until: ", until, System.currentTimeMillis());
     boolean decodes = decode || (terminal.screens().out() && !noDecode);
-    RecordDecoder decoder =
-        decodes ? new RecordDecoder("consume", registry, connecting, terminal) : null;
+    var schemas = new CommandSchemas("consume", registry, connecting, terminal);
+    RecordDecoder decoder = decodes ? new RecordDecoder(schemas) : RecordDecoder.NONE;
     RecordFormat printed =
         (json ? RecordFormat.json() : RecordFormat.of(format))
             .with(decoder, keyFormat, valueFormat);
@@ -214,7 +215,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       try (var _ = new ShutdownHook(reading::interrupt)) {
         loop.<Boolean>await(reading::begin);
       }
-      if (decode && decoder != null && decoder.hasRegistryFailed()) {
+      if (decode && schemas.hasRegistryFailed()) {
         throw new ToolFailure("all records were printed, but some could not be decoded");
       }
       return 0;

@@ -33,9 +33,7 @@ record EncodingReader(LineReader lines, Encoders encoders, boolean valuesOnly)
   @Override
   public List<ProducerRecord> released(ProducerRecord usual, boolean ended) {
     List<ProducerRecord> held = lines.released(usual, ended);
-    return encoders.value() != null && lines instanceof CsvInput
-        ? List.of()
-        : held.stream().map(this::encoded).toList();
+    return encoders.value() != null ? List.of() : held.stream().map(this::encoded).toList();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package barnabas.tools.records;
 
+import barnabas.admin.records.RecordJson;
+import barnabas.admin.records.RecordJson.Part;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
@@ -7,12 +9,12 @@ import barnabas.client.ProducerRecord;
 import barnabas.record.Header;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonText;
-import barnabas.tools.output.JsonValue;
 import barnabas.tools.schemas.EncodingOptions;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,29 +22,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Parses JSON lines in the format of `consume --json`, so that a topic can be copied unchanged.
-/// Topic and offset are ignored. A string key or value is used as text, `{"base64": "…"}` as bytes,
-/// and any other non-null value as its JSON. So is a key or value that `consume` has decoded, which
-/// its schema's id shows.
+/// Parses JSON lines in the format of [RecordJson], so that a topic can be copied unchanged. Topic
+/// and offset are ignored. A string key or value is used as text, `{"base64": "…"}` as bytes, and
+/// any other non-null value as its JSON. A decoded key or value gets its stored bytes, unless a
+/// schema is given to encode its JSON.
 ///
 /// If the first object has any other field, the input consists of events: each object is a value.
-/// The exception is a [ConsoleExport].
 final class JsonLines implements LineReader {
-
-  static final String KEY_SCHEMA_ID = "keySchemaId";
-  static final String VALUE_SCHEMA_ID = "valueSchemaId";
-
-  static final String BASE64 = "base64";
-
   private static final Set<String> IGNORED =
-      Set.of("topic", "offset", "keyschemaid", "valueschemaid");
+      Set.of("topic", "offset", "keyschemaid", "valueschemaid", "storedkey", "storedvalue");
 
   private final EventOptions options;
   private final EncodingOptions schemas;
-  private final List<String> notes = new ArrayList<>();
+  private final Set<String> notes = new LinkedHashSet<>();
   private boolean first = true;
   private boolean events;
-  private @Nullable ConsoleExport export;
 
   JsonLines(EventOptions options, EncodingOptions schemas) {
     this.schemas = schemas;
@@ -61,44 +55,24 @@ final class JsonLines implements LineReader {
           "is not a JSON object"
               + (text.strip().startsWith("[") ? "; 'jq -c .[]' converts a list to lines" : ""));
     }
-    if (first && !events && ConsoleExport.isRecord(object)) {
-      export = new ConsoleExport(schemas);
+    if (!events && object.get(RecordJson.PROBLEM) instanceof String problem) {
+      throw new ToolFailure(
+          "was exported without its value (%s); copy it with 'consume --json'".formatted(problem));
     } else if (first && !events) {
       detectEvents(object);
     }
     first = false;
-    if (export != null) {
-      export.hold(
-          new JsonValue(object), fromParts(usual, export.converted(object), nowMs), line.length);
-      return null;
-    }
     if (events) {
       // No string spans lines, so the blanks at the ends of lines are outside of strings.
       String oneLine = text.lines().map(String::strip).collect(Collectors.joining());
       return options.record(usual, object, oneLine, nowMs);
     }
-    requireSchema(object, KEY_SCHEMA_ID, "key", schemas.hasKeySchema() || usual.key() != null);
-    requireSchema(object, VALUE_SCHEMA_ID, "value", schemas.hasValueSchema());
     return fromParts(usual, object, nowMs);
-  }
-
-  /// Without a schema, a copy of a decoded record would be stored as plain JSON.
-  private static void requireSchema(Map<?, ?> object, String idField, String part, boolean given) {
-    if (!given && object.containsKey(idField)) {
-      throw new ToolFailure(
-          "has a decoded %s; give --%1$s-subject or --%1$s-schema-id, or consume without --decode"
-              .formatted(part));
-    }
   }
 
   @Override
   public List<String> notes() {
-    return export == null ? notes : export.notes();
-  }
-
-  @Override
-  public List<ProducerRecord> released(ProducerRecord usual, boolean ended) {
-    return export == null ? List.of() : export.released(ended);
+    return List.copyOf(notes);
   }
 
   private void detectEvents(Map<?, ?> object) {
@@ -115,7 +89,7 @@ final class JsonLines implements LineReader {
     }
   }
 
-  private static ProducerRecord fromParts(ProducerRecord usual, Map<?, ?> object, long nowMs) {
+  private ProducerRecord fromParts(ProducerRecord usual, Map<?, ?> object, long nowMs) {
     // Only records read from a topic have an offset, and their time is always in milliseconds.
     boolean copied = object.containsKey("offset");
     int partition = usual.partition();
@@ -128,16 +102,23 @@ final class JsonLines implements LineReader {
       switch (String.valueOf(entry.getKey()).toLowerCase(Locale.ROOT)) {
         case "partition" -> partition = usual.partition() < 0 ? partition(given) : partition;
         case "timestamp" -> timestampMs = timestamp(usual, given, copied, nowMs);
-        case "key" -> key = usual.key() == null ? payload(given, object, KEY_SCHEMA_ID) : key;
-        case "value" -> value = payload(given, object, VALUE_SCHEMA_ID);
+        case "key" ->
+            key =
+                usual.key() == null
+                    ? payload(given, object, Part.KEY, schemas.hasKeySchema())
+                    : key;
+        case "value" -> value = payload(given, object, Part.VALUE, schemas.hasValueSchema());
         case "headers" -> headers = headers(usual.headers(), given);
-        case "topic", "offset", "keyschemaid", "valueschemaid" -> {}
+        case "topic", "offset", "keyschemaid", "valueschemaid", "storedkey", "storedvalue" -> {}
         default ->
             throw new ToolFailure(
                 "'%s' is not one of partition, timestamp, headers, key and value; --as-value writes"
                         .formatted(entry.getKey())
                     + " each object as the value");
       }
+    }
+    if (value == null && object.containsKey(Part.VALUE.schemaId())) {
+      throw new ToolFailure("has a valueSchemaId, but no value");
     }
     return new ProducerRecord(usual.topic(), partition, timestampMs, key, value, headers);
   }
@@ -163,23 +144,25 @@ final class JsonLines implements LineReader {
     return quoted ? 0 : open;
   }
 
-  /// Valid UTF-8 as a string; other bytes as the base64 object that [#bytes] reads.
-  static @Nullable Object shown(@Nullable ByteBuffer bytes) {
-    if (bytes == null) {
-      return null;
+  private @Nullable ByteBuffer payload(
+      @Nullable Object given, Map<?, ?> record, Part part, boolean hasSchema) {
+    if (!record.containsKey(part.schemaId())) {
+      return bytes(given);
+    } else if (hasSchema) {
+      return Utf8.bytes(Json.of(given));
+    } else if (record.get(part.stored()) == null) {
+      // It would be stored as plain JSON.
+      throw new ToolFailure(
+          "has a decoded %s; give --%1$s-subject or --%1$s-schema-id, or consume without --decode"
+              .formatted(part.name()));
     }
-    String text = Utf8.text(bytes);
-    if (text != null) {
-      return text;
-    }
-    byte[] copy = new byte[bytes.remaining()];
-    bytes.duplicate().get(copy);
-    return Map.of(BASE64, Base64.getEncoder().encodeToString(copy));
-  }
-
-  private static @Nullable ByteBuffer payload(
-      @Nullable Object given, Map<?, ?> record, String idField) {
-    return record.containsKey(idField) ? Utf8.bytes(Json.of(given)) : bytes(given);
+    notes.add(
+        "the "
+            + part.name()
+            + "s kept their stored bytes and schema ids; to encode edited JSON, give --"
+            + part.name()
+            + "-subject");
+    return bytes(record.get(part.stored()));
   }
 
   private static @Nullable ByteBuffer bytes(@Nullable Object given) {
@@ -191,7 +174,7 @@ final class JsonLines implements LineReader {
     }
     if (given instanceof Map<?, ?> map
         && map.size() == 1
-        && map.get(BASE64) instanceof String text) {
+        && map.get(RecordJson.BASE64) instanceof String text) {
       try {
         return ByteBuffer.wrap(Base64.getDecoder().decode(text));
       } catch (IllegalArgumentException e) {

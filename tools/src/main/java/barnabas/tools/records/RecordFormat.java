@@ -1,24 +1,23 @@
 package barnabas.tools.records;
 
 import barnabas.admin.records.BinaryFormat;
+import barnabas.admin.records.RecordJson;
+import barnabas.admin.records.SchemaFraming;
 import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
 import barnabas.client.TopicPartition;
 import barnabas.connect.PrintableText;
 import barnabas.record.Header;
 import barnabas.record.Record;
+import barnabas.schemas.format.RecordDecoder;
+import barnabas.schemas.format.RecordDecoder.Decoded;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.schemas.RecordDecoder;
-import barnabas.tools.schemas.RecordDecoder.Decoded;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +31,13 @@ public final class RecordFormat {
   private static final byte[] NULL = "null".getBytes(StandardCharsets.UTF_8);
 
   private final @Nullable String format;
-  private final @Nullable RecordDecoder decoder;
+  private final RecordDecoder decoder;
   private final @Nullable BinaryFormat keyFormat;
   private final @Nullable BinaryFormat valueFormat;
 
   private RecordFormat(
       @Nullable String format,
-      @Nullable RecordDecoder decoder,
+      RecordDecoder decoder,
       @Nullable BinaryFormat keyFormat,
       @Nullable BinaryFormat valueFormat) {
     this.keyFormat = keyFormat;
@@ -57,23 +56,26 @@ public final class RecordFormat {
         }
       }
     }
-    return new RecordFormat(text.replace("\\n", "\n").replace("\\t", "\t"), null, null, null);
+    return new RecordFormat(
+        text.replace("\\n", "\n").replace("\\t", "\t"), RecordDecoder.NONE, null, null);
   }
 
   /// One JSON object a line.
   static RecordFormat json() {
-    return new RecordFormat(null, null, null, null);
+    return new RecordFormat(null, RecordDecoder.NONE, null, null);
   }
 
   RecordFormat with(
-      @Nullable RecordDecoder other, @Nullable BinaryFormat keys, @Nullable BinaryFormat values) {
+      RecordDecoder other, @Nullable BinaryFormat keys, @Nullable BinaryFormat values) {
     return new RecordFormat(format, other, keys, values);
   }
 
   public void print(Terminal terminal, TopicPartition partition, Record record) {
     PrintStream out = terminal.out();
     if (format == null) {
-      out.println(Json.of(object(partition, record)));
+      Decoded key = decoded(partition, record, true);
+      Decoded value = decoded(partition, record, false);
+      out.println(Json.of(RecordJson.of(partition, record, key, value, Json.Verbatim::new)));
       return;
     }
     for (int i = 0; i < format.length(); i++) {
@@ -84,8 +86,8 @@ public final class RecordFormat {
       }
       i++;
       switch (format.charAt(i)) {
-        case 's' -> bytes(terminal, value(partition, record), PrintableText::lines);
-        case 'k' -> bytes(terminal, key(partition, record), PrintableText::line);
+        case 's' -> bytes(terminal, shown(partition, record, false), PrintableText::lines);
+        case 'k' -> bytes(terminal, shown(partition, record, true), PrintableText::line);
         case 't' -> out.print(partition.topic());
         case 'p' -> out.print(partition.partition());
         case 'o' -> out.print(record.offset());
@@ -97,20 +99,17 @@ public final class RecordFormat {
     }
   }
 
-  private @Nullable ByteBuffer key(TopicPartition partition, Record record) {
-    if (keyFormat != null && keyFormat.text(record.key()) instanceof String text) {
-      return Utf8.bytes(text);
-    }
-    Decoded key = decoder == null ? null : decoder.key(partition.topic(), record);
-    return key == null ? record.key() : Utf8.bytes(key.json());
+  private @Nullable ByteBuffer shown(TopicPartition partition, Record record, boolean key) {
+    BinaryFormat binary = key ? keyFormat : valueFormat;
+    return binary != null && binary.text(key ? record.key() : record.value()) instanceof String text
+        ? Utf8.bytes(text)
+        : SchemaFraming.readable(decoder, partition.topic(), record, key);
   }
 
-  private @Nullable ByteBuffer value(TopicPartition partition, Record record) {
-    if (valueFormat != null && valueFormat.text(record.value()) instanceof String text) {
-      return Utf8.bytes(text);
-    }
-    Decoded value = decoder == null ? null : decoder.value(partition.topic(), record);
-    return value == null ? record.value() : Utf8.bytes(value.json());
+  private @Nullable Decoded decoded(TopicPartition partition, Record record, boolean key) {
+    return SchemaFraming.decode(decoder, partition.topic(), record, key) instanceof Decoded decoded
+        ? decoded
+        : null;
   }
 
   private static void headers(Terminal terminal, List<Header> headers) {
@@ -135,43 +134,5 @@ public final class RecordFormat {
     } else {
       terminal.out().write(copy, 0, copy.length);
     }
-  }
-
-  private Map<String, @Nullable Object> object(TopicPartition partition, Record record) {
-    var object = new LinkedHashMap<String, @Nullable Object>();
-    object.put("topic", partition.topic());
-    object.put("partition", partition.partition());
-    object.putAll(object(record));
-    if (decoder != null) {
-      replace(object, "key", JsonLines.KEY_SCHEMA_ID, decoder.key(partition.topic(), record));
-      replace(object, "value", JsonLines.VALUE_SCHEMA_ID, decoder.value(partition.topic(), record));
-    }
-    return object;
-  }
-
-  private static void replace(
-      Map<String, @Nullable Object> object, String field, String idField, @Nullable Decoded part) {
-    if (part != null) {
-      object.put(field, new Json.Verbatim(part.json()));
-      object.put(idField, part.schemaId());
-    }
-  }
-
-  /// A record as a JSON object.
-  public static Map<String, @Nullable Object> object(Record record) {
-    var object = new LinkedHashMap<String, @Nullable Object>();
-    object.put("offset", record.offset());
-    object.put("timestamp", record.timestampMs());
-    var headers = new ArrayList<Map<String, @Nullable Object>>();
-    for (Header header : record.headers()) {
-      var one = new LinkedHashMap<String, @Nullable Object>();
-      one.put("name", header.key());
-      one.put("value", JsonLines.shown(header.value()));
-      headers.add(one);
-    }
-    object.put("headers", headers);
-    object.put("key", JsonLines.shown(record.key()));
-    object.put("value", JsonLines.shown(record.value()));
-    return object;
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Fetches the schemas that records name, with a bounded number of requests. It remembers unknown
 /// ids and a failed registry for a while. Binary data may seem to have another id in each record,
 /// so after several unknown ids it fetches the list of all, and asks only for those. Owned by its
-/// [RecordDecoder].
+/// [CommandSchemas].
 final class SchemaLookup {
   /// Well below a group's session timeout, since the consumer's loop waits meanwhile.
   private static final long WAIT_MS_MAX = 10_000;

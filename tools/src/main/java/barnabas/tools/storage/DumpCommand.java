@@ -1,5 +1,6 @@
 package barnabas.tools.storage;
 
+import barnabas.admin.records.RecordJson;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.log.file.Damage;
@@ -240,7 +241,7 @@ public final class DumpCommand implements Callable<Integer> {
       var all = new ArrayList<Map<String, @Nullable Object>>();
       try {
         for (Record record : RecordBatch.of(batch, bytes).records(DECOMPRESSED_BYTES_MAX)) {
-          all.add(RecordFormat.object(record));
+          all.add(RecordJson.of(record));
         }
       } catch (MalformedBatchException | UnusableCodecException e) {
         return "they can't be read: " + e.getMessage();

@@ -234,8 +234,9 @@ class EncodedRecordsTest {
   @Test
   void aDecodedRecordIsNotCopiedAsPlainJson() {
     String decoded = broker.run("consume", "orders", "--json", "--decode").out();
+    String withoutBytes = decoded.replaceAll(",\"storedValue\":\\{[^}]*}", "");
 
-    assertThat(broker.input(decoded, "produce", "plain", "--json").refused())
+    assertThat(broker.input(withoutBytes, "produce", "plain", "--json").refused())
         .contains("--value-subject");
   }
 

@@ -2,12 +2,13 @@ package barnabas.admin.queues;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import barnabas.admin.records.SchemaDecoder;
+import barnabas.admin.records.SchemaFraming;
 import barnabas.admin.text.Utf8;
 import barnabas.client.TopicPartition;
 import barnabas.record.DeadLetterHeaders;
 import barnabas.record.Header;
 import barnabas.record.Record;
+import barnabas.schemas.format.RecordDecoder;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.function.Predicate;
@@ -39,13 +40,9 @@ public record DeadLetter(
   private static final Pattern LONG = Pattern.compile("\\d{1,18}");
   private static final int SHOWN_BYTES_MAX = 1_000;
 
-  /// Null if the record is not one of this group's dead letters.
+  /// Null if the record is not one of this group's dead letters. It has no key and value yet.
   static @Nullable DeadLetter of(
-      String group,
-      TopicPartition place,
-      Record record,
-      Content content,
-      Predicate<String> resent) {
+      String group, TopicPartition place, Record record, Predicate<String> resent) {
     String id = place.partition() + "-" + record.offset();
     String partition = header(record, DeadLetterHeaders.PARTITION);
     String offset = header(record, DeadLetterHeaders.OFFSET);
@@ -64,12 +61,27 @@ public record DeadLetter(
         Long.parseLong(offset),
         INT.matcher(attempts).matches() ? Integer.parseInt(attempts) : 0,
         shortened(failure.isEmpty() ? header(record, DeadLetterHeaders.MESSAGE) : failure),
-        shown(content.key),
-        shown(content.value),
+        null,
+        null,
         lastOwnHeader(record, DeadLetterHeaders.OMITTED) instanceof String omitted
             ? shortened(omitted)
             : null,
         resent.test(id));
+  }
+
+  DeadLetter with(Content content) {
+    return new DeadLetter(
+        id,
+        timestampMs,
+        topic,
+        partition,
+        offset,
+        attempts,
+        reason,
+        shown(content.key),
+        shown(content.value),
+        omitted,
+        resent);
   }
 
   /// See [DeadLetterHeaders#LEADER_EPOCH]; the largest value if the letter has none.
@@ -126,13 +138,11 @@ public record DeadLetter(
   /// A letter's whole key and value, as JSON if they have a schema.
   record Content(@Nullable ByteBuffer key, @Nullable ByteBuffer value) {
     /// The subjects are those of the topic where the record was.
-    static Content of(Record record, SchemaDecoder decoder) {
+    static Content of(Record record, RecordDecoder decoder) {
       String topic = header(record, DeadLetterHeaders.TOPIC);
       return new Content(
-          decoder.json(topic, record, true) instanceof String key ? Utf8.bytes(key) : record.key(),
-          decoder.json(topic, record, false) instanceof String value
-              ? Utf8.bytes(value)
-              : record.value());
+          SchemaFraming.readable(decoder, topic, record, true),
+          SchemaFraming.readable(decoder, topic, record, false));
     }
   }
 }

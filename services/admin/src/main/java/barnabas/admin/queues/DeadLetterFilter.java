@@ -36,14 +36,22 @@ public record DeadLetterFilter(
     }
   }
 
-  boolean matches(DeadLetter letter, DeadLetter.Content content) {
-    ByteBuffer value = content.value();
+  /// All conditions but those on the key and value.
+  boolean matches(DeadLetter letter) {
     return (resent || !letter.resent())
         && letter.timestampMs() >= sinceMs
         && (ids.isEmpty() || ids.contains(letter.id()))
         && (topic == null || topic.equals(letter.topic()))
-        && (reason == null || reason.equals(letter.reason()))
-        && (key == null || Utf8.bytes(key).equals(content.key()))
+        && (reason == null || reason.equals(letter.reason()));
+  }
+
+  boolean readsContent() {
+    return key != null || text != null;
+  }
+
+  boolean matches(DeadLetter.Content content) {
+    ByteBuffer value = content.value();
+    return (key == null || Utf8.bytes(key).equals(content.key()))
         && (text == null
             || (value != null
                 && UTF_8

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
-import barnabas.admin.records.SchemaDecoder;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
@@ -20,6 +19,7 @@ import barnabas.record.BoundedRecords;
 import barnabas.record.DeadLetterHeaders;
 import barnabas.record.Header;
 import barnabas.record.Record;
+import barnabas.schemas.format.RecordDecoder;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.DescribeQueueResponse;
 import barnabas.wire.ErrorCode;
@@ -57,7 +57,7 @@ public final class DeadLetters {
 
   private final BlockingAdmin admin;
   private final String group;
-  private final SchemaDecoder decoder;
+  private final RecordDecoder decoder;
   private final Topology.Topic topic;
   private final String notesTopic;
   private final Map<String, FormerIds> formerIds = new HashMap<>();
@@ -80,12 +80,12 @@ public final class DeadLetters {
   public record Resent(int sent, int lost, int foreign, int refused, @Nullable String refusal) {}
 
   /// @throws ToolFailure if the group has no dead-letter topic
-  public DeadLetters(BlockingAdmin admin, String group, SchemaDecoder decoder) {
+  public DeadLetters(BlockingAdmin admin, String group, RecordDecoder decoder) {
     this(admin, group, decoder, Long.MAX_VALUE);
   }
 
   /// @param notesBytesMax the heap for the notes of the letters that were sent again
-  public DeadLetters(BlockingAdmin admin, String group, SchemaDecoder decoder, long notesBytesMax) {
+  public DeadLetters(BlockingAdmin admin, String group, RecordDecoder decoder, long notesBytesMax) {
     String name = QueueSettings.of(admin, group).deadLetterTopic();
     if (name == null) {
       QueueReport.describe(admin, group);
@@ -100,7 +100,6 @@ public final class DeadLetters {
     topic = Lookups.existingTopic(admin, name);
     notesTopic = name + ".resent";
     if (Lookups.topic(admin, notesTopic) instanceof Topology.Topic notes) {
-
       new TopicScan(admin)
           .all(
               Lookups.described(notes),
@@ -119,7 +118,13 @@ public final class DeadLetters {
   ///
   /// @param goesOn is asked before each record, matching or not
   public void list(DeadLetterFilter filter, BooleanSupplier goesOn, Predicate<DeadLetter> visitor) {
-    scan(filter, goesOn, (letter, _) -> visitor.test(letter));
+    scan(
+        filter,
+        goesOn,
+        (letter, record) -> {
+          var content = DeadLetter.Content.of(record, decoder);
+          return !filter.matches(content) || visitor.test(letter.with(content));
+        });
   }
 
   /// Appends each matching letter's record to its partition, as a new record with all attempts.
@@ -131,7 +136,12 @@ public final class DeadLetters {
   public Resent resend(DeadLetterFilter filter, @Nullable Sender sender) {
     var run =
         new Run(sender, filter.topic() instanceof String named ? Set.of(named) : topicsOfQueue());
-    scan(filter, () -> true, run::add);
+    scan(
+        filter,
+        () -> true,
+        (letter, record) ->
+            (filter.readsContent() && !filter.matches(DeadLetter.Content.of(record, decoder)))
+                || run.add(letter, record));
     run.flush();
     return new Resent(run.sent, run.lost, run.foreign, run.refused, run.refusal);
   }
@@ -187,18 +197,14 @@ public final class DeadLetters {
         .all(
             topic,
             (place, record) -> {
-              var content = DeadLetter.Content.of(record, decoder);
               DeadLetter letter =
                   DeadLetter.of(
                       group,
                       place,
                       record,
-                      content,
                       id -> record.timestampMs() <= resentUntilMs.getOrDefault(id, Long.MIN_VALUE));
               return goesOn.getAsBoolean()
-                  && (letter == null
-                      || !filter.matches(letter, content)
-                      || visitor.test(letter, record));
+                  && (letter == null || !filter.matches(letter) || visitor.test(letter, record));
             });
   }
 

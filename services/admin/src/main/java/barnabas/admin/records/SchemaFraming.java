@@ -1,23 +1,33 @@
 package barnabas.admin.records;
 
+import barnabas.admin.text.Utf8;
 import barnabas.record.Header;
 import barnabas.record.Record;
+import barnabas.schemas.format.RecordDecoder;
 import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.format.WireFormat;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the schema id of a record's key or value.
+/// Finds the schema id of a record's key or value, and passes it to a [RecordDecoder].
 public final class SchemaFraming {
   private SchemaFraming() {}
 
-  /// Splits a key or value that may also be plain data. Null if it names no schema.
-  public static @Nullable WireFormat read(Record record, boolean key) {
-    ByteBuffer bytes = key ? record.key() : record.value();
-    WireFormat wire = bytes == null ? null : WireFormat.read(bytes, header(record, key));
-    // Small numbers in 8 bytes begin with zeros, and ids begin at 1.
-    return wire != null && wire.id() instanceof SchemaId.Numeric(int id) && id < 1 ? null : wire;
+  /// Null if the key or value names no schema.
+  public static RecordDecoder.@Nullable Result decode(
+      RecordDecoder decoder, String topic, Record record, boolean key) {
+    return decoder.decode(
+        subject(topic, key), key ? record.key() : record.value(), header(record, key));
+  }
+
+  /// The key or value as JSON if it can be decoded, and else as it is.
+  public static @Nullable ByteBuffer readable(
+      RecordDecoder decoder, String topic, Record record, boolean key) {
+    if (decode(decoder, topic, record, key) instanceof RecordDecoder.Decoded decoded) {
+      return Utf8.bytes(decoded.json());
+    }
+    return key ? record.key() : record.value();
   }
 
   /// The last header with a schema id.

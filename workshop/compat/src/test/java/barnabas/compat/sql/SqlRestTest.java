@@ -1,6 +1,7 @@
 package barnabas.compat.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
@@ -8,7 +9,11 @@ import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Suites;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
+import barnabas.tools.Main;
+import barnabas.tools.output.Terminal;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,12 +40,18 @@ class SqlRestTest {
   @AutoClose private static Broker broker;
   private static Cli cli;
   private static String url;
+  private static String console;
   private static String firstWords;
 
   @BeforeAll
   static void start() throws Exception {
     url = "http://127.0.0.1:" + Ports.free();
-    broker = Broker.start("sql.listener=" + url, "sql.postgres.listener=off");
+    console = "http://127.0.0.1:" + Ports.free();
+    broker =
+        Broker.start(
+            "sql.listener=" + url,
+            "sql.postgres.listener=off",
+            "schema.registry.listener=" + console);
     cli = Cli.of(broker);
     firstWords =
         cli.run(
@@ -61,6 +72,66 @@ class SqlRestTest {
     assertThat(get("/info").at("/KsqlServerInfo/version").asText()).isEqualTo("0.29.0");
     assertThat(get("/healthcheck").get("isHealthy").asBoolean()).isTrue();
     assertThat(get("/status/stream/ORDERS/create").get("status").asText()).isEqualTo("SUCCESS");
+  }
+
+  @Test
+  void recordsLookTheSameEverywhereAndTheirExportIsProducedAgain(@TempDir Path folder)
+      throws Exception {
+    Path schema =
+        Files.writeString(
+            folder.resolve("m.proto"), "syntax = \"proto3\"; message M { int32 n = 1; }");
+    // The first has a field that the schema lacks, and the second names its schema in a header.
+    String records =
+        """
+        {"key":{"base64":"AAAAAAEACAIQAQ=="},"value":{"base64":"AAAAAAEACAIQAQ=="}}
+        {"value":{"base64":"CAM="},"headers":{"__value_schema_id":{"base64":"AAAAAAEA"}}}
+        {"key":"Jürgen","value":null,"headers":[{"name":"a"},{"name":"a","value":{"base64":"/w=="}}]}
+        {"key":"","value":{"base64":"/wA="}}
+        """;
+    inProcess("{\"n\":1}", "produce varied -p 0 --value-schema " + schema);
+    inProcess(records, "produce varied -p 0 --json");
+    inProcess("", "queues set q --dead-letters --from earliest");
+    inProcess("", "consume varied --queue q --reject -n 5");
+    inProcess("", "consume dlq.q --from beginning --follow -n 5");
+    String[] values = {"{\"n\":1}", "{\"n\":2}", "{\"n\":3}"};
+
+    String export = fromConsole("topics/varied/records/export");
+    inProcess(export, "produce copy --json");
+
+    assertThat(export).contains(values);
+    assertThat(Cli.JSON.readerFor(JsonNode.class).readValues(export).readAll())
+        .isEqualTo(
+            Cli.JSON
+                .readerFor(JsonNode.class)
+                .readValues(inProcess("", "consume varied --json --decode"))
+                .readAll());
+    assertThat(inProcess("", "consume copy --json"))
+        .isEqualTo(inProcess("", "consume varied --json").replace("varied", "copy"));
+    assertThat(Cli.JSON.readTree(fromConsole("topics/varied/records")).findValuesAsText("text"))
+        .contains(values);
+    assertThat(Cli.JSON.readTree(fromConsole("queues/q/dead-letters")).findValuesAsText("value"))
+        .contains(values)
+        .isEqualTo(
+            Cli.JSON.readTree(inProcess("", "queues dead q --json")).findValuesAsText("value"));
+    assertThat(cli.run("sql", "PRINT varied FROM BEGINNING LIMIT 5")).contains(values);
+    try (var user = new SqlUser(broker, url)) {
+      assertThat(user.rows("SELECT n FROM varied LIMIT 3;")).containsExactly("[1]", "[2]", "[3]");
+    }
+  }
+
+  private static String fromConsole(String path) throws Exception {
+    var request = HttpRequest.newBuilder(URI.create(console + "/console/api/v1/" + path)).build();
+    return HTTP.send(request, BodyHandlers.ofString()).body();
+  }
+
+  /// A command's standard output, without the start of a JVM.
+  private static String inProcess(String input, String command) {
+    var out = new ByteArrayOutputStream();
+    var terminal = new Terminal(new ByteArrayInputStream(input.getBytes(UTF_8)), out, System.err);
+    assertThat(Main.run(terminal, (command + " -b " + broker.address()).split(" ", -1)))
+        .as(command)
+        .isZero();
+    return out.toString(UTF_8);
   }
 
   @Test

@@ -3,9 +3,8 @@ package barnabas.sql.plan;
 import barnabas.application.Received;
 import barnabas.client.TopicPartition;
 import barnabas.schemas.format.ParsedSchema;
-import barnabas.schemas.format.SchemaId;
+import barnabas.schemas.format.RecordDecoder;
 import barnabas.schemas.format.SchemaType;
-import barnabas.schemas.format.WireFormat;
 import barnabas.sql.engine.Result;
 import barnabas.sql.expression.RawTextCodec;
 import barnabas.sql.expression.Records;
@@ -232,9 +231,8 @@ public final class InferredSource {
         ByteBuffer value = record.value();
         if (value != null) {
           inference.add(value);
-          WireFormat wire = WireFormat.read(value.duplicate(), Records.schemaHeader(record, false));
-          // Small numbers begin with zeros, and ids begin at 1.
-          schemaLead += wire == null || wire.id().equals(new SchemaId.Numeric(0)) ? -1 : 1;
+          schemaLead +=
+              RecordDecoder.framing(value, Records.schemaHeader(record, false)) == null ? -1 : 1;
           Envelope envelope = Envelope.of(value);
           envelopeLead += envelope == null ? -1 : 1;
           newestEnvelope = envelope == null ? newestEnvelope : envelope;
