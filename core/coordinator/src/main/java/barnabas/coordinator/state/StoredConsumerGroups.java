@@ -38,7 +38,7 @@ final class StoredConsumerGroups {
       groups.put(groupId, after);
     }
     int more = (after.isNothing() ? 0 : 1) - (before.isNothing() ? 0 : 1);
-    return more * StoredSize.ofGroup(groupId);
+    return more * StoredSize.ofEmptyGroup(groupId);
   }
 
   private static long growth(ConsumerGroup before, ConsumerGroup after, ConsumerEvent event) {

@@ -53,12 +53,12 @@ public final class StoredGroups implements Machine<GroupEvent> {
     switch (event) {
       case GroupEvent.GroupStored stored -> {
         if (groups.put(stored.groupId(), stored.group()) == null) {
-          count(StoredSize.ofGroup(stored.groupId()));
+          count(StoredSize.ofEmptyGroup(stored.groupId()));
         }
       }
       case GroupEvent.GroupRemoved removed -> {
         if (groups.remove(removed.groupId()) != null) {
-          count(-StoredSize.ofGroup(removed.groupId()));
+          count(-StoredSize.ofEmptyGroup(removed.groupId()));
         }
       }
       case GroupEvent.OffsetStored stored -> {
@@ -133,9 +133,12 @@ public final class StoredGroups implements Machine<GroupEvent> {
     }
     of.remove(removed.topic(), removed.partition());
     count(-StoredSize.of(gone));
+    if (!of.has(removed.topic())) {
+      count(-StoredSize.ofTopic(removed.topic()));
+    }
     if (of.isEmpty()) {
       offsets.remove(removed.groupId());
-      count(-StoredSize.ofGroup(removed.groupId()));
+      count(-StoredSize.ofOffsets(removed.groupId()));
     }
   }
 
@@ -145,7 +148,8 @@ public final class StoredGroups implements Machine<GroupEvent> {
     CommittedOffset before = of == null ? null : of.offset(stored.topic(), stored.partition());
     return StoredSize.of(stored.offset())
         - (before == null ? 0 : StoredSize.of(before))
-        + (of == null ? StoredSize.ofGroup(stored.groupId()) : 0);
+        + (of == null || !of.has(stored.topic()) ? StoredSize.ofTopic(stored.topic()) : 0)
+        + (of == null ? StoredSize.ofOffsets(stored.groupId()) : 0);
   }
 
   private void count(long more) {
