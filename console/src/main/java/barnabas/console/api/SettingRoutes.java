@@ -9,6 +9,7 @@ import barnabas.console.http.Call;
 import barnabas.console.http.Routes;
 import barnabas.console.user.ApiError;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigEntry.Source;
 import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.ConfigResource.Kind;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
@@ -20,10 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The routes for the settings of topics, brokers and queues. The brokers check the permissions.
 final class SettingRoutes {
-  private static final byte TOPIC_SOURCE = 1;
-  private static final byte BROKER_SOURCE = 2;
-  private static final byte GROUP_SOURCE = 8;
-
   record Settings(List<Setting> settings) {}
 
   /// @param changed whether the topic, broker or queue has its own value
@@ -59,12 +56,12 @@ final class SettingRoutes {
                     call,
                     ConfigAdmin.Resource.topic(call.path("topic")),
                     Kind.TOPIC,
-                    TOPIC_SOURCE)));
+                    Source.TOPIC)));
     routes.reads(
         "GET brokers/{broker}/settings",
         "Lists a broker's settings.",
         Settings.class,
-        call -> new Settings(list(call, broker(call), Kind.BROKER, BROKER_SOURCE)));
+        call -> new Settings(list(call, broker(call), Kind.BROKER, Source.BROKER)));
     routes.changes(
         "PATCH brokers/{broker}/settings",
         "Changes settings of one running broker.",
@@ -76,7 +73,7 @@ final class SettingRoutes {
         Settings.class,
         call ->
             new Settings(
-                list(call, group(call), Kind.GROUP, GROUP_SOURCE).stream()
+                list(call, group(call), Kind.GROUP, Source.GROUP).stream()
                     .filter(one -> QueueSettings.isKey(one.name))
                     .toList()));
     routes.changes(
@@ -104,7 +101,7 @@ final class SettingRoutes {
   }
 
   private static List<Setting> list(
-      Call call, ConfigAdmin.Resource resource, Kind kind, byte ownSource) {
+      Call call, ConfigAdmin.Resource resource, Kind kind, Source own) {
     ConfigCatalogue catalogue = call.user().clients().configs().catalogue();
     return Configs.describe(call.admin(), resource).stream()
         .map(
@@ -113,7 +110,7 @@ final class SettingRoutes {
                     one,
                     requireNonNullElse(
                         catalogue.key(kind, one.name()), ConfigKey.unknown(one.name())),
-                    ownSource))
+                    own.code()))
         .toList();
   }
 

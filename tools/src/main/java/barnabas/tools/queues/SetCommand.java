@@ -113,12 +113,19 @@ public final class SetCommand implements Runnable {
     }
     try (var admin = connecting.admin()) {
       boolean exists = Lookups.queueExists(admin, group);
-      admin.<AlterConfigsResourceResponse>validate(
-          (one, reply) -> one.configs().alter(ConfigAdmin.Resource.group(group), changes, reply));
-      if (topic != null && !topic.isEmpty()) {
-        prepare(admin, topic);
+      var resource = ConfigAdmin.Resource.group(group);
+      boolean needsTopic = topic != null && !topic.isEmpty();
+      if (needsTopic || connecting.dryRun) {
+        // Settings that are refused must leave no topic behind.
+        admin.<AlterConfigsResourceResponse>validate(
+            (one, reply) -> one.configs().alter(resource, changes, reply));
       }
-      admin.alterConfigs(ConfigAdmin.Resource.group(group), changes);
+      if (needsTopic) {
+        prepare(admin, Objects.requireNonNull(topic));
+      }
+      if (!connecting.dryRun) {
+        admin.alterConfigs(resource, changes);
+      }
       terminal.out().addResult(Map.of("queue", group, "configs", changes));
       if (connecting.dryRun) {
         changes.forEach((key, value) -> terminal.println(key + " is " + value));

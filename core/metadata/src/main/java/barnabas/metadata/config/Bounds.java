@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// `delete|compact`.
 public record Bounds(String text) {
   private static final String NUMBER = "-?[0-9]{1,19}(\\.[0-9]{1,9})?";
+  private static final Pattern ONE_END = Pattern.compile(NUMBER + "(\\.\\.)?|\\.\\." + NUMBER);
+  private static final Pattern TWO_ENDS = Pattern.compile(NUMBER + "\\.\\." + NUMBER);
+  private static final Pattern DOTS = Pattern.compile("\\.\\.");
+  private static final Pattern VALUE = Pattern.compile("-?[0-9]+(\\.[0-9]+(E-?[0-9]{1,3})?)?");
 
   /// Parses a list of `key=bounds`, which [#faultOfList] has accepted.
   public static SortedMap<String, Bounds> ofList(String list) {
@@ -35,7 +40,7 @@ public record Bounds(String text) {
                         || (unlimited
                             ? choice.endsWith("..")
                             : isRange(choice)
-                                && value.matches("-?[0-9]+(\\.[0-9]+(E-?[0-9]{1,3})?)?")
+                                && VALUE.matcher(value).matches()
                                 && contains(choice, value)));
   }
 
@@ -77,13 +82,12 @@ public record Bounds(String text) {
   }
 
   private static boolean isRange(String choice) {
-    String[] ends = choice.split("\\.\\.", 2);
-    return choice.matches("%1$s|%1$s\\.\\.|\\.\\.%1$s".formatted(NUMBER))
-        || (choice.matches(NUMBER + "\\.\\." + NUMBER) && contains(choice, ends[0]));
+    return ONE_END.matcher(choice).matches()
+        || (TWO_ENDS.matcher(choice).matches() && contains(choice, DOTS.split(choice, 2)[0]));
   }
 
   private static boolean contains(String range, String value) {
-    String[] ends = range.split("\\.\\.", 2);
+    String[] ends = DOTS.split(range, 2);
     String upper = ends[ends.length - 1];
     var number = new BigDecimal(value);
     return (ends[0].isEmpty() || number.compareTo(new BigDecimal(ends[0])) >= 0)

@@ -155,7 +155,6 @@ public final class ManifestDraft {
     }
     if (!blocks.isEmpty()) {
       epochs.wrote(name.leaderEpoch(), next.endOffset());
-
       append(
           new ObjectContent(next.endOffset(), blocks, List.of(), epochs),
           ProducerSnapshot.of(offset, base.producers()),

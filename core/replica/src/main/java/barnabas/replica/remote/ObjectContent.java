@@ -258,7 +258,6 @@ public final class ObjectContent implements ObjectStore.Content {
 
     private void require(boolean intact) throws IOException {
       if (!intact) {
-
         throw new IOException("the local batches from offset " + blockOffset() + " are damaged");
       }
     }

@@ -107,12 +107,8 @@ public final class IoBudget {
 
   /// Runs one request with the priority of flushes, whatever the calling thread's.
   void flush(long bytes, Runnable operation) {
-    Request request = enqueue(Disk.Priority.FLUSH, bytes);
-    long beganNanos = request.await();
-    try {
+    try (var _ = begin(Disk.Priority.FLUSH, bytes)) {
       operation.run();
-    } finally {
-      ended(request, System.nanoTime() - beganNanos);
     }
   }
 
@@ -121,12 +117,8 @@ public final class IoBudget {
     if (!applies()) {
       return operation.run();
     }
-    Request request = enqueue(PRIORITY.get(), bytes);
-    long beganNanos = request.await();
-    try {
+    try (var _ = begin(PRIORITY.get(), bytes)) {
       return operation.run();
-    } finally {
-      ended(request, System.nanoTime() - beganNanos);
     }
   }
 
@@ -169,6 +161,13 @@ public final class IoBudget {
     admit();
   }
 
+  /// Waits until the request is admitted.
+  private InFlight begin(Disk.Priority priority, long bytes) {
+    Request request = enqueue(priority, bytes);
+    long beganNanos = request.await();
+    return () -> ended(request, System.nanoTime() - beganNanos);
+  }
+
   private int limitBytes(Disk.Priority priority) {
     long nanosPerByte =
         priority == Disk.Priority.FLUSH ? FLUSH_NANOS_PER_BYTE : BACKGROUND_NANOS_PER_BYTE;
@@ -196,6 +195,11 @@ public final class IoBudget {
       inFlightBytes += next.bytes;
       next.admitted.release();
     }
+  }
+
+  private interface InFlight extends AutoCloseable {
+    @Override
+    void close();
   }
 
   record Request(long bytes, Semaphore admitted) {

@@ -135,6 +135,11 @@ public final class SteadyProducer implements AutoCloseable {
   @Override
   public void close() {
     end(beganNanos);
-    producer.close();
+    try (producer) {
+      // The thread may be about to send one more record.
+      thread.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 }
