@@ -365,13 +365,14 @@ describe("the console of three nodes", () => {
     const settings = { "connector.class": "FileStreamSink", topics: "orders" };
     const connectors = [{ name: "archive", type: "sink", state: "RUNNING", worker: "node-1", tasks, settings }];
     await tab.answer("connectors", { state: "running", reason: "", connectors });
+    await tab.answer("connectors/archive/figures", { recordsPerSecond: 12, lag: 3456, silentBrokers: [] });
 
     await tab.go("moves");
     await tab.sees("2 GiB to copy", "75%");
     await tab.inspect("move");
     await tab.go("connectors");
     await tab.click("archive");
-    await tab.sees("Task 0 has failed", "IOException: No space left on device");
+    await tab.sees("Task 0 has failed", "IOException: No space left on device", "12/s", "3,456");
     await tab.inspect("connector");
 
     await tab.answer("connector-plugins/validate", { fields: [] });

@@ -1,9 +1,9 @@
 import type { ConnectorAction, ConnectorRow, TaskRow } from "#api";
 import { call } from "../../api/client";
 import { reloadAll, useApi } from "../../api/load";
-import { capitalized } from "../../format";
+import { capitalized, count, duration, optional, rate } from "../../format";
 import { link, navigate, useParams } from "../../router";
-import { Facts, State } from "../../ui/content";
+import { Facts, Stat, State, Stats } from "../../ui/content";
 import { Action } from "../../ui/controls";
 import { FormDialog } from "../../ui/dialog";
 import { useAction } from "../../ui/form";
@@ -78,17 +78,36 @@ export function Connector({ name }: { name: string }) {
   );
 }
 
+function Figures({ row }: { row: ConnectorRow }) {
+  const { data } = useApi("GET /connectors/{connector}/figures", { connector: row.name }, { refreshMs: REFRESH_MS });
+  const silent = data?.silentBrokers.join(", ");
+  const sink = row.type === "sink";
+  return (
+    <Stats>
+      <Stat label="Records" value={optional(data?.recordsPerSecond, rate)} note={silent && `without node ${silent}`} />
+      <Stat label="Lag" value={sink ? optional(data?.lag, count) : optional(data?.lagMs, duration)} />
+      {sink && (
+        <Stat
+          label="Dead letters"
+          value={optional(data?.deadLetters, count)}
+          tone={data?.deadLetters ? "warning" : undefined}
+        />
+      )}
+    </Stats>
+  );
+}
+
 function SinkLinks({ row: { name, settings } }: { row: ConnectorRow }) {
   const group = settings["consumer.override.group.id"] ?? `connect-${name}`;
   const deadLetters = settings["errors.deadletterqueue.topic.name"];
   return (
     <div class="toolbar">
       <a class="button" href={link(["groups", group])}>
-        Lag
+        Lag by partition
       </a>
       {deadLetters && (
         <a class="button" href={link(["topics", deadLetters])}>
-          Dead letters
+          Read the dead letters
         </a>
       )}
     </div>
@@ -103,6 +122,7 @@ function Content({ row }: { row: ConnectorRow }) {
   ];
   return (
     <>
+      <Figures row={row} />
       {row.type === "sink" && <SinkLinks row={row} />}
       {failures.map(
         ({ who, error }) =>

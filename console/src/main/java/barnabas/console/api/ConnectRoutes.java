@@ -79,6 +79,11 @@ record ConnectRoutes(ServiceClient services) {
         "Lists the connectors with their tasks and errors.",
         Connectors.class,
         this::list);
+    routes.reads(
+        "GET connectors/{connector}/figures",
+        "Gives a connector's rate, lag and dead letters.",
+        ConnectorFigures.class,
+        ConnectorFigures::of);
     routes.changes(
         "PUT connectors/{connector}",
         "Creates or changes a connector.",

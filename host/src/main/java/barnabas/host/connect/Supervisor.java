@@ -7,6 +7,7 @@ import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.process.Backoff;
 import barnabas.process.Message;
 import barnabas.process.ServiceState;
+import barnabas.wire.DescribeNodeResponse.ConnectGauge;
 import barnabas.wire.DescribeNodeResponse.ConnectPlugin;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import barnabas.world.Loop;
@@ -165,14 +166,23 @@ final class Supervisor {
 
   private Status status(boolean needed) {
     ServiceState state = state(needed);
+    List<CounterReading> metrics = state == ServiceState.IDLE ? List.of() : worker.metrics();
+    // The metrics of tasks have a second label.
+    List<ConnectGauge> gauges =
+        metrics.stream()
+            .filter(
+                each -> each.labels().size() == 2 && each.labels().getFirst().equals("connector"))
+            .map(each -> new ConnectGauge(each.labels().getLast(), each.name(), each.value()))
+            .toList();
     return new Status(
         ConnectWorker.DEFAULT
             .withState(state.word())
             .withReason(state == ServiceState.FAILED ? whyFailed(needed) : "")
             .withUrl(programs.url())
             .withPid(worker.pid())
+            .withGauges(gauges)
             .withPlugins(installed == null ? List.of() : installed.outcomes()),
-        state == ServiceState.IDLE ? List.of() : worker.metrics());
+        metrics);
   }
 
   private ServiceState state(boolean needed) {

@@ -273,6 +273,10 @@ enum Metric {
   CONNECT_RESTARTS(METER_COUNTER, "connector task", "Restarts after a failure."),
   CONNECT_RECORDS(
       METER_COUNTER, "connector task", "Records that a task has processed since it started."),
+  CONNECT_RECORDS_PER_MINUTE(
+      METER_GAUGE,
+      "connector",
+      "The rate of a connector's tasks on this node, over the last five to ten seconds."),
   CONNECT_LAG_RECORDS(METER_GAUGE, "connector", "Records that a sink has not committed yet."),
   CONNECT_SOURCE_LAG_MILLISECONDS(
       METER_GAUGE, "connector", "How long after its commit Debezium read the last change."),

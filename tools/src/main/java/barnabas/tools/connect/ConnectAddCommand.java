@@ -68,7 +68,7 @@ public final class ConnectAddCommand implements Runnable {
     }
     try (var workers = new ConnectWorkers(here, terminal)) {
       if (plugin != null) {
-        new ConnectPlugins(workers, terminal).install(plugin);
+        new ConnectPlugins(workers, terminal).install(plugin, options.dryRun);
       }
       ConnectRest rest = workers.any();
       ConnectorClass chosen = choose(ConnectPlugins.classes(rest), plugin, asked, settings);

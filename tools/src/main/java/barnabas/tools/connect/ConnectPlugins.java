@@ -62,7 +62,8 @@ record ConnectPlugins(ConnectWorkers workers, Terminal terminal) {
   /// Returns once all workers run with the plugin. A failed installation changes nothing.
   ///
   /// @param wanted if it names no libraries, any installed plugin with its coordinates satisfies it
-  void install(Plugin wanted) {
+  /// @param dryRun whether the user expects no change
+  void install(Plugin wanted, boolean dryRun) {
     List<String> others =
         workers.enabled().stream()
             .flatMap(worker -> worker.reported().plugins().stream())
@@ -73,7 +74,18 @@ record ConnectPlugins(ConnectWorkers workers, Terminal terminal) {
     boolean bare = wanted.with().isEmpty() && wanted.without().isEmpty();
     String plugin = bare && !others.isEmpty() ? others.getLast() : wanted.toString();
     boolean isNew = !others.contains(plugin);
-
+    if (dryRun && !isNew) {
+      workers.awaitRunning();
+      return;
+    } else if (dryRun && !others.isEmpty()) {
+      throw new ToolFailure(
+          "to check the settings, the dry run would have to replace the libraries of %s, which connectors may use; './barnabas connect plugins add' does that"
+              .formatted(wanted.main()));
+    } else if (dryRun) {
+      terminal.message(
+          "connect: only the plugin can check its settings, so this dry run installs it, which restarts the workers. It stays until './barnabas connect plugins remove %s'"
+              .formatted(wanted.main()));
+    }
     if (isNew) {
       terminal.message("connect: installing " + plugin);
       alter(plugin, true);

@@ -61,7 +61,7 @@ public record ConnectPluginsCommand(Terminal terminal) {
         terminal.println("installed " + plugin.main() + ", if the brokers can fetch it");
         return;
       }
-      new ConnectPlugins(workers, terminal).install(plugin);
+      new ConnectPlugins(workers, terminal).install(plugin, false);
       terminal.println("installed " + plugin.main());
       ConnectPlugins.classes(workers.any()).stream()
           .filter(one -> one.isOf(plugin.main()))

@@ -44,7 +44,7 @@ public final class ConnectUpgradeCommand implements Runnable {
       Map<String, String> all = workers.any().get(ConnectRest.path(name) + "/config").texts();
       String className = all.getOrDefault(ConnectorSettings.CLASS, "");
       Plugin next = next(ConnectPlugins.classes(workers.any()), all);
-      new ConnectPlugins(workers, terminal).install(next);
+      new ConnectPlugins(workers, terminal).install(next, options.dryRun);
       ConnectorClass chosen =
           ConnectPlugins.classes(workers.any()).stream()
               .filter(one -> one.isOf(next.main()) && one.isCalled(className))

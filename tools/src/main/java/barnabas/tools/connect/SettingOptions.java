@@ -26,7 +26,10 @@ final class SettingOptions {
       description = "Settings as properties, or as the JSON of Connect's REST API.")
   @Nullable Path file;
 
-  @Option(names = "--dry-run", description = "Only checks the settings, and prints them.")
+  @Option(
+      names = "--dry-run",
+      description =
+          "Only checks the settings, and prints them. A plugin that is missing is installed for that.")
   boolean dryRun;
 
   SortedMap<String, String> given(Terminal terminal) {

@@ -31,11 +31,13 @@ public class ConnectFilesTest {
 
   @TempDir Path folder;
   private final int metricsPort = Ports.free();
+  private final String console = "http://127.0.0.1:" + Ports.free();
   private Cli cli;
 
   @Test
   void linesGoThroughATopicIntoAFileWhateverFails() throws Exception {
-    try (Broker broker = Broker.start("metrics.listener=" + metricsPort)) {
+    try (Broker broker =
+        Broker.start("metrics.listener=" + metricsPort, "schema.registry.listener=" + console)) {
       cli = Cli.of(broker);
       ProcessHandle process = ProcessHandle.of(broker.node().pid()).orElseThrow();
       assertThat(cli.run("connect list")).isEqualTo("there are no connectors\n");
@@ -73,6 +75,8 @@ public class ConnectFilesTest {
   }
 
   private void mistakesAreRefusedInWords() {
+    assertThat(cli.attempt("connect upgrade lines " + PLUGIN + " --without a:b --dry-run").output())
+        .contains("would have to replace the libraries");
     assertThat(cli.attempt("connect add " + PLUGIN).output())
         .contains("choose by --class: FileStreamSinkConnector, FileStreamSourceConnector");
     assertThat(cli.attempt("connect add --class FileStreamSource --set topik=t").output())
@@ -103,6 +107,8 @@ public class ConnectFilesTest {
         "a dead letter",
         () -> get(metrics()).contains("barnabas_connect_dead_letters{connector=\"out\"} 1"));
 
+    assertThat(get(console + "/console/api/v1/connectors/out/figures"))
+        .containsPattern("\"recordsPerSecond\":\\d.*\"lag\":\\d.*\"deadLetters\":1,");
     assertThat(cli.run("consume dead-letters.out --json"))
         .contains("no JSON", "__connect.errors.exception.message");
     assertThat(get(metrics()))

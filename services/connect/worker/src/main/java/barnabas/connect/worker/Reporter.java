@@ -117,6 +117,10 @@ final class Reporter {
         sample("connect_records", part.records(), name, "task", task);
       }
     }
+    if (!own(report).isEmpty()) {
+      double rate = own(report).stream().mapToDouble(Part::rate).sum();
+      sample("connect_records_per_minute", Math.round(60 * rate), name);
+    }
     sample("connect_lag_records", report.lag(), name);
     sample("connect_source_lag_milliseconds", report.lagMs(), name);
     sample("connect_dead_letters", report.deadLetters(), name);
