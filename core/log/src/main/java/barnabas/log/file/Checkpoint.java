@@ -26,6 +26,9 @@ public final class Checkpoint {
   private static final byte NOT_CLEAN = 0;
   static final byte CLEAN = 1;
 
+  /// Not clean, and a checkpoint is durable.
+  private static final byte CHECKPOINTED = 2;
+
   private Checkpoint() {}
 
   /// The checkpointed state of one log.
@@ -182,7 +185,17 @@ public final class Checkpoint {
   }
 
   static void store(Folder folder, Map<LogId, Entry> entries) throws IOException {
+    boolean first = !folder.exists(NAME);
     ChecksummedFile.replace(folder, "", NAME, encode(ChecksummedFile.VERSION, entries));
+    if (first) {
+      mark(folder, CHECKPOINTED);
+    }
+  }
+
+  /// Whether the directory has had a checkpoint, even if the file is gone. Call it after
+  /// [#takeCleanMark].
+  public static boolean wasStored(Folder folder) throws IOException {
+    return state(folder) == CHECKPOINTED;
   }
 
   /// The entries; null if there is no checkpoint or it is damaged, in which case all is scanned.
@@ -228,15 +241,24 @@ public final class Checkpoint {
   /// Returns whether the last shutdown was clean, and durably clears the marker so that it cannot
   /// apply to a later crash. The update is in place and needs no free space.
   public static boolean takeCleanMark(Folder folder) throws IOException {
-    boolean clean = hasCleanMark(folder);
-    mark(folder, NOT_CLEAN);
-    return clean;
+    byte state = state(folder);
+    boolean checkpointed = state == CHECKPOINTED || folder.exists(NAME);
+    if (checkpointed && state == NOT_CLEAN) {
+      // The first checkpoint's name may not be durable yet.
+      folder.sync("");
+    }
+    mark(folder, checkpointed ? CHECKPOINTED : NOT_CLEAN);
+    return state == CLEAN;
   }
 
   /// Whether the last shutdown was clean. Leaves the marker unchanged.
   public static boolean hasCleanMark(Folder folder) throws IOException {
+    return state(folder) == CLEAN;
+  }
+
+  private static byte state(Folder folder) throws IOException {
     CleanMark mark = CleanMark.read(folder);
-    return mark != null && mark.state == CLEAN;
+    return mark == null ? NOT_CLEAN : mark.state;
   }
 
   /// A mark that is changed in place keeps its version, and with it its length.

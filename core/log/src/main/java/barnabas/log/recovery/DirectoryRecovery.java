@@ -80,7 +80,7 @@ public final class DirectoryRecovery {
     LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
     @Nullable Map<LogId, Checkpoint.Entry> stored = Checkpoint.read(folder);
     checkpoint = stored == null ? Map.of() : stored;
-
+    boolean checkpointLost = stored == null && Checkpoint.wasStored(folder);
     SummaryRecovery summaries = new SummaryRecovery(folder);
     findLogs(summaries);
     summaries.foldersListed(known.keySet(), lostEnds);
@@ -110,12 +110,12 @@ public final class DirectoryRecovery {
       known.put(unpacked.getKey(), files);
     }
     boolean pointsLost =
-        stored == null && (clean || replay.followsCheckpoint() || folder.exists(Checkpoint.NAME));
+        checkpointLost || (stored == null && (clean || replay.followsCheckpoint()));
     Map<LogId, RecoveredLog> logs = recover(stopped, pointsLost, summaries.isDamaged());
     Map<LogId, Checkpoint.Entry> now = new TreeMap<>();
     logs.forEach((log, recovered) -> now.put(log, recovered.checkpoint()));
     Set<LogId> checkpointed = new TreeSet<>(now.keySet());
-    if ((checkpointUnfinished || !now.equals(checkpoint))
+    if ((checkpointUnfinished || checkpointLost || !now.equals(checkpoint))
         && !LogTasks.storeCheckpoint(folder, now)) {
       LOG.warn("no space for a checkpoint: the next startup will scan some logs again");
       checkpointed.addAll(checkpoint.keySet());

@@ -166,6 +166,29 @@ class HeaderDamageTest {
     assertThat(w.records(3, 100_000)).isEqualTo(List.of("3=behind"));
   }
 
+  @Test
+  void aLostCheckpointAfterACrashKeepsTheRecordsBehindADamagedBatch() throws IOException {
+    for (int restarts = 0; restarts < 2; restarts++) {
+      LogWorld w = written();
+      w.appendSynced(LARGE);
+      w.checkpoint();
+      w.node.kill();
+      if (restarts > 0) {
+        w.start();
+        w.node.kill();
+      }
+      w.medium().lose(Checkpoint.NAME);
+      w.medium().flipBit(LogFiles.segment(LogWorld.LOG, 0), position(w, 2) + 5_000, 4);
+
+      w.start();
+      w.open(LogWorld.LOG);
+
+      assertThat(w.log.endOffset()).isEqualTo(4);
+      assertThat(w.read(2, 1, 4, true)).isInstanceOf(ReadResult.Refused.class);
+      assertThat(w.records(3, 1)).containsExactly("3=" + LARGE);
+    }
+  }
+
   private static DiskFaults full(String path) {
     return operation ->
         operation.kind() == DiskFaults.Kind.OPEN && operation.path().equals(path)
