@@ -94,9 +94,11 @@ public final class HttpAccess {
     loop.post(() -> decide(from, user, operation, resource, api));
   }
 
-  /// Whether ACLs can limit this user.
-  public boolean limits(Principal principal) {
-    return policy != null && !policy.isSuperUser(principal);
+  /// Notes in the audit log that a login has failed at an identity provider.
+  ///
+  /// @param then called after the delay for failed logins
+  public void loginFailed(Address from, String mechanism, String reason, Consumer<Verdict> then) {
+    loop.post(() -> fail(who("", from), mechanism, reason, then));
   }
 
   /// Notes a change in the audit log.

@@ -1,6 +1,5 @@
 package barnabas.host.sql;
 
-import barnabas.auth.Principal;
 import barnabas.auth.UserIdentity;
 import barnabas.broker.HttpAccess;
 import barnabas.broker.HttpAccess.RequiredTopicPermission;
@@ -26,8 +25,7 @@ record AuthRequests(HttpAccess access) {
   boolean answer(Message question, Consumer<Message> reply) {
     if (question.kind() == Kind.LOGIN) {
       BiConsumer<HttpAccess.Verdict, String> then =
-          (verdict, identity) ->
-              reply.accept(verdict(question, verdict, identity.isEmpty() ? "" : forSql(identity)));
+          (verdict, identity) -> reply.accept(verdict(question, verdict, identity));
       boolean audited = Boolean.parseBoolean(question.field(5));
       List<String> names = question.fields().subList(SUBJECT_FIELD, question.fields().size());
       Credentials given =
@@ -55,12 +53,6 @@ record AuthRequests(HttpAccess access) {
       return false;
     }
     return true;
-  }
-
-  /// Groups mean nothing to a user whom no ACL limits, but would bar it from persistent queries.
-  private String forSql(String identity) {
-    Principal principal = UserIdentity.decode(identity).principal();
-    return access.limits(principal) ? identity : principal.toString();
   }
 
   private static Address from(Message question) {

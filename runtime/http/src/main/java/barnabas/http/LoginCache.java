@@ -26,7 +26,8 @@ public final class LoginCache implements CredentialCheck<String> {
 
   public LoginCache(CredentialCheck<String> broker, LongSupplier nanos) {
     this.broker = broker;
-    this.principals = new DecisionCache<>(nanos);
+    this.principals =
+        new DecisionCache<>(nanos, (key, identity) -> key.user.length() + identity.length());
   }
 
   /// An audited login answers a session's later checks, but such a check never hides a login from

@@ -35,6 +35,7 @@ record Diagnosis(List<BrokerFacts> brokers) {
           "log.retention.ms",
           "message.max.bytes",
           "num.partitions",
+          "sasl.oauthbearer.groups.claim.name",
           "super.users");
 
   /// The measurement of each check that passes.

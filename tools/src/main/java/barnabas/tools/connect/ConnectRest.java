@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Client for the REST API of one Connect worker.
@@ -23,7 +24,7 @@ final class ConnectRest {
   private static final String BAD_SETTING = "org.apache.kafka.common.config.ConfigException: ";
 
   private final RestEndpoint endpoint;
-  private final RestClient http;
+  private final Supplier<RestClient> http;
   private final BlockingAdmin admin;
 
   private record Response(int status, JsonValue body) {
@@ -40,8 +41,8 @@ final class ConnectRest {
   }
 
   ConnectRest(String url, BlockingAdmin admin, Map<String, String> client) {
-    this.endpoint = new RestEndpoint(url, admin.passwordLogin(), client);
-    this.http = endpoint.client(Map.of("Accept", "application/json"));
+    this.endpoint = new RestEndpoint(url, admin.mechanism(), client);
+    this.http = () -> endpoint.client(Map.of("Accept", "application/json"));
     this.admin = admin;
   }
 
@@ -91,8 +92,9 @@ final class ConnectRest {
   private Response once(String method, String path, @Nullable Map<String, ?> body) {
     try {
       RestClient.Response response =
-          http.send(
-              method, endpoint.url() + path, body == null ? "" : Json.of(body), ANSWER_MS_MAX);
+          http.get()
+              .send(
+                  method, endpoint.url() + path, body == null ? "" : Json.of(body), ANSWER_MS_MAX);
       try (InputStream in = response.body()) {
         String text = new String(in.readAllBytes(), UTF_8);
         boolean json = response.contentType().contains("json");

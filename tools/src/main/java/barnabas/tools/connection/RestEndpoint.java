@@ -1,31 +1,38 @@
 package barnabas.tools.connection;
 
+import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.ToolFailure;
+import barnabas.auth.ClientMechanism;
 import barnabas.auth.PlainClient;
 import barnabas.auth.Secret;
 import barnabas.http.Credentials;
 import barnabas.http.RestClient;
 import barnabas.security.ClientSecurity;
+import barnabas.security.oauth.OAuth;
+import barnabas.security.provider.CredentialCache;
 import barnabas.security.tls.TlsContext;
+import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// The REST API of Connect, SQL or a schema registry, with the trust store and the password of the
-/// Kafka client's properties. Thread-safe.
+/// The REST API of Connect, SQL or a schema registry, with the trust store and the credentials of
+/// the Kafka client's properties. Thread-safe.
 public final class RestEndpoint {
   private static final String HOST = "([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?";
 
   private final String url;
   private final @Nullable PlainClient login;
+  private final @Nullable CredentialCache<Secret> tokens;
   private final @Nullable TlsContext tls;
 
   /// @throws ToolFailure if the properties require TLS, and the URL is plain HTTP beyond loopback
-  public RestEndpoint(String url, @Nullable PlainClient login, Map<String, String> client) {
+  public RestEndpoint(String url, @Nullable ClientMechanism mechanism, Map<String, String> client) {
     this.url = url;
-    this.login = login;
+    this.login = BlockingAdmin.passwordLogin(mechanism);
+    this.tokens = mechanism == null ? null : OAuth.tokensOf(mechanism);
     if (url.startsWith("https:")) {
       var secure = new TreeMap<>(client);
       secure.put("security.protocol", "SSL");
@@ -59,12 +66,20 @@ public final class RestEndpoint {
     return tls == null ? null : tls::socketFactory;
   }
 
-  /// The value of the `Authorization` header; null without a password.
+  /// The value of the `Authorization` header; null without a password or a token.
   public @Nullable String authorization() {
+    if (tokens != null) {
+      try {
+        return "Bearer " + tokens.renew().reveal();
+      } catch (IOException e) {
+        throw new ToolFailure("no token for " + url + ": " + e.getMessage());
+      }
+    }
+
     return login == null ? null : Credentials.basic(login.user(), login.password().reveal());
   }
 
-  /// @param headers for each request
+  /// A client for one request, since a token expires.
   public RestClient client(Map<String, String> headers) {
     String header = authorization();
     return new RestClient(tls, header == null ? null : Secret.of(header), headers);
@@ -72,6 +87,9 @@ public final class RestEndpoint {
 
   /// The message for status 401.
   public String unauthorized() {
+    if (tokens != null) {
+      return url + " refuses the OAuth token";
+    }
     return login == null
         ? url + " needs a user with a password (SCRAM) in " + ConnectionOptions.CONFIG
         : url + " refuses the password of " + login.user();

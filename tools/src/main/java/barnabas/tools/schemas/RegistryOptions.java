@@ -2,6 +2,7 @@ package barnabas.tools.schemas;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.ToolFailure;
+import barnabas.auth.ClientMechanism;
 import barnabas.auth.PlainClient;
 import barnabas.auth.Secret;
 import barnabas.client.NodeAdmin;
@@ -67,12 +68,12 @@ public final class RegistryOptions {
     }
   }
 
-  private static @Nullable PlainClient login(
+  private static @Nullable ClientMechanism login(
       Map<String, String> settings, ConnectionOptions connecting) {
     String userInfo = settings.get(USER_INFO);
     if (userInfo == null) {
       try (var admin = connecting.adminForSingleNodes()) {
-        return admin.passwordLogin();
+        return admin.mechanism();
       }
     }
     String[] parts =
@@ -91,7 +92,7 @@ public final class RegistryOptions {
       for (Topology.Broker broker : connecting.namedFirst(cluster)) {
         SchemaRegistry registry = ask(admin, broker);
         if (!registry.url().isEmpty()) {
-          return new RestEndpoint(registry.url(), admin.passwordLogin(), connecting.given());
+          return new RestEndpoint(registry.url(), admin.mechanism(), connecting.given());
         }
         reasons.add("node " + broker.id() + ": " + registry.reason());
       }

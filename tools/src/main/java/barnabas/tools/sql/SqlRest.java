@@ -3,7 +3,7 @@ package barnabas.tools.sql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.admin.text.ToolFailure;
-import barnabas.auth.PlainClient;
+import barnabas.auth.ClientMechanism;
 import barnabas.http.RestClient;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.RestEndpoint;
@@ -18,6 +18,7 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
 import java.util.Map;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -28,16 +29,18 @@ final class SqlRest {
   private static final int ERROR_BYTES_MAX = 4 << 20;
 
   private final RestEndpoint endpoint;
-  private final RestClient http;
+  private final Supplier<RestClient> http;
   private final String postgres;
   private volatile boolean hasAnswered;
 
   /// @param postgres where the same server speaks PostgreSQL's protocol; empty if that is unknown
-  SqlRest(String url, String postgres, @Nullable PlainClient login, Map<String, String> client) {
+  SqlRest(
+      String url, String postgres, @Nullable ClientMechanism login, Map<String, String> client) {
     this.endpoint = new RestEndpoint(RestEndpoint.checkedUrl("--url", url), login, client);
     this.http =
-        endpoint.client(
-            Map.of("Accept", "*/*", "Barnabas-Problems", "true", "Barnabas-Shell", "true"));
+        () ->
+            endpoint.client(
+                Map.of("Accept", "*/*", "Barnabas-Problems", "true", "Barnabas-Shell", "true"));
     this.postgres = postgres;
   }
 
@@ -51,7 +54,7 @@ final class SqlRest {
 
   /// The server's response to `/info`.
   JsonValue info() {
-    try (BufferedReader in = answer(http.send("GET", url() + "/info", "", INFO_MS_MAX))) {
+    try (BufferedReader in = answer(http.get().send("GET", url() + "/info", "", INFO_MS_MAX))) {
       return JsonValue.of(in.readAllAsString()).at("KsqlServerInfo");
     } catch (IOException e) {
       throw failure(e);
@@ -62,7 +65,7 @@ final class SqlRest {
   ///
   /// @throws ToolFailure with the server's error message
   BufferedReader post(String path, Map<String, ?> body) throws IOException {
-    return answer(http.send("POST", url() + path, Json.of(body), 0));
+    return answer(http.get().send("POST", url() + path, Json.of(body), 0));
   }
 
   ToolFailure failure(IOException problem) {

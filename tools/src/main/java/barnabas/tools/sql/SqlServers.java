@@ -69,13 +69,12 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
   static SqlRest find(ConnectionOptions connecting, Terminal terminal, @Nullable String url) {
     if (url != null) {
       try (var admin = connecting.adminForSingleNodes()) {
-        return new SqlRest(url, "", admin.passwordLogin(), connecting.given());
+        return new SqlRest(url, "", admin.mechanism(), connecting.given());
       }
     }
     try (var admin = connecting.admin()) {
       SqlServer server = new SqlServers(admin, connecting, terminal).running();
-      return new SqlRest(
-          server.url(), server.postgres(), admin.passwordLogin(), connecting.given());
+      return new SqlRest(server.url(), server.postgres(), admin.mechanism(), connecting.given());
     }
   }
 

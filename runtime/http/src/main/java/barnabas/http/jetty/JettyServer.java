@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public record JettyServer(Server server, int port) implements AutoCloseable {
   public static final int CONNECTIONS_MAX = 1_000;
 
+  /// Enough for a token with the most groups that are allowed.
+  private static final int HEADER_BYTES_MAX = 16 << 10;
+
   /// A server's settings.
   ///
   /// @param name of its threads
@@ -83,6 +86,7 @@ public record JettyServer(Server server, int port) implements AutoCloseable {
   private static ConnectionFactory[] protocols(Settings settings, @Nullable TlsContext tls) {
     var http = new HttpConfiguration();
     http.setSendServerVersion(false);
+    http.setRequestHeaderSize(HEADER_BYTES_MAX);
     http.setIdleTimeout(settings.stalledMax.toMillis());
     // A name in a path may have any character, and no path leads to a file.
     http.setUriCompliance(UriCompliance.UNSAFE);

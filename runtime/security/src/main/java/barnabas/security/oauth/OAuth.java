@@ -9,6 +9,7 @@ import barnabas.security.provider.ProviderThread;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the client and server sides of OAUTHBEARER from Kafka's settings, without starting a
 /// thread or contacting the provider. Invalid settings cause an [IllegalArgumentException] with a
@@ -63,6 +64,11 @@ public final class OAuth {
             InstantSource.system(),
             tokens(endpoint, settings, options)),
         BearerMessage.extensions(options));
+  }
+
+  /// The tokens of a client's mechanism; null if that is not OAUTHBEARER.
+  public static @Nullable CredentialCache<Secret> tokensOf(ClientMechanism mechanism) {
+    return mechanism instanceof OAuthClient client ? client.tokens() : null;
   }
 
   private static ProviderThread.Task<CredentialCache.Grant<Secret>> tokens(

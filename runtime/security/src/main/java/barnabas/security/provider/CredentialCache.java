@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Caches a client's token or ticket, and renews it when an authentication needs it. Shared by all
-/// loops; only its own thread replaces the credential.
+/// loops, which never take its lock.
 ///
 /// While the credential is valid, no authentication waits for or fails because of a provider that
 /// is known to be down.
@@ -71,7 +71,8 @@ public final class CredentialCache<T> {
     unconfirmedSinceMs = null;
   }
 
-  private T renew() throws IOException {
+  /// Returns a fresh credential, and may block.
+  public synchronized T renew() throws IOException {
     Held<T> known = held;
     if (known != null && isFresh(known)) {
       return known.grant.credential;

@@ -1,6 +1,7 @@
 package barnabas.admin.connection;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.auth.ClientMechanism;
 import barnabas.auth.PlainClient;
 import barnabas.auth.Scram;
 import barnabas.auth.ScramClient;
@@ -68,17 +69,22 @@ public final class BlockingAdmin implements AutoCloseable {
 
   /// Whether the client authenticates with this user's password.
   public boolean authenticatesAs(String user) {
-    PlainClient own = passwordLogin();
+    PlainClient own = passwordLogin(mechanism());
     return own != null && own.user().equals(user);
   }
 
-  /// The client's user name and password; null if it authenticates by other means or not at all.
-  public @Nullable PlainClient passwordLogin() {
+  /// Null without SASL.
+  public @Nullable ClientMechanism mechanism() {
     Connector.Credentials own = loop.connector().credentials();
-    if (own != null && own.mechanism() instanceof ScramClient scram) {
+    return own == null ? null : own.mechanism();
+  }
+
+  /// The client's user name and password; null if it authenticates by other means or not at all.
+  public static @Nullable PlainClient passwordLogin(@Nullable ClientMechanism mechanism) {
+    if (mechanism instanceof ScramClient scram) {
       return scram.asPlain();
     }
-    return own != null && own.mechanism() instanceof PlainClient plain ? plain : null;
+    return mechanism instanceof PlainClient plain ? plain : null;
   }
 
   /// The client's SASL mechanism, if that is SCRAM.

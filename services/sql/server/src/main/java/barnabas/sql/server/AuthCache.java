@@ -37,7 +37,7 @@ final class AuthCache implements CredentialCheck<String> {
   AuthCache(Pipe broker, LongSupplier nanos) {
     this.broker = broker;
     this.logins = new LoginCache(this::principal, nanos);
-    this.permissions = new DecisionCache<>(nanos);
+    this.permissions = new DecisionCache<>(nanos, (use, _) -> use.principal().length());
   }
 
   /// The subject and then the alternative names, as they are sent to the broker.

@@ -71,12 +71,13 @@ final class Access {
     }
   }
 
-  /// A persistent query outlives its owner's token, after which the owner's groups are unknown.
-  static void requireWithoutGroups(Caller caller) {
-    if (caller.hasGroups()) {
+  /// A persistent query outlives its owner's token, so it runs without the token's groups.
+  static void requireWithoutGroups(Caller caller, Permission right, Source source) {
+    if (caller.hasGroups() && !caller.otherMay(caller.principal(), right, source.topic())) {
       throw SqlRefusal.forbidden(
-          "A persistent query would outlive the token that has your groups."
-              + " Create it as a user without groups, or as a super user.");
+          ("A persistent query would outlive the token that has your groups, so %s itself"
+                  + " needs the permission %s on the topic %s.")
+              .formatted(caller.principal(), right, source.topic()));
     }
   }
 

@@ -363,8 +363,9 @@ record Changes(
   private QueryEntry query(
       String id, List<Source> sources, Definitions.Checked checked, @Nullable QueryEntry replaced) {
     Source sink = checked.target();
-    Access.requireWithoutGroups(session.caller());
     SourceTopics.requireWritable(session.caller(), Permission.WRITE, sink.topic());
+    Access.requireWithoutGroups(session.caller(), Permission.WRITE, sink);
+    sources.forEach(each -> Access.requireWithoutGroups(session.caller(), Permission.READ, each));
     if (sources.stream().anyMatch(source -> source.topic().equals(sink.topic()))) {
       throw SqlRefusal.invalid(
           "The query would read the topic '"

@@ -7,6 +7,7 @@ import barnabas.sql.format.Registry;
 import barnabas.sql.service.Caller.Permission;
 import barnabas.testkit.Barnabas;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -47,15 +48,23 @@ class OwnerPermissionsTest {
   }
 
   @Test
-  void aLoginWithGroupsStartsNoQuery() {
+  void aQueryNeedsItsOwnersPermissionsWithoutGroups() {
     startQuery("10.0.0.7");
-    var member = new Session(new TestUser("User:anna", "10.0.0.7", (_, _) -> true, true));
 
     for (String start :
         List.of("CREATE STREAM b AS", "CREATE OR REPLACE STREAM copy AS", "INSERT INTO copy")) {
-      assertThatThrownBy(() -> sql.service().execute(start + " SELECT * FROM s", member))
-          .hasMessageContaining("outlive the token");
+      assertThatThrownBy(() -> sql.service().execute(start + " SELECT * FROM s", member("in")))
+          .hasMessageContaining("itself needs the permission READ on the topic in");
     }
+    String create = "CREATE STREAM b AS SELECT * FROM s";
+    assertThatThrownBy(() -> sql.service().execute(create, member("B")))
+        .hasMessageContaining("itself needs the permission WRITE");
+    sql.service().execute(create, member("other"));
+    assertThat(engine.jobs).hasSize(2);
+  }
+
+  private static Session member(String groupTopic) {
+    return new Session(new TestUser("User:anna", "10.0.0.7", (_, _) -> true, Set.of(groupTopic)));
   }
 
   private void startQuery(String host) {

@@ -1,14 +1,17 @@
 package barnabas.sql.service;
 
 import barnabas.sql.type.SqlRefusal;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
 /// A caller with fixed permissions, whose changes are not audited.
+///
+/// @param groupTopics the topics that only its groups may use; null without groups
 public record TestUser(
-    String principal, String host, BiPredicate<Permission, String> rights, boolean hasGroups)
+    String principal, String host, BiPredicate<Permission, String> rights, Set<String> groupTopics)
     implements Caller {
   public TestUser(String principal, String host, BiPredicate<Permission, String> rights) {
-    this(principal, host, rights, false);
+    this(principal, host, rights, null);
   }
 
   /// A user with all permissions.
@@ -37,6 +40,11 @@ public record TestUser(
 
   @Override
   public boolean otherMay(String other, Permission right, String topic) {
-    return true;
+    return !hasGroups() || !groupTopics.contains(topic);
+  }
+
+  @Override
+  public boolean hasGroups() {
+    return groupTopics != null;
   }
 }
