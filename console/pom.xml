@@ -30,6 +30,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>http</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-registry</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
+    <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId></dependency>
     <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <!-- Tests check that the commands read what the console exports. -->

@@ -5,6 +5,7 @@ import "./styles/controls.css";
 import "./styles/content.css";
 import "./styles/views.css";
 import { render } from "preact";
+import { finishSignOn } from "./api/signOn";
 import { App } from "./shell/App";
 
-render(<App />, document.getElementById("app") ?? document.body);
+void finishSignOn().then(() => render(<App />, document.getElementById("app") ?? document.body));

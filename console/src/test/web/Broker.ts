@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
 /** The tests run from console/target/web-tests. */
-const LAUNCHER = fileURLToPath(new URL("../../../barnabas", import.meta.url));
+export const LAUNCHER = fileURLToPath(new URL("../../../barnabas", import.meta.url));
 const START_MAX_MS = 120_000;
 
 /** A process of the built product that serves a console. */

@@ -40,6 +40,8 @@ export class Tab {
         "--disable-background-networking",
         "--disable-component-update",
         "--disable-sync",
+        "--host-resolver-rules=MAP *.test 127.0.0.1",
+        "--no-proxy-server",
         "--font-render-hinting=none",
         "--force-prefers-reduced-motion",
         ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),

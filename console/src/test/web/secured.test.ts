@@ -113,7 +113,7 @@ describe("the console of a broker with logins and ACLs", () => {
   });
 
   test("a session that has ended returns to the login", async () => {
-    const token = await tab.page.evaluate(() => localStorage.getItem("barnabas.token"));
+    const token = await tab.page.evaluate(() => localStorage.getItem("barnabas.token:/console/"));
     tab.expectStatus(401);
     await broker.call("DELETE", "session", undefined, { Authorization: `Session ${token}` });
 

@@ -44,11 +44,13 @@ export const hasStatus = (error: Error | undefined, status: number) =>
 
 /** Whether the broker has refused the session's token. */
 export const sessionExpired = new Store(false);
-let token = recall("token");
+/** A proxy may serve the consoles of several clusters on one host. */
+const TOKEN_KEY = `token:${new URL(".", location.href).pathname}`;
+let token = recall(TOKEN_KEY);
 
 export function setToken(value: string | null) {
   token = value;
-  remember("token", value);
+  remember(TOKEN_KEY, value);
   sessionExpired.set(false);
 }
 
@@ -79,6 +81,7 @@ export async function request<R extends Route>(route: R, input: Input<R>, signal
   });
   const headers = new Headers(token ? { Authorization: `Session ${token}` } : {});
   headers.set("Time-Zone", Intl.DateTimeFormat().resolvedOptions().timeZone);
+  headers.set("Barnabas-Console", "true");
   let body: string | undefined;
   if (method === "GET" || method === "DELETE") {
     const query = Object.entries(rest).flatMap(([name, value]) => (value == null ? [] : [[name, String(value)]]));
@@ -93,7 +96,7 @@ export async function request<R extends Route>(route: R, input: Input<R>, signal
       : new ApiError(0, "The broker does not answer. Check that it runs and can be reached.");
   });
   if (response.ok) return response;
-  if (response.status === 401 && template !== "/session") sessionExpired.set(true);
+  if (response.status === 401 && !template.startsWith("/session")) sessionExpired.set(true);
   const failure = await response.json().catch(() => ({}));
   const message =
     typeof failure.message === "string" ? failure.message : `The request failed (HTTP ${response.status}).`;

@@ -41,7 +41,7 @@ export function App() {
     ) : null;
   }
   const { principal, details, loginRequired, readOnly } = session;
-  if (!principal || !details || expired) return <Login expired={expired} />;
+  if (!principal || !details || expired) return <Login expired={expired} signOn={session.signOn} />;
   return (
     <UserContext.Provider key={principal} value={{ ...details, principal, loginRequired, readOnly }}>
       <Shell />

@@ -2,19 +2,24 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { call, setToken } from "../api/client";
 import { reloadAll } from "../api/load";
+import { signOnFailure, startSignOn } from "../api/signOn";
 import { Button, Segmented } from "../ui/controls";
 import { TextField, useAction, useFields } from "../ui/form";
 import { Failure, Notice } from "../ui/states";
 
-export function Login({ expired }: { expired: boolean }) {
-  const [method, setMethod] = useState("password");
+export function Login({ expired, signOn }: { expired: boolean; signOn?: boolean }) {
+  const [method, setMethod] = useState(signOn ? "sso" : "password");
+  const returned = signOnFailure.use();
   const [values, bind] = useFields({ name: "", password: "" });
   const form = useRef<HTMLFormElement>(null);
   const login = useAction(async () => {
+    signOnFailure.set(undefined);
+    if (method === "sso") return startSignOn();
     const name = method === "password" ? values.name : "";
     setToken((await call("POST /session", { name, password: values.password })).token);
     reloadAll();
   });
+  const error = login.error ?? returned;
   useEffect(() => form.current?.querySelector<HTMLElement>(".field input")?.focus(), []);
   return (
     <LoginFrame title="Log in to Barnabas">
@@ -24,9 +29,9 @@ export function Login({ expired }: { expired: boolean }) {
           label="Log in with"
           value={method}
           onChange={setMethod}
-          options={{ password: "Password", token: "OAuth token" }}
+          options={{ ...(signOn ? { sso: "Sign-on" } : {}), password: "Password", token: "OAuth token" }}
         />
-        {method === "password" ? (
+        {method === "password" && (
           <>
             <TextField label="User name" autocomplete="username" required {...bind("name")} />
             <TextField
@@ -37,14 +42,17 @@ export function Login({ expired }: { expired: boolean }) {
               {...bind("password")}
             />
           </>
-        ) : (
-          <TextField label="Access token" type="password" required {...bind("password")} />
         )}
-        {login.error && <Failure error={login.error} />}
+        {method === "token" && <TextField label="Access token" type="password" required {...bind("password")} />}
+        {error && <Failure error={error} />}
         <Button kind="primary" type="submit" busy={login.busy}>
           Log in
         </Button>
-        <p class="hint">Use the same credentials as your Kafka clients.</p>
+        <p class="hint">
+          {method === "sso"
+            ? "You continue at your identity provider."
+            : "Use the same credentials as your Kafka clients."}
+        </p>
       </form>
     </LoginFrame>
   );

@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { call, setToken } from "../api/client";
 import { useUser } from "../api/session";
+import { requireReauthentication } from "../api/signOn";
 import { link, usePlace } from "../router";
 import { Badge } from "../ui/content";
 import { IconButton, Segmented } from "../ui/controls";
@@ -83,5 +84,6 @@ export function Sidebar({ current }: { current: string }) {
 async function logOut() {
   await call("DELETE /session", {}).catch(() => undefined);
   setToken(null);
+  requireReauthentication();
   location.reload();
 }

@@ -9,6 +9,7 @@ import barnabas.console.user.Clients;
 import barnabas.console.user.Logins;
 import barnabas.host.http.HttpUser;
 import barnabas.host.node.ConsoleProvider;
+import barnabas.host.node.ConsoleSettings;
 import barnabas.http.Admission;
 import barnabas.http.HttpError;
 import barnabas.http.HttpRules;
@@ -28,6 +29,8 @@ public final class WebConsole implements ConsoleProvider.Console {
           + " frame-ancestors 'none'";
 
   private final Admission<HttpUser> admission;
+  private final ConsoleSettings settings;
+  private final HttpRules hosts;
   private final Clients clients;
   private final ApiHandler api;
   private final Assets assets = new Assets();
@@ -42,9 +45,11 @@ public final class WebConsole implements ConsoleProvider.Console {
 
   private WebConsole(ConsoleProvider.Context context) throws IOException {
     admission = context.admission();
+    settings = context.settings();
+    hosts = new HttpRules(context.listener().hostNames(), true);
     var logins = new Logins(admission);
     clients = new Clients(context.settings().node());
-    var services = new ServiceClient(context.tls());
+    var services = new ServiceClient(context.listener().tls());
     Routes routes = Api.routes(context, logins, services);
     api = new ApiHandler(routes, logins, clients, context.settings().readOnly());
   }
@@ -56,12 +61,15 @@ public final class WebConsole implements ConsoleProvider.Console {
     exchange.setHeader("Referrer-Policy", "same-origin");
     exchange.setHeader("X-Content-Type-Options", "nosniff");
     admission.refuseUnknownHost(exchange);
-    if (!exchange.path().startsWith(ApiHandler.ROOT + "/")) {
-      assets.send(exchange.path().substring(ConsoleProvider.PATH.length() + 1), exchange);
+    String root = Objects.requireNonNull(settings.rootOf(exchange.path()));
+    String path = exchange.path().substring(root.length());
+    if (!path.startsWith(ApiHandler.PATH + "/")) {
+      assets.send(path.substring(1), exchange);
     } else if (isFromOtherPage(exchange)) {
-      throw ApiError.forbidden("Other web pages can't use this API.");
+      throw ApiError.forbidden(
+          "Other web pages can't use this API. Behind a proxy, add its name to http.allowed.hosts.");
     } else {
-      api.serve(exchange);
+      api.serve(path.substring(ApiHandler.PATH.length()), exchange);
     }
   }
 
@@ -82,7 +90,7 @@ public final class WebConsole implements ConsoleProvider.Console {
 
   /// A page on another port of this host counts too. Browsers send `Sec-Fetch-Site` only over TLS
   /// and to loopback, and `Origin` with each request that is not a plain GET.
-  private static boolean isFromOtherPage(HttpRules.Headers headers) {
+  private boolean isFromOtherPage(HttpRules.Headers headers) {
     String site = headers.header("Sec-Fetch-Site");
     if (site != null) {
       return !site.equals("same-origin") && !site.equals("none");
@@ -99,6 +107,15 @@ public final class WebConsole implements ConsoleProvider.Console {
         ? browser
         : pages.stream()
             .map(url -> url.replaceFirst("^https?://([^/]*).*", "$1"))
-            .anyMatch(host -> !host.equalsIgnoreCase(headers.header("Host")));
+            .anyMatch(
+                host ->
+                    !host.equalsIgnoreCase(headers.header("Host")) && !isProxied(headers, host));
+  }
+
+  /// A proxy may rewrite `Host`. A browser lets only a page of the same origin add our header, but
+  /// without logins, that origin could be another site's name for the proxy's address.
+  private boolean isProxied(HttpRules.Headers headers, String pageHost) {
+    return headers.header("Barnabas-Console") != null
+        && (admission.users().needsLogin() || hosts.admitsHost(pageHost, true));
   }
 }

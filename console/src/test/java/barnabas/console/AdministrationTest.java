@@ -246,7 +246,13 @@ class AdministrationTest {
   void readOnlyConsoleRefusesEachChangingRoute(@TempDir Path other) throws StartRefused {
     try (SingleNode readOnly = SingleNode.start(other, Map.of("console.mode", "read-only"))) {
       Set<String> reading =
-          Set.of("/session", "/topics/{topic}/records/search", "/sql/statements", "/sql/query");
+          Set.of(
+              "/session",
+              "/session/oidc/start",
+              "/session/oidc/finish",
+              "/topics/{topic}/records/search",
+              "/sql/statements",
+              "/sql/query");
       for (var path : api.get("openapi.json").path("paths").properties()) {
         for (var operation : path.getValue().properties()) {
           if (!operation.getKey().equals("get") && !reading.contains(path.getKey())) {

@@ -97,7 +97,7 @@ class SecuredClusterTest {
   void withoutALoginOnlyTheSessionAndTheDescriptionAnswer() {
     for (var path : nobody.get("openapi.json").path("paths").properties()) {
       for (var operation : path.getValue().properties()) {
-        if (!path.getKey().matches("/session|/openapi.json")) {
+        if (!path.getKey().matches("/session(/oidc/(start|finish))?|/openapi.json")) {
           nobody
               .send(
                   operation.getKey().toUpperCase(Locale.ROOT)

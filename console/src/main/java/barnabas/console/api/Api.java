@@ -4,6 +4,7 @@ import barnabas.console.http.Call;
 import barnabas.console.http.OpenApi;
 import barnabas.console.http.Route.None;
 import barnabas.console.http.Routes;
+import barnabas.console.oidc.SignOn;
 import barnabas.console.records.RecordMemory;
 import barnabas.console.user.ApiError;
 import barnabas.console.user.Logins;
@@ -22,9 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class Api {
   /// The login state and the console's mode.
   ///
+  /// @param signOn whether it offers a login with OpenID Connect
+  ///
   /// @param principal null until the sender has logged in; all details are then null too
   public record Session(
       boolean loginRequired,
+      boolean signOn,
       boolean readOnly,
       @Nullable String principal,
       @Nullable SessionDetails details) {}
@@ -51,28 +55,7 @@ public final class Api {
       ConsoleProvider.Context context, Logins logins, ServiceClient services) {
     var routes = new Routes();
     ConsoleSettings settings = context.settings();
-    routes.open(
-        "GET session",
-        "Tells who the sender is, if anybody.",
-        None.class,
-        Session.class,
-        (call, _) -> session(call, logins, settings));
-    routes.open(
-        "POST session",
-        "Logs a browser in. Scripts can send their credentials with each request.",
-        Login.class,
-        SessionToken.class,
-        (call, login) ->
-            new SessionToken(logins.logIn(call.request(), login.name, login.password)));
-    routes.open(
-        "DELETE session",
-        "Logs out.",
-        None.class,
-        None.class,
-        (call, none) -> {
-          logins.logOut(call.request());
-          return none;
-        });
+    addSessionRoutes(routes, logins, new SignOn(context, logins), settings);
     routes.open(
         "GET openapi.json",
         "Describes this API.",
@@ -95,7 +78,46 @@ public final class Api {
     return routes;
   }
 
-  private static Session session(Call call, Logins logins, ConsoleSettings settings) {
+  private static void addSessionRoutes(
+      Routes routes, Logins logins, SignOn signOn, ConsoleSettings settings) {
+    routes.open(
+        "GET session",
+        "Tells who the sender is, if anybody.",
+        None.class,
+        Session.class,
+        (call, _) -> session(call, logins, signOn.isEnabled(), settings));
+    routes.open(
+        "POST session",
+        "Logs a browser in. Scripts can send their credentials with each request.",
+        Login.class,
+        SessionToken.class,
+        (call, login) ->
+            new SessionToken(logins.logIn(call.request(), login.name, login.password)));
+    routes.open(
+        "DELETE session",
+        "Logs out.",
+        None.class,
+        None.class,
+        (call, none) -> {
+          logins.logOut(call.request());
+          return none;
+        });
+    routes.open(
+        "POST session/oidc/start",
+        "Begins a login with OpenID Connect.",
+        SignOn.SignOnRequest.class,
+        SignOn.SignOnRedirect.class,
+        (_, request) -> signOn.start(request));
+    routes.open(
+        "POST session/oidc/finish",
+        "Logs a browser in that has returned from the identity provider.",
+        SignOn.SignOnAnswer.class,
+        SessionToken.class,
+        (call, answer) -> new SessionToken(signOn.finish(call.request(), answer)));
+  }
+
+  private static Session session(
+      Call call, Logins logins, boolean signOn, ConsoleSettings settings) {
     User user;
     try {
       user = call.user();
@@ -103,7 +125,7 @@ public final class Api {
       if (e.status() != 401) {
         throw e;
       }
-      return new Session(true, settings.readOnly(), null, null);
+      return new Session(true, signOn, settings.readOnly(), null, null);
     }
     var details =
         new SessionDetails(
@@ -113,7 +135,7 @@ public final class Api {
             AccessPolicy.of(user.clients().configs().fixed()) != null,
             permissions(user, Resource.CLUSTER));
     return new Session(
-        logins.isRequired(), settings.readOnly(), user.caller().principal(), details);
+        logins.isRequired(), signOn, settings.readOnly(), user.caller().principal(), details);
   }
 
   static List<Operation> permissions(User user, Resource resource) {

@@ -7,6 +7,7 @@ import barnabas.console.user.ApiError;
 import barnabas.console.user.Clients;
 import barnabas.console.user.Logins;
 import barnabas.console.user.User;
+import barnabas.host.node.ConsoleProvider;
 import barnabas.http.Admission;
 import barnabas.http.HttpError;
 import barnabas.http.Permit;
@@ -24,7 +25,10 @@ import java.util.concurrent.Semaphore;
 /// Turns HTTP requests into calls of the [Routes], and their results and errors into responses. It
 /// blocks its virtual thread.
 public final class ApiHandler {
-  public static final String ROOT = "/console/api/v1";
+  /// Below the console's root.
+  public static final String PATH = "/api/v1";
+
+  public static final String ROOT = ConsoleProvider.PATH + PATH;
 
   private static final int BODY_BYTES_MAX = 4 << 20;
 
@@ -56,10 +60,10 @@ public final class ApiHandler {
     this.readOnly = readOnly;
   }
 
-  public void serve(JettyExchange exchange) throws IOException, InterruptedException {
+  /// @param path below [#PATH]
+  public void serve(String path, JettyExchange exchange) throws IOException, InterruptedException {
     exchange.setHeader("Cache-Control", "no-store");
-    Router.Match<Route<?, ?>> match =
-        router.match(exchange.method(), Router.segments(exchange.path().substring(ROOT.length())));
+    Router.Match<Route<?, ?>> match = router.match(exchange.method(), Router.segments(path));
     var call =
         new Call(exchange, match.variables(), () -> new User(logins.identify(exchange), clients));
     try {
@@ -121,6 +125,8 @@ public final class ApiHandler {
     OutputStream out = exchange.output();
     if (result instanceof Route.Download download) {
       exchange.setHeader("Content-Type", download.contentType());
+      // Otherwise nginx holds back the rows of a push query.
+      exchange.setHeader("X-Accel-Buffering", "no");
       if (download.fileName() != null) {
         exchange.setHeader(
             "Content-Disposition", "attachment; filename=\"" + download.fileName() + "\"");

@@ -31,12 +31,11 @@ public final class Logins {
   private final Admission<HttpUser> admission;
   private final SecureRandom random = new SecureRandom();
 
-  /// The `Authorization` header of each session's login.
-  private final Cache<String, Secret> sessions =
+  private final Cache<String, SessionCredentials> sessions =
       Caffeine.newBuilder()
           .expireAfterAccess(IDLE_TIME_MAX)
           .maximumWeight(SESSIONS_BYTES_MAX)
-          .<String, Secret>weigher((_, login) -> SESSION_BYTES + login.reveal().length())
+          .<String, SessionCredentials>weigher((_, login) -> SESSION_BYTES + login.sizeBytes())
           .executor(Runnable::run)
           .build();
 
@@ -44,6 +43,23 @@ public final class Logins {
   ///
   /// @param authorization a header with its password or token; null if it has neither
   public record Identity(HttpUser caller, @Nullable Secret authorization) {}
+
+  /// The credentials of a session. Thread-safe.
+  public interface SessionCredentials {
+    /// The value of an `Authorization` header. May block.
+    ///
+    /// @throws HttpError 401 if the session has ended
+    Secret authorization();
+
+    int sizeBytes();
+  }
+
+  private record Typed(Secret authorization) implements SessionCredentials {
+    @Override
+    public int sizeBytes() {
+      return authorization.reveal().length();
+    }
+  }
 
   public Logins(Admission<HttpUser> admission) {
     this.admission = admission;
@@ -61,12 +77,12 @@ public final class Logins {
       return check(request, header, true);
     }
     String token = header.substring(SCHEME.length());
-    Secret login = sessions.getIfPresent(token);
+    SessionCredentials login = sessions.getIfPresent(token);
     if (login == null) {
       throw new ApiError(401, "The session has ended. Log in again.");
     }
     try {
-      return check(request, login.reveal(), false);
+      return check(request, login.authorization().reveal(), false);
     } catch (HttpError e) {
       if (e.status() == 401) {
         sessions.invalidate(token);
@@ -82,11 +98,16 @@ public final class Logins {
       throw ApiError.invalid("This cluster has no authentication.");
     }
     String header = name.isEmpty() ? "Bearer " + password : Credentials.basic(name, password);
-    check(request, header, true);
+    return logIn(request, new Typed(Secret.of(header)));
+  }
+
+  /// @return the session's token
+  public String logIn(Exchange request, SessionCredentials login) {
+    check(request, login.authorization().reveal(), true);
     byte[] bytes = new byte[TOKEN_BYTES];
     random.nextBytes(bytes);
     String token = HexFormat.of().formatHex(bytes);
-    sessions.put(token, Secret.of(header));
+    sessions.put(token, login);
     return token;
   }
 
@@ -105,7 +126,7 @@ public final class Logins {
           header == null
               ? "Log in as a user of the broker."
               : header.regionMatches(true, 0, "Bearer ", 0, 7)
-                  ? "The token has expired, or is not valid for this cluster."
+                  ? "The token has expired, or is not valid for this cluster. The audit log says why."
                   : "The name or the password is wrong.");
     }
     return new Identity(user, header == null ? null : Secret.of(header));

@@ -32,7 +32,7 @@ public final class RestEndpoint {
   public RestEndpoint(String url, @Nullable ClientMechanism mechanism, Map<String, String> client) {
     this.url = url;
     this.login = BlockingAdmin.passwordLogin(mechanism);
-    this.tokens = mechanism == null ? null : OAuth.tokensOf(mechanism);
+    this.tokens = OAuth.tokensOf(mechanism);
     if (url.startsWith("https:")) {
       var secure = new TreeMap<>(client);
       secure.put("security.protocol", "SSL");

@@ -38,7 +38,7 @@ final class Registry {
   Registry(RestEndpoint rest, String unauthorized) {
     this.client =
         new RegistryClient(
-            new RegistryEndpoint(List.of(rest.url()), rest.socketFactory(), rest.authorization()));
+            new RegistryEndpoint(List.of(rest.url()), rest.socketFactory(), rest::authorization));
     this.unauthorized = unauthorized;
   }
 

@@ -127,7 +127,7 @@ public record HttpGuard(@Nullable TlsContext tls, @Nullable CredentialCheck<Http
     return value;
   }
 
-  private static Address address(InetSocketAddress peer) {
+  public static Address address(InetSocketAddress peer) {
     return new Address(peer.getAddress().getHostAddress(), peer.getPort());
   }
 }

@@ -1,7 +1,9 @@
 package barnabas.host.node;
 
+import barnabas.auth.PasswordLogin;
 import barnabas.host.config.HttpSetting;
 import barnabas.host.config.ListenerSetting;
+import barnabas.security.oauth.OAuth;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +19,7 @@ enum ConsoleMode {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConsoleMode.class);
   private static final String KEY = "console.mode";
+  private static final String SIGN_ON = "console.oidc.client.id";
   private static final String OWN_CERTIFICATE_RULES =
       "listener\\.name\\.registry\\.ssl\\.(truststore|client\\.auth|principal).*";
 
@@ -24,6 +27,9 @@ enum ConsoleMode {
   /// admits clients whom no Kafka listener admits.
   static ConsoleMode of(ChildSettings keys, ListenerSetting registry) throws IOException {
     if (ConsoleMode.class.getResource("/barnabas/console/WebConsole.class") == null) {
+      return OFF;
+    } else if (!keys.text(SIGN_ON).isEmpty() && !takesTokens(registry)) {
+      LOG.error("the console is off: {} needs OAUTHBEARER on the first SASL listener", SIGN_ON);
       return OFF;
     } else if (!keys.text(KEY).isEmpty()) {
       return valueOf(keys.text(KEY).toUpperCase(Locale.ROOT).replace('-', '_'));
@@ -39,6 +45,13 @@ enum ConsoleMode {
       return OFF;
     }
     return ON;
+  }
+
+  private static boolean takesTokens(ListenerSetting registry) {
+    return registry.security() != null
+        && registry.security().sessions().offers().getFirst().mechanism()
+            instanceof PasswordLogin login
+        && login.listener().offer(OAuth.NAME) != null;
   }
 
   private static boolean isWiderThan(List<ListenerSetting> kafka, ListenerSetting registry) {

@@ -1,12 +1,11 @@
 package barnabas.host.node;
 
+import barnabas.host.config.ListenerSetting;
 import barnabas.host.http.HttpUser;
 import barnabas.http.Admission;
 import barnabas.http.Endpoint;
 import barnabas.http.jetty.JettyExchange;
-import barnabas.security.tls.TlsContext;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /// The service by which a node finds the web console.
 public interface ConsoleProvider {
@@ -17,12 +16,11 @@ public interface ConsoleProvider {
 
   /// The objects that the console shares with the registry.
   ///
-  /// @param tls null without TLS
   /// @param registry also has an interface for calls within the process, in the registry's module
   record Context(
       ConsoleSettings settings,
       Admission<HttpUser> admission,
-      @Nullable TlsContext tls,
+      ListenerSetting listener,
       Endpoint<JettyExchange> registry) {}
 
   /// A running console.

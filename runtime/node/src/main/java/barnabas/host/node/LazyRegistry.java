@@ -56,7 +56,11 @@ public final class LazyRegistry implements SchemaValidator {
 
   /// @param selector waits for the first connection
   private record Bound(
-      ListenerSetting listener, ServerSocketChannel socket, Selector selector, int port) {
+      ChildSettings keys,
+      ListenerSetting listener,
+      ServerSocketChannel socket,
+      Selector selector,
+      int port) {
     String url() {
       var address = new Network.Address(listener.advertised().host(), port);
       return (listener.tls() == null ? "http://" : "https://") + address;
@@ -92,7 +96,7 @@ public final class LazyRegistry implements SchemaValidator {
     try {
       ListenerSetting listener = keys.listener(LISTENER, NAME, usualSetting(keys));
       consoleMode = ConsoleMode.of(keys, listener);
-      bound = bind(listener, earlierPort);
+      bound = bind(keys, listener, earlierPort);
     } catch (IOException e) {
       reason = String.valueOf(e.getMessage());
       LOG.warn("this node serves no schema registry and no console: {}", reason);
@@ -177,14 +181,15 @@ public final class LazyRegistry implements SchemaValidator {
         : new HttpSetting(keys.usualAddress("127.0.0.1", USUAL_PORT), false);
   }
 
-  private static Bound bind(ListenerSetting listener, int earlierPort) throws IOException {
+  private static Bound bind(ChildSettings keys, ListenerSetting listener, int earlierPort)
+      throws IOException {
     int port = listener.bind().port() == 0 ? earlierPort : listener.bind().port();
     var address = new Network.Address(listener.bind().host(), port);
     ServerSocketChannel socket = ServerSocketChannel.open();
     try {
       socket.setOption(StandardSocketOptions.SO_REUSEADDR, true);
       socket.bind(HostNetwork.socketAddress(address), BACKLOG).configureBlocking(false);
-      return new Bound(listener, socket, Selector.open(), socket.socket().getLocalPort());
+      return new Bound(keys, listener, socket, Selector.open(), socket.socket().getLocalPort());
     } catch (IOException e) {
       socket.close();
       throw new IOException(LISTENER + ": cannot listen at " + address + ": " + e.getMessage(), e);
@@ -217,7 +222,7 @@ public final class LazyRegistry implements SchemaValidator {
     var console =
         consoleMode == ConsoleMode.OFF
             ? null
-            : new ConsoleSettings(own, heap(), readOnly, Release.RUNNING.name());
+            : new ConsoleSettings(own, heap(), readOnly, Release.RUNNING.name(), on.keys);
     served = new SharedPort(on.socket, on.listener, own, load(), console);
   }
 

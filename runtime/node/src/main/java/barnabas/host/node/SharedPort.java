@@ -42,7 +42,9 @@ final class SharedPort implements Endpoint<JettyExchange> {
     TlsContext tls = listener.tls();
     registry = schemas.restApi(admission);
     context =
-        settings == null ? null : new ConsoleProvider.Context(settings, admission, tls, registry);
+        settings == null
+            ? null
+            : new ConsoleProvider.Context(settings, admission, listener, registry);
     server = JettyServer.start(socket, SETTINGS, tls, this);
   }
 
@@ -50,11 +52,13 @@ final class SharedPort implements Endpoint<JettyExchange> {
   public void serve(JettyExchange exchange) throws IOException, InterruptedException {
     String path = exchange.path();
     boolean wantsPage = String.valueOf(exchange.header("Accept")).startsWith("text/html");
-    if (context != null && path.startsWith(ConsoleProvider.PATH + "/")) {
+    String root = context == null ? null : context.settings().rootOf(path);
+    if (context != null && root != null && !path.equals(root)) {
       console(context).handle(exchange);
-    } else if (context != null
-        && (path.equals(ConsoleProvider.PATH) || (path.equals("/") && wantsPage))) {
-      exchange.setHeader("Location", "console/");
+    } else if (context != null && (root != null || (path.equals("/") && wantsPage))) {
+      // Relative, since a proxy may have removed the start of the path.
+      String target = root == null ? ConsoleProvider.PATH : root;
+      exchange.setHeader("Location", target.substring(target.lastIndexOf('/') + 1) + "/");
       exchange.send(302, new byte[0]);
     } else {
       registry.handle(exchange);

@@ -67,7 +67,7 @@ public final class OAuth {
   }
 
   /// The tokens of a client's mechanism; null if that is not OAUTHBEARER.
-  public static @Nullable CredentialCache<Secret> tokensOf(ClientMechanism mechanism) {
+  public static @Nullable CredentialCache<Secret> tokensOf(@Nullable ClientMechanism mechanism) {
     return mechanism instanceof OAuthClient client ? client.tokens() : null;
   }
 

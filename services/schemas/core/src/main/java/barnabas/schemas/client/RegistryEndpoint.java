@@ -26,9 +26,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param urls without a trailing slash
 /// @param tls asked for each request, since certificates are renewed; null for the JDK's default
-/// @param authorization the value of the `Authorization` header, if any
+/// @param authorization the value of the `Authorization` header, if any; asked for each request,
+///   since tokens expire
 public record RegistryEndpoint(
-    List<String> urls, @Nullable Supplier<SSLSocketFactory> tls, @Nullable String authorization) {
+    List<String> urls,
+    @Nullable Supplier<SSLSocketFactory> tls,
+    @Nullable Supplier<@Nullable String> authorization) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int CONNECT_TIMEOUT_MS = 5_000;
   private static final int READ_TIMEOUT_MS = 30_000;
@@ -109,8 +112,8 @@ public record RegistryEndpoint(
     http.setReadTimeout(READ_TIMEOUT_MS);
     http.setInstanceFollowRedirects(false);
     http.setRequestProperty("Accept", "application/vnd.schemaregistry.v1+json, application/json");
-    if (authorization != null) {
-      http.setRequestProperty("Authorization", authorization);
+    if (authorization != null && authorization.get() instanceof String header) {
+      http.setRequestProperty("Authorization", header);
     }
     return http;
   }

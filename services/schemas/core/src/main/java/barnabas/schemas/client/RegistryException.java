@@ -9,7 +9,7 @@ public final class RegistryException extends RuntimeException {
   private final int status;
   private final int errorCode;
 
-  RegistryException(int status, int errorCode, String message, @Nullable Throwable cause) {
+  public RegistryException(int status, int errorCode, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.status = status;
     this.errorCode = errorCode;

@@ -1,13 +1,20 @@
 package barnabas.schemas.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
+import barnabas.auth.Secret;
 import barnabas.schemas.client.RegistryClient;
 import barnabas.schemas.client.RegistryEndpoint;
+import barnabas.schemas.client.RegistryException;
+import barnabas.security.ClientSecurity;
 import barnabas.security.ConfigProviders;
 import barnabas.security.JaasLine;
+import barnabas.security.oauth.OAuth;
 import barnabas.security.options.Options;
+import barnabas.security.provider.CredentialCache;
 import barnabas.security.tls.TlsContext;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -81,7 +88,27 @@ public record RegistrySettings(Map<String, String> values) {
     return ssl.isEmpty() ? null : TlsContext.forClient("schema registry", ssl)::socketFactory;
   }
 
-  private @Nullable String authorization(@Nullable String ofUrl) {
+  private Supplier<@Nullable String> authorization(@Nullable String ofUrl) {
+    String fixed = fixedAuthorization(ofUrl);
+    if (fixed != null
+        || !text(CREDENTIALS_SOURCE).equalsIgnoreCase("SASL_INHERIT")
+        || !text("sasl.mechanism").equalsIgnoreCase(OAuth.NAME)) {
+      return () -> fixed;
+    }
+    Map<String, String> sasl = new TreeMap<>(values);
+    sasl.put("security.protocol", "SASL_PLAINTEXT");
+    CredentialCache<Secret> tokens =
+        requireNonNull(OAuth.tokensOf(ClientSecurity.of(sasl).login()));
+    return () -> {
+      try {
+        return "Bearer " + tokens.renew().reveal();
+      } catch (IOException e) {
+        throw new RegistryException(0, 0, "no token for the schema registry: " + e.getMessage(), e);
+      }
+    };
+  }
+
+  private @Nullable String fixedAuthorization(@Nullable String ofUrl) {
     if (!text("bearer.auth.token").isEmpty()) {
       return "Bearer " + text("bearer.auth.token");
     } else if (!text("bearer.auth.credentials.source").isEmpty()) {
