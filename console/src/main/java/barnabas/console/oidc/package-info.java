@@ -1,3 +1,3 @@
-/// The console's login with OpenID Connect (ADR 41).
+/// The console's login with OpenID Connect (ADR 41). Start with [SignOn].
 @org.jspecify.annotations.NullMarked
 package barnabas.console.oidc;
