@@ -199,7 +199,7 @@ describe("the console of three nodes", () => {
     await demo.run("consume", "mails", "--queue", "mailers", "--follow", "-n", "1", "--reject");
 
     await tab.go("queues");
-    await tab.sees(/mailers\s+Empty\s+mails\s+0\s+0\s+1/);
+    await tab.sees(/mailers\s+No workers\s+mails\s+0\s+0\s+1/);
     await tab.inspect("queues");
     await tab.click("mailers");
     await tab.sees("backoff 1h", /mails-0@0\s+Delayed\s+1\s+Released/);

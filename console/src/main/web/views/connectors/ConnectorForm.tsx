@@ -17,6 +17,9 @@ const CLASS = "connector.class";
 const COMMON_GROUP =
   /^(Common|Transforms|Predicates|Error Handling|Topic Creation|Exactly Once Support|offsets\.topic)/;
 
+/** The choice of a format sets those that matter. */
+const CONVERTER_SETTING = /^(key|value|header)\.converter\./;
+
 const JSON_CONVERTER = "org.apache.kafka.connect.json.JsonConverter";
 
 /** The converter of each format, and its `schemas.enable`. */
@@ -126,10 +129,10 @@ function useSettings(initial: Settings, fixed: Settings & { name: string }) {
     />
   );
   const isMain = (field: FormField) =>
-    field.required ||
     field.name in initial ||
     field.name === "topics" ||
-    (field.importance === "HIGH" && !COMMON_GROUP.test(field.group));
+    (!CONVERTER_SETTING.test(field.name) &&
+      (field.required || (field.importance === "HIGH" && !COMMON_GROUP.test(field.group))));
   const fields = (
     <Await loaded={checked}>
       {(form) => {
@@ -139,7 +142,9 @@ function useSettings(initial: Settings, fixed: Settings & { name: string }) {
           ...Object.keys(initial)
             .filter((name) => !defined.has(name))
             .map(undefinedField),
-        ].filter((field) => field.visible && !(field.name in fixed));
+        ].filter(
+          (field) => field.visible && !field.name.endsWith(".converter.converter.type") && !(field.name in fixed),
+        );
         const groups = Map.groupBy(
           all.filter((field) => !isMain(field)),
           (field) => field.group || "Other settings of this plugin",

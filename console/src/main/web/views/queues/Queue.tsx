@@ -3,13 +3,13 @@ import { hasStatus } from "../../api/client";
 import { useApi } from "../../api/load";
 import { ago, capitalized, count, duration, NONE, optional, plural, timestamp, until } from "../../format";
 import { link } from "../../router";
-import { Advice, Stat, State, Stats, TopicLink } from "../../ui/content";
+import { Advice, Stat, Stats, TopicLink } from "../../ui/content";
 import { Card, Page, Tabs } from "../../ui/Page";
 import { Await, Empty } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
 import { GroupSettings } from "../Settings";
 import { DeadLetters, RecordLink } from "./DeadLetters";
-import { available, countColumns } from "./Queues";
+import { available, countColumns, QueueState } from "./Queues";
 
 export function Queue({ id, tab = "records" }: { id: string; tab?: string }) {
   const loaded = useApi("GET /queues/{group}", { group: id });
@@ -23,7 +23,7 @@ export function Queue({ id, tab = "records" }: { id: string; tab?: string }) {
     <Page
       title={id}
       parent={{ title: "Queues", href: "#/queues" }}
-      badges={queue && <State state={queue.state} />}
+      badges={queue && <QueueState state={queue.state} />}
       summary={queue?.settings && summary(queue.settings)}
     >
       {hasStatus(loaded.error, 404) ? (

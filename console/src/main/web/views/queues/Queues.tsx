@@ -39,10 +39,13 @@ const COLUMNS: Column<QueueSummary>[] = [
     sort: (queue) => queue.id,
     cell: ({ id }) => <a href={link(["queues", id])}>{id}</a>,
   },
-  { title: "State", minor: true, sort: (queue) => queue.state, cell: (queue) => <State state={queue.state} /> },
+  { title: "State", minor: true, sort: (queue) => queue.state, cell: (queue) => <QueueState state={queue.state} /> },
   { title: "Topics", minor: true, cell: ({ topics }) => <span class="record-key muted">{topics.join(", ")}</span> },
   ...countColumns<QueueSummary>(),
 ];
+
+/** Kafka calls a group without members empty, also while its records wait. */
+export const QueueState = ({ state }: { state: string }) => <State state={state === "Empty" ? "NoWorkers" : state} />;
 
 export function Queues() {
   const loaded = useApi("GET /queues", {});

@@ -128,7 +128,7 @@ final class SettingRoutes {
             ? List.of(valid.substring(1, valid.length() - 1).split(",", -1))
             : List.of(),
         requireNonNullElse(one.documentation(), ""),
-        key.mark() != ConfigKey.SupportLevel.KNOWN,
+        key.mark() == ConfigKey.SupportLevel.SERVED || key.mark() == ConfigKey.SupportLevel.HIDDEN,
         !one.readOnly() && !one.isSensitive());
   }
 

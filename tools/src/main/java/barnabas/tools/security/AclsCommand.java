@@ -224,7 +224,7 @@ public record AclsCommand(Terminal terminal) {
                 terminal.message(
                     "warning: there is no user "
                         + user
-                        + " with a password"
+                        + " with a SCRAM password"
                         + NameSuggestion.question(users, user)));
   }
 

@@ -68,7 +68,7 @@ record RecordLoads(LoadedBroker broker) {
   }
 
   private void browse(String topic) throws Exception {
-    for (String path : List.of("/records", "/records?text=absent", "/records/export")) {
+    for (String path : List.of("/records", "/records?text=absent", "/records.jsonl")) {
       assertThat(broker.http(TOPICS + topic + path, "").body()).contains("too large to decode");
     }
   }
