@@ -14,6 +14,7 @@ import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.LocalVariable;
 import java.lang.classfile.instruction.LocalVariableType;
 import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
 import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +30,10 @@ import java.util.function.Consumer;
 /// Classes lose the names and types of their local variables, and the parameter names of internal
 /// methods, which keeps the jars small. They keep their line numbers.
 final class Prelinker {
+  /// No application compiles against these.
+  private static final String BROKER_CLASSES =
+      "barnabas/(broker|coordinator|host|link|log|metadata|quorum|replica)/.*";
+
   private final ClassFile classFile;
   private final Map<String, byte[]> made = new TreeMap<>();
 
@@ -121,9 +126,9 @@ final class Prelinker {
 
   /// Reflection needs the parameters of constructors.
   private static boolean isInternal(MethodModel method) {
-    return !method.flags().has(AccessFlag.PUBLIC)
-        && !method.flags().has(AccessFlag.PROTECTED)
-        && !method.methodName().equalsString("<init>");
+    String owner = method.parent().orElseThrow().thisClass().asInternalName();
+    boolean callable = method.flags().has(AccessFlag.PUBLIC) && !owner.matches(BROKER_CLASSES);
+    return !callable && !method.methodName().equalsString(ConstantDescs.INIT_NAME);
   }
 
   private byte[] joinedBy(ClassModel host, List<ClassDesc> members) {
