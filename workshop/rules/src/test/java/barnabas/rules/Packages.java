@@ -186,6 +186,7 @@ final class Packages {
           "barnabas.tools.backup",
           "barnabas.tools",
           "barnabas.console.user",
+          "barnabas.console.oidc",
           "barnabas.console.http",
           "barnabas.console.records",
           "barnabas.console.api",
