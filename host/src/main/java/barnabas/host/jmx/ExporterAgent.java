@@ -1,13 +1,17 @@
 package barnabas.host.jmx;
 
 import barnabas.host.config.StartRefused;
+import barnabas.sockets.HostNetwork;
 import barnabas.world.Network;
 import java.io.File;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +26,9 @@ final class ExporterAgent {
   private static final Pattern OPTION = Pattern.compile("[^=]+=(?:\\[(.+)]:|([^:]+):)?(\\d+):(.+)");
 
   private static final long TRIAL_SECONDS_MAX = 60;
+
+  private static final String NO_DESKTOP =
+      ". A broker-only package lacks java.beans, which the agent needs: use the full package, or JMX_PORT and a separate exporter";
 
   private ExporterAgent() {}
 
@@ -39,7 +46,9 @@ final class ExporterAgent {
     String host = parts.group(parts.group(1) == null ? 2 : 1);
     Network.Address address = options.permitted("the JMX exporter", host, parts.group(3), false);
     String arguments = address + ":" + parts.group(4);
-    tryInChild("-javaagent:" + jar + "=" + arguments);
+    // On another port, so that no scrape reaches the trial and finds no broker there.
+    tryInChild("-javaagent:" + jar + "=" + withFreePort(address.host()) + ":" + parts.group(4));
+    HostNetwork.checkFree(address);
     // The broker has other versions of the exporter's libraries.
     var loader =
         new URLClassLoader(new URL[] {jar.toURI().toURL()}, ClassLoader.getPlatformClassLoader());
@@ -49,6 +58,13 @@ final class ExporterAgent {
         .getMethod("premain", String.class, Instrumentation.class)
         .invoke(null, arguments, null);
     return address;
+  }
+
+  /// The host stays, since the exporter may refuse it.
+  private static Network.Address withFreePort(String host) throws IOException {
+    try (var socket = new ServerSocket(0, 1, InetAddress.getAllByName(host)[0])) {
+      return new Network.Address(host, socket.getLocalPort());
+    }
   }
 
   private static String mainClass(File jar) throws IOException {
@@ -84,14 +100,15 @@ final class ExporterAgent {
         throw new StartRefused("it did not start in " + TRIAL_SECONDS_MAX + " s");
       }
       if (trial.exitValue() != 0) {
+        List<String> lines =
+            output
+                .lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("\t"))
+                .limit(3)
+                .toList();
         throw new StartRefused(
-            String.join(
-                " ",
-                output
-                    .lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("\t"))
-                    .limit(3)
-                    .toList()));
+            String.join(" ", lines)
+                + (ModuleLayer.boot().findModule("java.desktop").isPresent() ? "" : NO_DESKTOP));
       }
     } finally {
       trial.destroyForcibly();
