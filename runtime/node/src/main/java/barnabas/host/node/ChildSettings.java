@@ -138,12 +138,16 @@ public record ChildSettings(
 
   /// Several brokers on one machine must not race for the usual port.
   public Network.Address usualAddress(String host, int usualPort) {
-    var usual = new Network.Address(host, usualPort);
+    return first().bind().port() == USUAL_BROKER_PORT
+        ? ifFree(new Network.Address(host, usualPort))
+        : new Network.Address(host, 0);
+  }
+
+  /// The address if it is free, or else any port of its host.
+  static Network.Address ifFree(Network.Address usual) {
     try {
-      if (first().bind().port() == USUAL_BROKER_PORT) {
-        HostNetwork.checkFree(usual);
-        return usual;
-      }
+      HostNetwork.checkFree(usual);
+      return usual;
     } catch (IOException _) {
       // The port is in use. The log and DescribeNode report the port that is chosen instead.
     }

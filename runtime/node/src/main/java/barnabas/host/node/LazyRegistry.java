@@ -95,6 +95,11 @@ public final class LazyRegistry implements SchemaValidator {
     }
     try {
       ListenerSetting listener = keys.listener(LISTENER, NAME, usualSetting(keys));
+      if (Boolean.parseBoolean(System.getenv("BARNABAS_IN_CONTAINER"))
+          && keys.text(LISTENER).isEmpty()
+          && ListenerSetting.isLoopback(listener.bind().host())) {
+        listener = inContainer(keys, listener);
+      }
       consoleMode = ConsoleMode.of(keys, listener);
       bound = bind(keys, listener, earlierPort);
     } catch (IOException e) {
@@ -179,6 +184,27 @@ public final class LazyRegistry implements SchemaValidator {
     return ListenerSetting.isLoopback(host) || (first.tls() != null && first.authenticates())
         ? new HttpSetting(keys.usualAddress(host, USUAL_PORT), first.tls() != null)
         : new HttpSetting(keys.usualAddress("127.0.0.1", USUAL_PORT), false);
+  }
+
+  /// A published port does not reach a container's loopback address. So the registry listens on all
+  /// addresses if the broker does, and has no security that this could weaken.
+  private static ListenerSetting inContainer(ChildSettings keys, ListenerSetting loopback)
+      throws IOException {
+    ServerSettings settings = keys.settings();
+    if (keys.hasAcls()
+        || HttpSetting.hasOwnUsers(NAME, keys.values())
+        || settings.allListeners().stream().anyMatch(each -> each.security() != null)
+        || settings.listeners().stream()
+            .noneMatch(each -> ListenerSetting.isWildcard(each.bind().host()))) {
+      LOG.info(
+          "the console and the schema registry answer only inside this container; KAFKA_SCHEMA_REGISTRY_LISTENER=0.0.0.0:9481 opens them, with https:// in front for TLS");
+      return loopback;
+    }
+    var address = ChildSettings.ifFree(new Network.Address("0.0.0.0", USUAL_PORT));
+    ListenerSetting open = keys.listener(LISTENER, NAME, new HttpSetting(address, false));
+    // SQL and Connect stay on loopback: the port may not be published at the advertised host.
+    return new ListenerSetting(
+        NAME, address, loopback.advertised(), open.security(), open.hosts(), open.allowedHosts());
   }
 
   private static Bound bind(ChildSettings keys, ListenerSetting listener, int earlierPort)
