@@ -7,14 +7,13 @@
 #   docker run --name barnabas -p 9092:9092 -v barnabas:/var/lib/barnabas barnabas
 #   docker exec barnabas barnabas topics list
 #
-# With --build-arg EDITION=broker, the image has neither SQL nor Kafka Connect.
+# With --build-arg EDITION=broker, the image has no SQL, no Kafka Connect and none of Apache Kafka's tools.
 FROM eclipse-temurin:25-jdk AS build
 RUN apt-get update && apt-get install -y --no-install-recommends maven && rm -rf /var/lib/apt/lists/*
 COPY . /source
-# The archive, with its bundled Java runtime.
+# The product, with its bundled Java runtime.
 ARG EDITION=
-RUN cd /source && ./barnabas package $EDITION archive && mkdir /opt/barnabas && \
-    tar -xzf target/package/$EDITION/barnabas-*.tar.gz -C /opt/barnabas --strip-components 1
+RUN cd /source && ./barnabas package $EDITION tree && mv target/package/$EDITION/tree /opt/barnabas
 
 FROM debian:stable-slim
 COPY --from=build /opt/barnabas /opt/barnabas

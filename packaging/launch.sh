@@ -294,6 +294,12 @@ add_security_options() {
   done
 }
 
+# Packages have the codecs' native libraries as files, since /tmp may be mounted noexec.
+add_native_libraries() {
+  [ ! -d "$lib/native" ] || flags+=(-Djava.library.path="$lib/native" -Dorg.xerial.snappy.lib.path="$lib/native"
+    -DZstdNativePath="$lib/native/libzstd-jni.so")
+}
+
 # Replaces this process with the JVM that runs the command.
 launch() {
   [ "$*" != 'help demo' ] || set -- demo --help
@@ -301,9 +307,7 @@ launch() {
   [ -r "$lib/release" ] && read -r release <"$lib/release" && flags+=(-Dbarnabas.release="$release")
   # The cache is valid only with the object headers that it was made with.
   [ -e "$lib/broker.aot" ] && flags+=(-XX:AOTCache="$lib/broker.aot" -XX:AOTMode=auto -XX:+UseCompactObjectHeaders)
-  # Packages have the codecs' native libraries as files, since /tmp may be mounted noexec.
-  [ -d "$lib/native" ] && flags+=(-Djava.library.path="$lib/native" -Dorg.xerial.snappy.lib.path="$lib/native"
-    -DZstdNativePath="$lib/native/libzstd-jni.so")
+  add_native_libraries
   # Which of standard input, output and error are terminals: Java cannot test them separately.
   for stream in 0 1 2; do [ -t $stream ] && screens+=$stream; done
   flags+=(-Dbarnabas.screens="$screens" -Dbarnabas.lib="$lib")

@@ -1,4 +1,4 @@
-"""A minimal container runtime: runs an image's files in namespaces, on a bridge, with published ports.
+"""The runtime of the kubelet's stand-in: runs an image's files in namespaces, on a bridge, with published ports.
 
 It applies no limits of memory or CPU, and no seccomp profile. It expects the namespaces that `run` creates.
 """

@@ -217,7 +217,8 @@ class ClusterKeysTest {
         Files.writeString(folder.resolve("server.properties"), "log.dirs = " + data + ",/other\n");
     // In the image's layout, the scripts look for volumes below this folder, not on the machine.
     Path image = Files.createDirectories(folder.resolve("opt/barnabas/image"));
-    for (String name : List.of("kafka", "run", "volumes.sh", "bitnami.sh")) {
+    for (String name :
+        List.of("kafka", "scripts", "translate", "run", "volumes.sh", "bitnami.sh")) {
       Files.copy(Path.of("../../packaging/image", name), image.resolve(name));
     }
     Path script =

@@ -39,6 +39,8 @@ class ImageSecurityTest {
     Files.writeString(folder.resolve("barnabas"), LAUNCHER).toFile().setExecutable(true);
     Files.copy(image.resolve("kafka"), folder.resolve("kafka-acls"));
     Files.copy(image.resolve("kafka"), folder.resolve("kafka-configs"));
+    Files.copy(image.resolve("scripts"), folder.resolve("scripts"));
+    Files.copy(image.resolve("translate"), folder.resolve("translate"));
     var builder = new ProcessBuilder("bash", "-c", call + " </dev/null").redirectErrorStream(true);
     builder.environment().put("PATH", folder + ":" + image + ":" + System.getenv("PATH"));
     builder.environment().put("BARNABAS_BOOTSTRAP_SERVER", "none");

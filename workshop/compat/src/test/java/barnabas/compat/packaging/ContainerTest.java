@@ -1,7 +1,6 @@
 package barnabas.compat.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.compat.harness.Checkout;
 import barnabas.harness.Ports;
@@ -18,7 +17,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,27 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ContainerTest {
 
   private static final long TIMEOUT_S = 60;
-
-  /// Runs the image's entry point in the current folder, with a volume at Bitnami's path.
-  private static final String BITNAMI =
-      """
-      set -euo pipefail
-      checkout=$1 root=$(pwd -P)/root
-      "$checkout/packaging/image/install" "$root" >owned
-      sed -i "s|^log.dirs=|&$root|" root/etc/barnabas/server.properties
-      mkdir -p root/proc/self
-      echo "2 1 8:1 /volume $root/bitnami/kafka rw - ext4 /dev/sda1 rw" >root/proc/self/mountinfo
-      export PATH=$checkout:$PATH TMPDIR=$root/tmp
-      export KAFKA_CFG_NODE_ID=0 KAFKA_CFG_PROCESS_ROLES=controller,broker
-      export KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=0@127.0.0.1:$3
-      export KAFKA_CFG_LISTENERS=CLIENT://127.0.0.1:$2,CONTROLLER://127.0.0.1:$3
-      export KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:SASL_PLAINTEXT,CLIENT:SASL_PLAINTEXT
-      export KAFKA_CFG_CONTROLLER_LISTENER_NAMES=CONTROLLER KAFKA_CFG_INTER_BROKER_LISTENER_NAME=CLIENT
-      export KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL=PLAIN
-      export KAFKA_CONTROLLER_USER=controller_user KAFKA_CONTROLLER_PASSWORD=of-controllers
-      export KAFKA_CLIENT_USERS=ann,bob KAFKA_CLIENT_PASSWORDS=of-ann,of-bob
-      exec root/opt/barnabas/image/run
-      """;
 
   @TempDir Path folder;
   private final int port = Ports.free();
@@ -81,46 +58,6 @@ class ContainerTest {
         .asString()
         .containsPattern("uses up to +heap 1024 MiB");
     assertThat(health()).isNotZero();
-  }
-
-  @Test
-  void bitnamisComposeFileGivesUsersAndKeepsTheDataOnItsVolume() throws Exception {
-    String checkout = Checkout.ROOT.toAbsolutePath().normalize().toString();
-    Process broker =
-        new ProcessBuilder("bash", "-c", BITNAMI, "bash", checkout, "" + port, "" + Ports.free())
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("said").toFile())
-            .start();
-    try {
-      assertThat(logIn("PLAIN", "ann", "of-ann")).isNotEmpty();
-      assertThat(logIn("SCRAM-SHA-512", "bob", "of-bob")).isNotEmpty();
-      assertThatThrownBy(() -> logIn("PLAIN", "user", "bitnami"))
-          .hasCauseInstanceOf(SaslAuthenticationException.class);
-    } finally {
-      broker.destroy();
-    }
-
-    assertThat(broker.waitFor(TIMEOUT_S, TimeUnit.SECONDS)).isTrue();
-    assertThat(folder.resolve("root/bitnami/kafka/data/barnabas.identity")).exists();
-    assertThat(folder.resolve("root/var/lib/barnabas")).isEmptyDirectory();
-    assertThat(said()).doesNotContain("KAFKA_CLIENT_", "of-ann", "of-controllers");
-  }
-
-  /// Gives the cluster's id.
-  private String logIn(String mechanism, String user, String password) throws Exception {
-    String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
-    Map<String, Object> settings = new HashMap<>();
-    settings.put("bootstrap.servers", "127.0.0.1:" + port);
-    settings.put("security.protocol", "SASL_PLAINTEXT");
-    settings.put("sasl.mechanism", mechanism);
-    settings.put(
-        "sasl.jaas.config",
-        "org.apache.kafka.common.security.%s required username=\"%s\" password=\"%s\";"
-            .formatted(module, user, password));
-    try (Admin admin = Admin.create(settings)) {
-      return admin.describeCluster().clusterId().get(TIMEOUT_S, TimeUnit.SECONDS);
-    }
   }
 
   @Test

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// Runs the image's stand-ins for Kafka's scripts as health checks and `docker exec` call them.
+/// Runs the broker-only image's stand-ins for Kafka's scripts as health checks and `docker exec`
+/// call them.
 @Execution(ExecutionMode.CONCURRENT)
 class ImageScriptsTest {
 
@@ -24,8 +25,9 @@ class ImageScriptsTest {
       root=$1 server=$2
       printf '#!/bin/sh\\nexec "%s/barnabas" "$@"\\n' "$root" >barnabas
       chmod +x barnabas
-      for name in topics console-producer console-consumer consumer-groups configs cluster transactions; do
-        cp "$root/packaging/image/kafka" kafka-$name.sh
+      cp "$root"/packaging/image/{kafka,scripts,translate} .
+      for name in topics console-producer console-consumer consumer-groups configs cluster transactions features; do
+        ln -s kafka kafka-$name.sh
       done
       PATH=$PWD:$PATH
 
@@ -54,11 +56,17 @@ class ImageScriptsTest {
         --add-config log.retention.ms=900000
       kafka-transactions.sh --bootstrap-server $server find-hanging --broker-id 1
 
-      cp kafka-cluster.sh cub
+      kafka-topics.sh --bootstrap-server $server --describe --at-min-isr-partitions --exclude-internal
+      kafka-features.sh --bootstrap-server $server describe 2>/dev/null || echo "exit code $?"
+
+      ln -s kafka-cluster.sh cub
       cub kafka-ready 1 30 -b $server
       cub kafka-ready -b $server 3 0 2>&1 || echo "exit code $?"
       kafka-cluster.sh unregister --bootstrap-server $server 2>&1 || echo "exit code $?"
       """;
+
+  private static final String REFUSED =
+      "Error: unsupported or invalid call; standard error has the reason.";
 
   @TempDir Path folder;
 
@@ -111,9 +119,13 @@ class ImageScriptsTest {
             "segment.ms is the default again",
             "log.retention.ms is 900000",
             "no transaction hangs",
+            "\tTopic: orders\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1",
+            REFUSED,
+            "exit code 2",
             "only 1 of 3 brokers serve",
             "exit code 1",
             "unregister needs --id",
+            REFUSED,
             "exit code 2");
     assertThat(ended.code()).isZero();
   }

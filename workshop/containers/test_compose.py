@@ -1,50 +1,17 @@
-"""Starts the Compose files, as Docker Compose resolves them, and uses them through their published ports."""
+"""Starts the Compose files with Docker Compose, and uses them through their published ports."""
 
 import json
 import socket
 import struct
-import urllib.request
 
-from containers import ROOT, Container, ContainerCase, Host, PublishedPort, barnabas, run, until
+from engine import ROOT, EngineCase, barnabas, compose, get, resolve
 
+FILES = ROOT / "packaging/compose"
 QUERY = "SELECT name FROM people LIMIT 1"
 STREAM = "CREATE STREAM people (name STRING) WITH (kafka_topic='people', value_format='JSON')"
 
 
-def services_of(file, **variables):
-    resolved = run("docker-compose", "-f", ROOT / "packaging/compose" / file, "config", "--format", "json", env=variables)
-    return json.loads(resolved.stdout)["services"]
-
-
-def get(url):
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=30) as response:
-        return response.read().decode()
-
-
-class ComposeCase(ContainerCase):
-    def up(self, file, **variables):
-        self.services = services_of(file, **variables)
-        self.networks = {name: Host() for name in self.services}
-        self.hosts.set({name: host.ip for name, host in self.networks.items()})
-        self.containers = {}
-        for name, service in self.services.items():
-            self.start(name)
-            for port in service["ports"]:
-                target = (self.networks[name].ip, port["target"])
-                PublishedPort(self, (port["host_ip"], int(port["published"])), lambda target=target: target)
-        for name in self.services:
-            self.await_health(name)
-
-    def start(self, name):
-        service = self.services[name]
-        mounts = [(self.volume(each["source"]), each["target"], False) for each in service["volumes"]]
-        self.containers[name] = Container(
-            self, service["image"], self.networks[name], service["hostname"], service["environment"], mounts)
-
-    def await_health(self, name):
-        check = self.services[name]["healthcheck"]["test"][1:]
-        until(f"the health of {name}", lambda: self.containers[name].exec(*check, check=False).returncode == 0)
-
+class ComposeCase(EngineCase):
     def assert_sql_answers(self, address):
         barnabas("produce", "people", "-b", address, stdin='{"name": "Ada"}\n')
         barnabas("sql", "-b", address, "-e", STREAM)
@@ -60,13 +27,13 @@ class Files(ComposeCase):
     def test_ports_are_on_loopback_unless_the_user_asks(self):
         for file in ("one-node.yaml", "three-nodes.yaml"):
             for variables, address in (({}, "127.0.0.1"), ({"BARNABAS_BIND": "0.0.0.0"}, "0.0.0.0")):
-                services = services_of(file, **variables).values()
+                services = resolve(FILES / file, **variables)["services"].values()
                 self.assertEqual({port["host_ip"] for each in services for port in each["ports"]}, {address})
 
 
 class OneNode(ComposeCase):
     def test_every_port_serves_and_a_new_container_has_the_data(self):
-        self.up("one-node.yaml", BARNABAS_CONNECT="true")
+        node = self.up(FILES / "one-node.yaml", BARNABAS_CONNECT="true")["kafka"]
 
         self.assert_sql_answers("127.0.0.1:9092")
         self.assert_speaks_postgres(5488)
@@ -75,43 +42,43 @@ class OneNode(ComposeCase):
         barnabas("connect", "list")
         self.assertEqual(get("http://127.0.0.1:8083/connectors"), "[]")
 
-        self.assertEqual(self.containers["kafka"].stop(), 0)
-        self.start("kafka")
-        self.await_health("kafka")
-        self.assertIn("Ada", self.containers["kafka"].exec("barnabas", "consume", "people").stdout)
+        compose("stop")
+        self.assertEqual(node.exit_code(), 0)
+        compose("down")
+        compose("up", "--wait")
+        self.assertIn("Ada", node.exec("barnabas", "consume", "people").stdout)
 
 
 class ThreeNodes(ComposeCase):
     def test_the_cluster_serves_without_a_node(self):
-        self.up("three-nodes.yaml")
+        nodes = self.up(FILES / "three-nodes.yaml")
         self.assert_sql_answers("127.0.0.1:9093")
         self.assert_speaks_postgres(5489)
         for port in (9481, 9482, 9483):
             self.assertIn("<html", get(f"http://127.0.0.1:{port}/console/"))
         barnabas("topics", "create", "orders", "--partitions", 3)
 
-        self.containers["kafka-1"].kill()
+        compose("kill", "kafka-1")
         refused = barnabas("cluster", "wait", "--hold", "3s", "-b", "127.0.0.1:9094", check=False)
         barnabas("produce", "orders", "-b", "127.0.0.1:9094", stdin="a\nb\nc\n")
         down = barnabas("cluster", "wait", "--node", 1, "-b", "127.0.0.1:9094")
-        self.start("kafka-1")
-        self.await_health("kafka-1")
+        compose("start", "kafka-1")
+        nodes["kafka-1"].await_health()
 
         self.assertEqual((refused.returncode, down.stdout), (1, "node 1 is down\n"))
-        self.containers["kafka-1"].exec("barnabas", "cluster", "wait", "--hold", "30s")
+        nodes["kafka-1"].exec("barnabas", "cluster", "wait", "--hold", "30s")
         self.assertEqual(sorted(barnabas("consume", "orders").stdout.split()), ["a", "b", "c"])
 
 
 class BrokerOnly(ComposeCase):
     def test_the_packages_are_below_70_mb(self):
-        sizes = {file.name: file.stat().st_size for file in (ROOT / "target/package/broker").glob("barnabas-*")}
+        sizes = {file.name: file.stat().st_size for file in (ROOT / "target/images").glob("barnabas-broker*")}
 
         self.assertEqual(len(sizes), 2)
         self.assertLess(max(sizes.values()), 70_000_000, sizes)
 
     def test_the_image_has_all_but_sql_and_connect_and_says_so(self):
-        self.up("one-node.yaml", BARNABAS_IMAGE="barnabas-broker", BARNABAS_CONNECT="true")
-        node = self.containers["kafka"]
+        node = self.up(FILES / "one-node.yaml", BARNABAS_IMAGE="barnabas-broker", BARNABAS_CONNECT="true")["kafka"]
         schemas = {"avsc": '{"type": "record", "name": "A", "fields": [{"name": "n", "type": "int"}]}',
                    "proto": 'syntax = "proto3"; message A { int32 n = 1; }',
                    "json": '{"type": "object", "properties": {"n": {"type": "integer"}}}'}
@@ -128,7 +95,7 @@ class BrokerOnly(ComposeCase):
         self.assertEqual(barnabas("consume", "codecs").stdout.count("grüße"), 4)
         self.assertIn("zstd", get("http://127.0.0.1:9481/console/api/v1/topics/codecs/records?order=oldest"))
         self.assertIn("broker-only package, without SQL", get("http://127.0.0.1:9481/console/api/v1/sql"))
-        self.assertIn("broker-only package, without Kafka Connect", node.log.read_text())
+        self.assertIn("broker-only package, without Kafka Connect", node.log())
         for command, part in ((["sql", "-e", QUERY], "SQL"), (["connect", "list"], "Kafka Connect")):
             refused = node.exec("barnabas", *command, check=False)
             self.assertEqual(refused.returncode, 1)
