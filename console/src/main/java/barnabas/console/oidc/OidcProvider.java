@@ -111,8 +111,11 @@ final class OidcProvider {
             .codeChallenge(new CodeVerifier(verifier), CodeChallengeMethod.S256);
     Map<String, List<String>> further =
         new TreeMap<>(URLUtils.parseParameters(settings.parameters()));
-    if (reauthenticate) {
-      further.putIfAbsent("prompt", List.of("login"));
+    if (reauthenticate && further.containsKey("prompt")) {
+      // The same as prompt=login. Entra ID refuses a prompt with two values.
+      further.put("max_age", List.of("0"));
+    } else if (reauthenticate) {
+      further.put("prompt", List.of("login"));
     }
     further.forEach((name, values) -> request.customParameter(name, values.toArray(String[]::new)));
     return request.build().toURI();
@@ -127,7 +130,9 @@ final class OidcProvider {
       throw new LoginRefusal("the provider's answer is malformed");
     }
     boolean ownIssuer =
-        response.getIssuer() == null || response.getIssuer().equals(metadata.getIssuer());
+        response.getIssuer() == null
+            ? !metadata.supportsAuthorizationResponseIssuerParam()
+            : response.getIssuer().equals(metadata.getIssuer());
     if (!ownIssuer || !new State(derived("state", verifier)).equals(response.getState())) {
       throw new LoginRefusal("the answer belongs to another login");
     } else if (!response.indicatesSuccess()) {
@@ -141,13 +146,15 @@ final class OidcProvider {
     return chosen(tokens, subject(tokens, new Nonce(derived("nonce", verifier))), null);
   }
 
-  Tokens refresh(Secret refresh, String subject) throws IOException, LoginRefusal {
+  Tokens refresh(Secret refresh, Tokens earlier) throws IOException, LoginRefusal {
     OIDCTokens tokens = request(new RefreshTokenGrant(new RefreshToken(refresh.reveal())));
-    if ((settings.usesIdToken() || tokens.getIDToken() != null)
-        && !subject(tokens, null).equals(subject)) {
+    if (tokens.getIDToken() == null && settings.usesIdToken()) {
+      // OpenID Connect Core 12.2 allows this. The session then ends with its token.
+      return new Tokens(earlier.bearer, earlier.expiresAtMs, null, earlier.subject);
+    } else if (tokens.getIDToken() != null && !subject(tokens, null).equals(earlier.subject)) {
       throw new LoginRefusal("the refreshed token is another user's");
     }
-    return chosen(tokens, subject, refresh);
+    return chosen(tokens, earlier.subject, refresh);
   }
 
   private OIDCTokens request(AuthorizationGrant grant) throws IOException, LoginRefusal {
@@ -163,7 +170,9 @@ final class OidcProvider {
         return response.toSuccessResponse().getTokens().toOIDCTokens();
       }
       ErrorObject error = response.toErrorResponse().getErrorObject();
-      if (error.getCode() == null || answer.getStatusCode() > HTTPResponse.SC_FORBIDDEN) {
+      if (error.getCode() == null
+          || error.getCode().equals("temporarily_unavailable")
+          || answer.getStatusCode() > HTTPResponse.SC_FORBIDDEN) {
         throw new IOException(url + " answers with status " + answer.getStatusCode());
       }
       throw refusal(error);

@@ -50,7 +50,7 @@ final class OidcSession implements Logins.SessionCredentials {
 
   private void refresh(Secret refresh) {
     try {
-      tokens = provider.refresh(refresh, tokens.subject());
+      tokens = provider.refresh(refresh, tokens);
       refreshAtMs = halfLifeMs(tokens);
       unreachable = false;
     } catch (LoginRefusal e) {
