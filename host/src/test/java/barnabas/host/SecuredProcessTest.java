@@ -8,6 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import barnabas.security.tls.TlsContext;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import java.io.IOException;
 import java.io.Writer;
 import java.net.Proxy;
@@ -55,6 +64,7 @@ class SecuredProcessTest {
   private static Process process;
   private static String printed;
   private static Admin admin;
+  private static ECKey signingKey;
 
   @BeforeAll
   static void start() throws Exception {
@@ -167,7 +177,28 @@ class SecuredProcessTest {
         .isEmpty();
   }
 
-  private static Path settings() throws IOException {
+  @Test
+  void metricsTakeATokenWithItsGroups() throws Exception {
+    var cluster = new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);
+    var entry =
+        new AccessControlEntry("Group:ops", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW);
+    admin.createAcls(List.of(new AclBinding(cluster, entry))).all().get();
+
+    assertThat(scrapeAsMemberOf("ops")).isEqualTo(200);
+    assertThat(scrapeAsMemberOf("sales")).isEqualTo(403);
+  }
+
+  private static int scrapeAsMemberOf(String group) throws Exception {
+    Map<String, Object> claims =
+        Map.of("iss", "test", "aud", "kafka", "sub", "monitor", "groups", group, "exp", 1L << 32);
+    var token = new JWSObject(new JWSHeader(JWSAlgorithm.ES256), new Payload(claims));
+    token.sign(new ECDSASigner(signingKey));
+    HttpsURLConnection request = request(Certificates.TRUST);
+    request.setRequestProperty("Authorization", "Bearer " + token.serialize());
+    return request.getResponseCode();
+  }
+
+  private static Path settings() throws Exception {
     Path given = Files.createDirectory(folder.resolve("given"));
     Path users =
         Files.writeString(
@@ -181,7 +212,13 @@ class SecuredProcessTest {
     keys.put("listeners", "SASL_SSL://127.0.0.1:0");
     keys.put("metrics.listener", "https://127.0.0.1:0");
     keys.put("listener.name.metrics.ssl.client.auth", "requested");
-    keys.put("sasl.enabled.mechanisms", "PLAIN");
+    keys.put("sasl.enabled.mechanisms", "PLAIN,OAUTHBEARER");
+    signingKey = new ECKeyGenerator(Curve.P_256).generate();
+    Path jwks = Files.writeString(given.resolve("jwks"), new JWKSet(signingKey).toString());
+    keys.put("sasl.oauthbearer.jwks.endpoint.url", jwks.toUri().toString());
+    keys.put("sasl.oauthbearer.expected.issuer", "test");
+    keys.put("sasl.oauthbearer.expected.audience", "kafka");
+    keys.put("sasl.oauthbearer.groups.claim.name", "groups");
     keys.put(
         "listener.name.sasl_ssl.plain.sasl.jaas.config",
         LOGIN + "user_admin='${env:ADMIN_PASSWORD}';");

@@ -1,15 +1,17 @@
 package barnabas.host.config;
 
 import barnabas.auth.ListenerSecurity;
+import barnabas.auth.ListenerSecurity.EnabledMechanism;
 import barnabas.auth.PasswordLogin;
 import barnabas.auth.SecurityProtocol;
-import barnabas.auth.ServerMechanism;
 import barnabas.security.ListenerKeys;
 import barnabas.security.ServerSecurity;
+import barnabas.security.oauth.OAuth;
 import barnabas.world.Network;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -65,24 +67,41 @@ public record HttpSetting(Network.Address address, boolean secure) {
     return listener;
   }
 
-  /// Metrics that share their PLAIN users with a listener follow its dynamic configs.
+  /// Metrics that share their PLAIN users with a listener follow its dynamic configs. Others take
+  /// the tokens of the first listener with SASL.
   private static ServerSecurity following(
       ServerSecurity own, List<ListenerSetting> listeners, SortedMap<String, String> given) {
-    ListenerSecurity sessions = own.sessions();
-    ServerMechanism users = sessions.offers().getFirst().mechanism();
-    for (ListenerSetting listener :
-        hasOwnUsers("METRICS", given) ? List.<ListenerSetting>of() : listeners) {
-      ServerSecurity its = listener.security();
-      if (its != null
-          && its.sessions().offers().stream().anyMatch(each -> each.mechanism().equals(users))) {
-        var login =
-            new ListenerSecurity.EnabledMechanism(new PasswordLogin(its.sessions(), true), 0);
-        return own.withSessions(
-            new ListenerSecurity(
-                sessions.protocol(), List.of(login), sessions.principalRules(), sessions.limits()));
+    if (hasOwnUsers("METRICS", given)) {
+      return own;
+    }
+    EnabledMechanism passwords = own.sessions().offers().getFirst();
+    List<ListenerSecurity> withSasl =
+        listeners.stream()
+            .map(ListenerSetting::security)
+            .filter(Objects::nonNull)
+            .map(ServerSecurity::sessions)
+            .filter(each -> each.protocol().hasSasl())
+            .toList();
+    for (ListenerSecurity listener : withSasl) {
+      if (listener.offers().stream()
+          .anyMatch(each -> each.mechanism().equals(passwords.mechanism()))) {
+        return withUsers(own, listener);
       }
     }
-    return own;
+    return !withSasl.isEmpty()
+            && withSasl.getFirst().offer(OAuth.NAME) instanceof EnabledMechanism tokens
+        ? withUsers(own, offering(own, passwords, tokens))
+        : own;
+  }
+
+  private static ServerSecurity withUsers(ServerSecurity own, ListenerSecurity users) {
+    return own.withSessions(offering(own, new EnabledMechanism(new PasswordLogin(users, true), 0)));
+  }
+
+  private static ListenerSecurity offering(ServerSecurity own, EnabledMechanism... offers) {
+    ListenerSecurity sessions = own.sessions();
+    return new ListenerSecurity(
+        sessions.protocol(), List.of(offers), sessions.principalRules(), sessions.limits());
   }
 
   /// Whether an endpoint has `sasl.` keys under its own prefix.
