@@ -154,7 +154,11 @@ public final class Main {
 
   private static String message(CommandLine.ParameterException problem, CommandLine command) {
     String choices = String.join(", ", command.getSubcommands().keySet());
-    if (problem instanceof CommandLine.UnmatchedArgumentException unmatched) {
+    // The value of an unknown option is parsed as a parameter, which may fail first.
+    var skipped =
+        new CommandLine.UnmatchedArgumentException(command, command.getUnmatchedArguments());
+    var cause = skipped.isUnknownOption() ? skipped : problem;
+    if (cause instanceof CommandLine.UnmatchedArgumentException unmatched) {
       String word = unmatched.getUnmatched().getFirst();
       if (unmatched.isUnknownOption()) {
         return "there is no option '%s'%s"

@@ -124,6 +124,8 @@ class UsageTest {
         "groups forget g|'--topic=TOPIC'",
         "groups evict g|--member=ID",
         "quotas set producer_byte_rate=1|give --client",
+        "quotas set --client-id x|there is no option '--client-id'",
+        "configs set --topc t a=b|there is no option '--topc'",
         "quotas set --client c|'QUOTA=VALUE'",
         "quotas set --client c producer_byte_rate=much|'much' is not a double",
         "quotas set --client c --default-client a=1|not both",

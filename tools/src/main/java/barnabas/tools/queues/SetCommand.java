@@ -104,7 +104,7 @@ public final class SetCommand implements Runnable {
     changes.put(
         QueueSettings.LOCK, lock == null ? null : Long.toString(Times.spanMs("--lock: ", lock)));
     changes.put(QueueSettings.ORDERED, ordered == null ? null : ordered.toString());
-    changes.put("share.auto.offset.reset", from == null ? null : start(from));
+    changes.put(QueueSettings.START, from == null ? null : start(from));
     changes.put(QueueSettings.DEAD_LETTERS, topic);
     changes.put("errors.deadletterqueue.copy.record.enable", topic == null ? null : "true");
     changes.values().removeIf(Objects::isNull);

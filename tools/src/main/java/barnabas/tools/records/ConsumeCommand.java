@@ -3,6 +3,7 @@ package barnabas.tools.records;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.queues.QueueSettings;
 import barnabas.admin.records.BinaryFormat;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
@@ -233,7 +234,10 @@ public final class ConsumeCommand implements Callable<Integer> {
             ? AcknowledgeType.RELEASE
             : reject ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT;
     try (var admin = connecting.admin()) {
-      if (!Lookups.queueExists(admin, name)) {
+      if (!Lookups.queueExists(admin, name)
+          && !QueueSettings.keysSet(admin, List.of(name))
+              .getOrDefault(name, List.of())
+              .contains(QueueSettings.START)) {
         terminal.message(
             "consume: %s is a new queue; it skips existing records, unless './barnabas queues set %s --from earliest' came first"
                 .formatted(name, name));

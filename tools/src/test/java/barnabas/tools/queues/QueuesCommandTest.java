@@ -40,6 +40,16 @@ class QueuesCommandTest {
   }
 
   @Test
+  void onlyANewQueueWithoutAChosenStartGetsAHint() {
+    queue("chosen", "k:a\n");
+    broker.run("queues", "set", "unchosen", "--backoff", "1h").done();
+
+    assertThat(broker.run("consume chosen --queue chosen -n 1".split(" ")).err()).isEmpty();
+    assertThat(broker.run("consume chosen --queue unchosen".split(" ")).err())
+        .contains("new queue");
+  }
+
+  @Test
   void aReleasedRecordWaitsAndBlocksOnlyItsKey() {
     queue("ordered", "k:a\nk:b\nother:c\n", "--backoff", "1h", "--order-by-key");
 

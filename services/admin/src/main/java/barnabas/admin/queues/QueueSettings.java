@@ -30,6 +30,7 @@ public record QueueSettings(
     @Nullable String deadLetterTopic) {
   public static final String ATTEMPTS = "share.delivery.count.limit";
   public static final String BACKOFF = "share.retry.backoff";
+  public static final String START = "share.auto.offset.reset";
   public static final String LOCK = "share.record.lock.duration.ms";
   public static final String ORDERED = "share.key.ordering.enable";
   public static final String DEAD_LETTERS = "errors.deadletterqueue.topic.name";
