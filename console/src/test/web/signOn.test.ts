@@ -102,6 +102,17 @@ describe("the console with sign-on", () => {
     await tab.inspect("sign-on");
   });
 
+  test("after the broker has refused a token, another user can log in", async () => {
+    provider.users.set("member", [...Array(201).keys()].map(String));
+    tab.expectStatus(401);
+    await logIn("member");
+    await tab.sees("not valid for this cluster");
+
+    await logIn("stranger");
+
+    await tab.sees("access_denied");
+  });
+
   test("a login with 200 groups returns to its view", async () => {
     provider.users.set("analyst", ["sales", ...Array.from({ length: 199 }, (_, i) => String(i).padStart(36, "g"))]);
     await logIn("analyst");

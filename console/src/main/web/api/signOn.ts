@@ -32,6 +32,8 @@ export async function finishSignOn() {
     setToken((await call("POST /session/oidc/finish", { page, query, verifier })).token);
     remember("reauthenticate", null);
   } catch (thrown) {
+    // Otherwise the provider's session would return the refused user again.
+    requireReauthentication();
     signOnFailure.set(toError(thrown));
   }
 }

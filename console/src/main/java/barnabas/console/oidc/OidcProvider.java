@@ -80,6 +80,9 @@ final class OidcProvider {
     } catch (GeneralException | IOException e) {
       throw new IOException("the discovery document of " + settings.issuer() + ": " + e, e);
     }
+    checkEndpoint("authorization_endpoint", metadata.getAuthorizationEndpointURI());
+    checkEndpoint("token_endpoint", metadata.getTokenEndpointURI());
+    checkEndpoint("jwks_uri", metadata.getJWKSetURI());
     var retriever =
         new DefaultResourceRetriever(
             TIMEOUT_MS, TIMEOUT_MS, KEYS_BYTES_MAX, true, sockets(settings));
@@ -94,6 +97,16 @@ final class OidcProvider {
             client,
             new JWSVerificationKeySelector<>(JWSAlgorithm.Family.SIGNATURE, keys),
             null);
+  }
+
+  /// Only an issuer without TLS may have endpoints without it.
+  private void checkEndpoint(String name, @Nullable URI url) throws IOException {
+    String schemes = settings.issuer().startsWith("https:") ? "https" : "https?";
+    if (url == null || !url.toString().matches("(?i)" + schemes + "://.+")) {
+      throw new IOException(
+          "the discovery document of %s: %s must be an https: URL, but is %s"
+              .formatted(settings.issuer(), name, url == null ? "missing" : url));
+    }
   }
 
   static String newVerifier() {
