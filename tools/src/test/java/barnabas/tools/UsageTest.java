@@ -124,8 +124,6 @@ class UsageTest {
         "groups forget g|'--topic=TOPIC'",
         "groups evict g|--member=ID",
         "quotas set producer_byte_rate=1|give --client",
-        "quotas set --client-id x|there is no option '--client-id'",
-        "configs set --topc t a=b|there is no option '--topc'",
         "quotas set --client c|'QUOTA=VALUE'",
         "quotas set --client c producer_byte_rate=much|'much' is not a double",
         "quotas set --client c --default-client a=1|not both",
@@ -139,6 +137,12 @@ class UsageTest {
         "produce t --json --columns a,b|need --csv",
         "produce t --json --key-field id -k 1|--key, --key-field: give one of them",
         "produce t --csv --timestamp-field at --timestamp 1h|give one of them");
+  }
+
+  static Stream<String> unknownOptionsWithValues() {
+    return Stream.of(
+        "quotas set --client-id x|there is no option '--client-id'",
+        "configs set --topc t a=b|there is no option '--topc'");
   }
 
   static Stream<String> misusesOfTransactions() {
@@ -190,6 +194,7 @@ class UsageTest {
     "misuses",
     "misusesOfTablesAndEvents",
     "misusesOfTransactions",
+    "unknownOptionsWithValues",
     "misusesOfSchemas",
     "misusesOfSecurity"
   })
