@@ -15,6 +15,11 @@ class Image(EngineCase):
         run("podman", "stop", node.name)
         self.assertEqual(node.exit_code(), 0)
 
+    def test_the_console_stays_closed_if_sql_is_set_to_loopback(self):
+        node = self.start("-e", "KAFKA_SQL_LISTENER=8088", "barnabas")
+
+        self.assertIn("answer only inside this container", node.log())
+
     def test_a_container_without_a_broker_is_unhealthy(self):
         run("podman", "run", "--detach", "--name", "idle", "barnabas", "sleep", 100)
 

@@ -11,7 +11,7 @@ import barnabas.world.Network;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -75,23 +75,29 @@ public record HttpSetting(Network.Address address, boolean secure) {
       return own;
     }
     EnabledMechanism passwords = own.sessions().offers().getFirst();
-    List<ListenerSecurity> withSasl =
-        listeners.stream()
-            .map(ListenerSetting::security)
-            .filter(Objects::nonNull)
-            .map(ServerSecurity::sessions)
-            .filter(each -> each.protocol().hasSasl())
-            .toList();
-    for (ListenerSecurity listener : withSasl) {
-      if (listener.offers().stream()
-          .anyMatch(each -> each.mechanism().equals(passwords.mechanism()))) {
-        return withUsers(own, listener);
+    for (ListenerSetting listener : listeners) {
+      if (listener.security() instanceof ServerSecurity its
+          && its.sessions().offers().stream()
+              .anyMatch(each -> each.mechanism().equals(passwords.mechanism()))) {
+        return withUsers(own, its.sessions());
       }
     }
-    return !withSasl.isEmpty()
-            && withSasl.getFirst().offer(OAuth.NAME) instanceof EnabledMechanism tokens
-        ? withUsers(own, offering(own, passwords, tokens))
-        : own;
+    return listenerWithUsers(
+            listeners, given.getOrDefault("inter.broker.listener.name", "").strip())
+        .map(ListenerSetting::security)
+        .map(its -> its.sessions().offer(OAuth.NAME))
+        .map(tokens -> withUsers(own, offering(own, passwords, tokens)))
+        .orElse(own);
+  }
+
+  /// The first SASL listener. A later listener used between brokers is private, and is skipped.
+  public static Optional<ListenerSetting> listenerWithUsers(
+      List<ListenerSetting> listeners, String interBroker) {
+    return listeners.stream()
+        .filter(each -> each.security() != null && each.security().sessions().protocol().hasSasl())
+        .filter(
+            each -> each.equals(listeners.getFirst()) || !each.name().equalsIgnoreCase(interBroker))
+        .findFirst();
   }
 
   private static ServerSecurity withUsers(ServerSecurity own, ListenerSecurity users) {

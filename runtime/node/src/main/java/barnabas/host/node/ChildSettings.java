@@ -155,8 +155,7 @@ public record ChildSettings(
   }
 
   /// An endpoint uses the users of the first SASL listener, unless it has its own `sasl.` keys. A
-  /// later listener used between brokers is private, and is skipped. A certificate authenticates a
-  /// client only if it does so on the first listener.
+  /// certificate authenticates a client only if it does so on the first listener.
   private ServerSecurity withUsersOfFirst(
       String name, ServerSecurity own, SortedMap<String, String> values) {
     boolean ownUsers = HttpSetting.hasOwnUsers(name, values);
@@ -177,10 +176,7 @@ public record ChildSettings(
   }
 
   private Optional<ListenerSetting> listenerWithUsers() {
-    return settings.listeners().stream()
-        .filter(each -> protocolOf(each).hasSasl())
-        .filter(each -> each.equals(first()) || !each.name().equals(interBrokerListener()))
-        .findFirst();
+    return HttpSetting.listenerWithUsers(settings.listeners(), interBrokerListener());
   }
 
   /// Explains why an endpoint requires authentication although the first listener does not.

@@ -5,6 +5,7 @@ import barnabas.host.config.GivenSettings;
 import barnabas.host.config.HttpSetting;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
 import barnabas.host.os.HostMeter;
 import barnabas.host.os.HostNames;
 import barnabas.record.BatchVerdict;
@@ -192,6 +193,8 @@ public final class LazyRegistry implements SchemaValidator {
       throws IOException {
     ServerSettings settings = keys.settings();
     if (keys.hasAcls()
+        || isKeptOnLoopback(keys.text("connect.listener"))
+        || isKeptOnLoopback(keys.text("sql.listener"))
         || HttpSetting.hasOwnUsers(NAME, keys.values())
         || settings.allListeners().stream().anyMatch(each -> each.security() != null)
         || settings.listeners().stream()
@@ -202,9 +205,20 @@ public final class LazyRegistry implements SchemaValidator {
     }
     var address = ChildSettings.ifFree(new Network.Address("0.0.0.0", USUAL_PORT));
     ListenerSetting open = keys.listener(LISTENER, NAME, new HttpSetting(address, false));
-    // SQL and Connect stay on loopback: the port may not be published at the advertised host.
+    // Child processes keep the loopback URL: the port may not be published at the advertised host.
     return new ListenerSetting(
         NAME, address, loopback.advertised(), open.security(), open.hosts(), open.allowedHosts());
+  }
+
+  /// The console would forward other machines' requests to such an endpoint.
+  private static boolean isKeptOnLoopback(String setting) {
+    try {
+      return !setting.isEmpty()
+          && ListenerSetting.isLoopback(HttpSetting.parse("", setting).address().host());
+    } catch (StartRefused _) {
+      // The endpoint reports its malformed address itself.
+      return true;
+    }
   }
 
   private static Bound bind(ChildSettings keys, ListenerSetting listener, int earlierPort)
