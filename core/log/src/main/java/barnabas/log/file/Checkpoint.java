@@ -185,9 +185,9 @@ public final class Checkpoint {
   }
 
   static void store(Folder folder, Map<LogId, Entry> entries) throws IOException {
-    boolean first = !folder.exists(NAME);
+
     ChecksummedFile.replace(folder, "", NAME, encode(ChecksummedFile.VERSION, entries));
-    if (first) {
+    if (state(folder) == NOT_CLEAN) {
       mark(folder, CHECKPOINTED);
     }
   }
