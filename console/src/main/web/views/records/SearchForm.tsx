@@ -116,19 +116,19 @@ export function SearchForm({
 function Export({ topic, query }: { topic: string; query: RecordQuery }) {
   const [received, setReceived] = useState<number | null>(null);
   const abort = useRef<AbortController>();
-  const save = async (format: "jsonl" | "csv") => {
+  const save = async (suffix: "/export" | "/export/decoded" | ".csv") => {
     abort.current = new AbortController();
     const { signal } = abort.current;
     setReceived(0);
     try {
       const order = query.order === "LIVE" ? "NEWEST" : query.order;
       const input = Object.fromEntries(Object.entries({ ...query, order }).filter(([, value]) => value != null));
-      const route = format === "csv" ? "GET /topics/{topic}/records.csv" : "GET /topics/{topic}/records/export";
+      const route = `GET /topics/{topic}/records${suffix}` as const;
       const response = await request(route, { topic, ...input }, signal);
       const blob = await collect(response, setReceived);
       const anchor = Object.assign(document.createElement("a"), {
         href: URL.createObjectURL(blob),
-        download: `${topic}.${format}`,
+        download: `${topic}.${suffix === ".csv" ? "csv" : "jsonl"}`,
       });
       anchor.click();
       setTimeout(() => URL.revokeObjectURL(anchor.href), 60_000);
@@ -141,8 +141,8 @@ function Export({ topic, query }: { topic: string; query: RecordQuery }) {
   return received === null ? (
     <Menu label="Export" icon="download">
       <p class="hint">All records that match</p>
-      <Button onClick={() => save("jsonl")}>JSON Lines</Button>
-      <Button onClick={() => save("csv")}>CSV</Button>
+      <Button onClick={() => save("/export/decoded")}>JSON Lines</Button>
+      <Button onClick={() => save(".csv")}>CSV</Button><Button onClick={() => save("/export")}>Exact copy</Button>
     </Menu>
   ) : (
     <Button icon="stop" onClick={() => abort.current?.abort()}>

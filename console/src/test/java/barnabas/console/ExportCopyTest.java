@@ -52,8 +52,8 @@ class ExportCopyTest {
   }
 
   @Test
-  void decodedValuesWithoutTheirBytesNeedASchema() {
-    String lines = export("typed", "newest").replaceAll(",\"storedValue\":\\{[^}]*}", "");
+  void decodedValuesNeedASchema() {
+    String lines = node.api().send("GET topics/typed/records/export/decoded", "").text();
 
     assertThat(run(1, lines, "produce --json encoded")).contains("line 1", "--value-subject");
     run(0, lines, "produce --json encoded --value-subject typed-value");

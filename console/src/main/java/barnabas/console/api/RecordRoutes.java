@@ -72,6 +72,12 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
         Download.class,
         (call, query) -> export(call, query, Format.RECORDS));
     routes.reads(
+        "GET" + path + "/export/decoded",
+        "The same, with JSON for keys and values that have a schema.",
+        RecordQuery.class,
+        Download.class,
+        (call, query) -> export(call, query, Format.DECODED));
+    routes.reads(
         "GET" + path + ".jsonl",
         "Streams the records of all pages, one on each line.",
         RecordQuery.class,
@@ -106,7 +112,7 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
   private Download export(Call call, RecordQuery query, Format format) {
     if (query.cursor() != null || (query.limit() != null && query.limit() < 1)) {
       throw ApiError.invalid("An export takes no 'cursor', and a 'limit' from 1.");
-    } else if (format == Format.RECORDS && query.limit() != null && query.isBackward()) {
+    } else if (format.isOldestFirst() && query.limit() != null && query.isBackward()) {
       throw ApiError.invalid(
           "This export begins with the oldest record, so 'limit' needs order=OLDEST.");
     }

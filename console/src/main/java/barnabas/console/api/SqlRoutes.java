@@ -161,7 +161,7 @@ record SqlRoutes(ServiceClient services, boolean readOnly) {
     List<String> principals = AccessPolicy.principals(user.caller().identity());
     AccessPolicy policy = AccessPolicy.of(user.clients().configs().fixed());
     if (policy != null
-        && !policy.superUsers().contains(user.caller().principal())
+        && !policy.isSuperUser(user.caller().identity().principal())
         && user.image().acls().all().stream()
             .anyMatch(
                 acl -> principals.contains(acl.principal()) && !acl.host().equals(Acl.ANY_HOST))) {

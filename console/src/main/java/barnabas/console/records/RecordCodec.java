@@ -78,19 +78,26 @@ public final class RecordCodec {
   }
 
   /// See [RecordJson].
-  Map<String, @Nullable Object> exported(int partition, Record record) {
+  Map<String, @Nullable Object> exported(int partition, Record record, boolean decodes) {
     return RecordJson.of(
         new TopicPartition(topic, partition),
         record,
-        decoded(record, true),
-        decoded(record, false),
+        decodes ? decoded(record, true) : null,
+        decodes ? decoded(record, false) : null,
         RawValue::new);
   }
 
   private @Nullable Decoded decoded(Record record, boolean key) {
     return SchemaFraming.decode(decoder, topic, record, key) instanceof Decoded decoded
+            && !mayBeNumber(record, key, decoded)
         ? decoded
         : null;
+  }
+
+  private boolean mayBeNumber(Record record, boolean key, Decoded decoded) {
+    return (key ? record.key() : record.value()) instanceof ByteBuffer bytes
+        && bytes.remaining() == Long.BYTES
+        && !isOfSubject(decoded.id(), key);
   }
 
   /// @param lengthMax of each text
@@ -179,7 +186,7 @@ public final class RecordCodec {
                   + id
                   + ": "
                   + schemas.problem(id, subject(key)));
-      case Decoded decoded when size == Long.BYTES && !isOfSubject(decoded.id(), key) ->
+      case Decoded decoded when mayBeNumber(record, key, decoded) ->
           plain(
               bytes,
               "It is a 64-bit number, or is encoded by the schema with %s, which is not of this topic."

@@ -34,9 +34,15 @@ public final class RecordExport implements Route.Body {
     /// What `produce` reads. The oldest comes first, so that a copy ends with each key's newest
     /// value.
     RECORDS,
+    /// The same with JSON for the data that has a schema.
+    DECODED,
     /// A [TopicRecord], as in a page.
     PAGES,
-    CSV
+    CSV;
+
+    public boolean isOldestFirst() {
+      return this == RECORDS || this == DECODED;
+    }
   }
 
   /// @param limit null for all
@@ -45,7 +51,7 @@ public final class RecordExport implements Route.Body {
     this.format = format;
     this.limit = limit == null ? Long.MAX_VALUE : limit;
     this.ends = new TreeMap<>(scan.ends());
-    if (format == Format.RECORDS) {
+    if (format.isOldestFirst()) {
       scan.readForward();
     }
   }
@@ -61,7 +67,12 @@ public final class RecordExport implements Route.Body {
           "partition,offset,timestamp,key,value,headers,key_encoding,value_encoding,problem\r\n");
     }
     RecordScan.Form<Object> form =
-        format == Format.RECORDS ? RecordCodec::exported : RecordScan.shown(true)::of;
+        switch (format) {
+          case RECORDS, DECODED ->
+              (codec, partition, record) ->
+                  codec.exported(partition, record, format == Format.DECODED);
+          case PAGES, CSV -> RecordScan.shown(true)::of;
+        };
     String cursor = null;
     for (long left = limit; left > 0; ) {
       var page = scan.page(cursor, (int) Math.min(left, RecordScan.LIMIT_MAX), true, ends, form);

@@ -24,13 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses JSON lines in the format of [RecordJson], so that a topic can be copied unchanged. Topic
 /// and offset are ignored. A string key or value is used as text, `{"base64": "…"}` as bytes, and
-/// any other non-null value as its JSON. A decoded key or value gets its stored bytes, unless a
-/// schema is given to encode its JSON.
+/// any other non-null value as its JSON. A decoded key or value needs a schema to encode its JSON.
 ///
 /// If the first object has any other field, the input consists of events: each object is a value.
 final class JsonLines implements LineReader {
   private static final Set<String> IGNORED =
-      Set.of("topic", "offset", "keyschemaid", "valueschemaid", "storedkey", "storedvalue");
+      Set.of("topic", "offset", "keyschemaid", "valueschemaid");
 
   private final EventOptions options;
   private final EncodingOptions schemas;
@@ -109,7 +108,7 @@ final class JsonLines implements LineReader {
                     : key;
         case "value" -> value = payload(given, object, Part.VALUE, schemas.hasValueSchema());
         case "headers" -> headers = headers(usual.headers(), given);
-        case "topic", "offset", "keyschemaid", "valueschemaid", "storedkey", "storedvalue" -> {}
+        case "topic", "offset", "keyschemaid", "valueschemaid" -> {}
         default ->
             throw new ToolFailure(
                 "'%s' is not one of partition, timestamp, headers, key and value; --as-value writes"
@@ -144,25 +143,17 @@ final class JsonLines implements LineReader {
     return quoted ? 0 : open;
   }
 
-  private @Nullable ByteBuffer payload(
+  private static @Nullable ByteBuffer payload(
       @Nullable Object given, Map<?, ?> record, Part part, boolean hasSchema) {
     if (!record.containsKey(part.schemaId())) {
       return bytes(given);
     } else if (hasSchema) {
       return Utf8.bytes(Json.of(given));
-    } else if (record.get(part.stored()) == null) {
-      // It would be stored as plain JSON.
-      throw new ToolFailure(
-          "has a decoded %s; give --%1$s-subject or --%1$s-schema-id, or consume without --decode"
-              .formatted(part.name()));
     }
-    notes.add(
-        "the "
-            + part.name()
-            + "s kept their stored bytes and schema ids; to encode edited JSON, give --"
-            + part.name()
-            + "-subject");
-    return bytes(record.get(part.stored()));
+    // It would be stored as plain JSON.
+    throw new ToolFailure(
+        "has a decoded %s; give --%1$s-subject or --%1$s-schema-id, or consume without --decode (in the console: Exact copy)"
+            .formatted(part.name()));
   }
 
   private static @Nullable ByteBuffer bytes(@Nullable Object given) {

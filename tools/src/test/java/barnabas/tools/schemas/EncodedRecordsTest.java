@@ -95,8 +95,11 @@ class EncodedRecordsTest {
             "--value-schema-id=1")
         .done();
 
-    assertThat(broker.run("queues", "dead", "packers", "--text", "NOTE").out()).contains(ORDER);
-    assertThat(broker.run("queues", "resend", "packers", "--topic=orders", "--text=note").out())
+    assertThat(broker.run("queues", "dead", "packers", "--text", "\"NOTE\":").out())
+        .contains(ORDER);
+    assertThat(broker.run("queues", "resend", "packers", "--text", "note").out())
+        .startsWith("0 dead letters");
+    assertThat(broker.run("queues", "resend", "packers", "--topic=orders", "--text=1").out())
         .startsWith("1 dead letter");
   }
 
@@ -234,9 +237,8 @@ class EncodedRecordsTest {
   @Test
   void aDecodedRecordIsNotCopiedAsPlainJson() {
     String decoded = broker.run("consume", "orders", "--json", "--decode").out();
-    String withoutBytes = decoded.replaceAll(",\"storedValue\":\\{[^}]*}", "");
 
-    assertThat(broker.input(withoutBytes, "produce", "plain", "--json").refused())
+    assertThat(broker.input(decoded, "produce", "plain", "--json").refused())
         .contains("--value-subject");
   }
 

@@ -136,11 +136,12 @@ public record DeadLetter(
   }
 
   /// A letter's whole key and value, as JSON if they have a schema.
-  record Content(@Nullable ByteBuffer key, @Nullable ByteBuffer value) {
+  record Content(Record stored, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
     /// The subjects are those of the topic where the record was.
     static Content of(Record record, RecordDecoder decoder) {
       String topic = header(record, DeadLetterHeaders.TOPIC);
       return new Content(
+          record,
           SchemaFraming.readable(decoder, topic, record, true),
           SchemaFraming.readable(decoder, topic, record, false));
     }

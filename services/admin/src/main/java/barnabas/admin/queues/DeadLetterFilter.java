@@ -8,12 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Selects dead letters. All conditions must hold.
 ///
 /// @param key the whole key
-/// @param text a part of the value, in any letter case
+/// @param text a part of the value, in any letter case. The field names of a decoded value count
+///   only for a text with a quote
 /// @param reason rejected, released or timed out
 /// @param ids of single letters; empty for any
 /// @param resent whether to include those that were sent again
@@ -26,6 +28,8 @@ public record DeadLetterFilter(
     Set<String> ids,
     boolean resent) {
   private static final List<String> REASONS = List.of("rejected", "released", "timed out");
+  private static final Pattern JSON_STRING =
+      Pattern.compile("(\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\")(:)?");
 
   /// @throws ToolFailure for an unknown reason
   public DeadLetterFilter {
@@ -50,14 +54,29 @@ public record DeadLetterFilter(
   }
 
   boolean matches(DeadLetter.Content content) {
-    ByteBuffer value = content.value();
-    return (key == null || Utf8.bytes(key).equals(content.key()))
-        && (text == null
-            || (value != null
-                && UTF_8
-                    .decode(value.duplicate())
-                    .toString()
-                    .toLowerCase(Locale.ROOT)
-                    .contains(text.toLowerCase(Locale.ROOT))));
+    return (key == null
+            || Utf8.bytes(key).equals(content.key())
+            || Utf8.bytes(key).equals(content.stored().key()))
+        && (text == null || valueHas(content, text.toLowerCase(Locale.ROOT)));
+  }
+
+  private static boolean valueHas(DeadLetter.Content content, String part) {
+    if (!(content.stored().value() instanceof ByteBuffer stored
+        && content.value() instanceof ByteBuffer shown)) {
+      return false;
+    }
+    return lowerCase(stored).contains(part)
+        || (!shown.equals(stored)
+            && (part.contains("\"") ? lowerCase(shown) : withoutNames(lowerCase(shown)))
+                .contains(part));
+  }
+
+  /// All records of a schema have its field names.
+  private static String withoutNames(String json) {
+    return JSON_STRING.matcher(json).replaceAll(found -> found.group(2) == null ? "$1" : "");
+  }
+
+  private static String lowerCase(ByteBuffer bytes) {
+    return UTF_8.decode(bytes.duplicate()).toString().toLowerCase(Locale.ROOT);
   }
 }

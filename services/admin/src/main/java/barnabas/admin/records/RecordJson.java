@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The export format: a record as the JSON object that `consume --json` and the console write, and
-/// from which `produce --json` gets the same bytes.
+/// from which `produce --json` gets the same bytes, unless they are decoded.
 public final class RecordJson {
   /// The only field of an object that stands for bytes.
   public static final String BASE64 = "base64";
@@ -24,11 +24,10 @@ public final class RecordJson {
   /// Why the record is incomplete.
   public static final String PROBLEM = "exportProblem";
 
-  /// The fields of a key or value. The last two are present only if it is decoded: encoding its
-  /// JSON again can give other bytes.
-  public record Part(String name, String schemaId, String stored) {
-    public static final Part KEY = new Part("key", "keySchemaId", "storedKey");
-    public static final Part VALUE = new Part("value", "valueSchemaId", "storedValue");
+  /// The fields of a key or value. The id is present only if it is decoded.
+  public record Part(String name, String schemaId) {
+    public static final Part KEY = new Part("key", "keySchemaId");
+    public static final Part VALUE = new Part("value", "valueSchemaId");
   }
 
   private RecordJson() {}
@@ -44,8 +43,8 @@ public final class RecordJson {
     object.put("topic", partition.topic());
     object.put("partition", partition.partition());
     object.putAll(of(record));
-    replace(object, Part.KEY, record.key(), key, verbatim);
-    replace(object, Part.VALUE, record.value(), value, verbatim);
+    replace(object, Part.KEY, key, verbatim);
+    replace(object, Part.VALUE, value, verbatim);
     return object;
   }
 
@@ -74,13 +73,11 @@ public final class RecordJson {
   private static void replace(
       Map<String, @Nullable Object> object,
       Part part,
-      @Nullable ByteBuffer bytes,
       @Nullable Decoded decoded,
       Function<String, Object> verbatim) {
-    if (bytes != null && decoded != null) {
+    if (decoded != null) {
       object.put(part.name, verbatim.apply(decoded.json()));
       object.put(part.schemaId, SchemaFraming.shown(decoded.id()));
-      object.put(part.stored, binary(bytes));
     }
   }
 

@@ -95,8 +95,8 @@ class SqlRestTest {
     inProcess("", "consume dlq.q --from beginning --follow -n 5");
     String[] values = {"{\"n\":1}", "{\"n\":2}", "{\"n\":3}"};
 
-    String export = fromConsole("topics/varied/records/export");
-    inProcess(export, "produce copy --json");
+    String export = fromConsole("topics/varied/records/export/decoded");
+    inProcess(fromConsole("topics/varied/records/export"), "produce copy --json");
 
     assertThat(export).contains(values);
     assertThat(Cli.JSON.readerFor(JsonNode.class).readValues(export).readAll())
