@@ -142,8 +142,10 @@ final class JmxOptions {
   }
 
   private void override(String property, String variable) {
-    if (!variable(variable).isEmpty()) {
-      properties.put(property, variable(variable));
+    String value = variable(variable);
+    // Kubernetes sets KAFKA_JMX_PORT=tcp://… if there is a service called kafka-jmx.
+    if (!value.isEmpty() && !value.startsWith("tcp://")) {
+      properties.put(property, value);
     }
   }
 

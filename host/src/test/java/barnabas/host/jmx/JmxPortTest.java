@@ -46,6 +46,15 @@ class JmxPortTest {
   }
 
   @Test
+  void aKubernetesServiceLinkIsNotAPort() throws Exception {
+    String link = "tcp://127.0.0.1:5556";
+    var both = Map.of("JMX_PORT", "9999", "KAFKA_JMX_PORT", link);
+
+    assertThat(options(Map.of("JMX_PORT", link), Map.of()).port()).isNull();
+    assertThat(options(both, Map.of()).port()).isEqualTo("9999");
+  }
+
+  @Test
   void kafkasVariablesAloneOpenNoPortOnASecuredBroker() throws Exception {
     var secured =
         Map.of(

@@ -27,9 +27,9 @@ public final class EnvironmentNames {
           "KAFKA_GC_LOG_OPTS",
           "KAFKA_HOME");
 
-  /// Variables that Kubernetes sets in every container if there is a service called `kafka`.
+  /// Variables that Kubernetes sets in every container for a service called `kafka` or `kafka-jmx`.
   private static final Pattern SERVICE_LINKS =
-      Pattern.compile("KAFKA_(SERVICE_(HOST|PORT(_\\w+)?)|PORT(_\\d+_(TCP|UDP)(_\\w+)?)?)");
+      Pattern.compile("KAFKA_(JMX_)?(SERVICE_(HOST|PORT(_\\w+)?)|PORT(_\\d+_(TCP|UDP)(_\\w+)?)?)");
 
   private static final String PREFIX = "KAFKA_";
 

@@ -259,6 +259,8 @@ class GivenSettingsTest {
         List.of(
             "KAFKA_HEAP_OPTS",
             "KAFKA_JMX_PORT",
+            "KAFKA_JMX_PORT_5556_TCP_ADDR",
+            "KAFKA_JMX_SERVICE_HOST",
             "KAFKA_PORT",
             "KAFKA_PORT_9092_TCP",
             "KAFKA_PORT_9092_TCP_ADDR",
