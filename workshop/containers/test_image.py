@@ -20,6 +20,11 @@ class Image(EngineCase):
 
         self.assertIn("answer only inside this container", node.log())
 
+    def test_a_user_who_cannot_write_the_data_folder_is_told_of_group_0(self):
+        ended = run("podman", "run", "--user", "1001:1001", "barnabas-broker", check=False)
+
+        self.assertIn('user: "1001:0"', ended.stderr)
+
     def test_a_container_without_a_broker_is_unhealthy(self):
         run("podman", "run", "--detach", "--name", "idle", "barnabas", "sleep", 100)
 

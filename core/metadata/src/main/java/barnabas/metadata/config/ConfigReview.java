@@ -63,6 +63,9 @@ public record ConfigReview(
     if (name.startsWith("rsm.config.") || name.startsWith("rlmm.config.")) {
       return name + NO_PLUG_IN;
     }
+    if (name.equals("create.topics")) { // of the image wurstmeister/kafka
+      return name + " does nothing: run 'barnabas topics create' after the start";
+    }
     boolean ofSecurity = name.contains(".ssl.") || name.contains(".sasl.");
     return name.startsWith(ConfigCatalogue.LISTENER_PREFIX) && !ofSecurity
         ? name + IDLE

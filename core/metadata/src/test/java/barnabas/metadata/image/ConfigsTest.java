@@ -301,6 +301,7 @@ class ConfigsTest {
                 Map.of(
                     "log.initial.task.delay.ms", "5",
                     "metrics.listener", "9404",
+                    "create.topics", "a:1:1",
                     "port", "24005",
                     "inter.broker.protocol.version", "3.0",
                     "super.users", "User:a",
@@ -309,6 +310,7 @@ class ConfigsTest {
     assertThat(review.unknown()).isEmpty();
     assertThat(review.warnings().values())
         .containsExactly(
+            "create.topics does nothing: run 'barnabas topics create' after the start",
             "inter.broker.protocol.version is a key of older Apache Kafka versions and has no"
                 + " effect",
             "zookeeper.connect does nothing: there is no ZooKeeper");

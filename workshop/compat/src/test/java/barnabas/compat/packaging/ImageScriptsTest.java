@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Checkout;
+import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ class ImageScriptsTest {
   private static final String CALLS =
       """
       set -euo pipefail
-      root=$1 server=$2
+      root=$1 server=$2 closed_port=$3
       printf '#!/bin/sh\\nexec "%s/barnabas" "$@"\\n' "$root" >barnabas
       chmod +x barnabas
       cp "$root"/packaging/image/{kafka,scripts,translate} .
@@ -63,6 +64,10 @@ class ImageScriptsTest {
       cub kafka-ready 1 30 -b $server
       cub kafka-ready -b $server 3 0 2>&1 || echo "exit code $?"
       kafka-cluster.sh unregister --bootstrap-server $server 2>&1 || echo "exit code $?"
+
+      timeout 50 kafka-topics.sh --bootstrap-server 127.0.0.1:$closed_port,$server --list --topic orders
+      kafka-cluster.sh misspelled --bootstrap-server $server 2>/dev/null || echo "exit code $?"
+      kafka-console-consumer.sh --bootstrap-server $server --topic orders --timeout-ms 50 2>&1 | tail -n 1
       """;
 
   private static final String REFUSED =
@@ -95,7 +100,8 @@ class ImageScriptsTest {
                   "bash",
                   script.toString(),
                   Checkout.ROOT.toAbsolutePath().normalize().toString(),
-                  broker.address()));
+                  broker.address(),
+                  "" + Ports.free()));
     }
 
     assertThat(ended.output().lines())
@@ -126,7 +132,11 @@ class ImageScriptsTest {
             "exit code 1",
             "unregister needs --id",
             REFUSED,
-            "exit code 2");
+            "exit code 2",
+            "orders",
+            REFUSED,
+            "exit code 2",
+            "stopped after --timeout-ms 50");
     assertThat(ended.code()).isZero();
   }
 }
