@@ -16,6 +16,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -71,6 +72,12 @@ class RefusedBodyTest {
   void aFailedLoginGetsItsStatusAfterOrBeforeTheBody(Server server) throws IOException {
     assertThat(post(server, "/secured", LENGTH, BODY)).startsWith("HTTP/1.1 401");
     assertThat(post(server, "/secured", LENGTH, "")).startsWith("HTTP/1.1 401");
+  }
+
+  @Test
+  void tooManyShortHeadersAreRefused() throws IOException {
+    assertThat(post(Server.JETTY, "/", "a:b\r\n".repeat(198) + "a:b", "")).contains(" 200 ");
+    assertThat(post(Server.JETTY, "/", "a:b\r\n".repeat(199) + "a:b", "")).contains(" 431 ");
   }
 
   private static String post(Server server, String path, String header, String body)

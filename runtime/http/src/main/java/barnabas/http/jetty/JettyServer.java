@@ -21,7 +21,6 @@ import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -87,10 +86,12 @@ public record JettyServer(Server server, int port) implements AutoCloseable {
     var http = new HttpConfiguration();
     http.setSendServerVersion(false);
     http.setRequestHeaderSize(HEADER_BYTES_MAX);
+    // The cache would take 100 KB for each connection that is reused.
+    http.setHeaderCacheSize(0);
     http.setIdleTimeout(settings.stalledMax.toMillis());
     // A name in a path may have any character, and no path leads to a file.
     http.setUriCompliance(UriCompliance.UNSAFE);
-    List<ConnectionFactory> protocols = new ArrayList<>(List.of(new HttpConnectionFactory(http)));
+    List<ConnectionFactory> protocols = new ArrayList<>(List.of(new Http1Connections(http)));
     if (settings.http2) {
       Http2.addTo(protocols, http, tls != null);
     }
