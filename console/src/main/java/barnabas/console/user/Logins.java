@@ -6,10 +6,7 @@ import barnabas.http.Admission;
 import barnabas.http.Credentials;
 import barnabas.http.Exchange;
 import barnabas.http.HttpError;
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -20,24 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// a browser would send to all ports of the host.
 public final class Logins {
   private static final String SCHEME = "Session ";
-  private static final Duration IDLE_TIME_MAX = Duration.ofHours(8);
-
-  /// Of all sessions, each of which counts as its credentials and an overhead.
-  private static final int SESSIONS_BYTES_MAX = 4 << 20;
-
-  private static final int SESSION_BYTES = 300;
   private static final int TOKEN_BYTES = 32;
 
   private final Admission<HttpUser> admission;
   private final SecureRandom random = new SecureRandom();
 
-  private final Cache<String, SessionCredentials> sessions =
-      Caffeine.newBuilder()
-          .expireAfterAccess(IDLE_TIME_MAX)
-          .maximumWeight(SESSIONS_BYTES_MAX)
-          .<String, SessionCredentials>weigher((_, login) -> SESSION_BYTES + login.sizeBytes())
-          .executor(Runnable::run)
-          .build();
+  private final SessionTable<SessionCredentials> sessions =
+      new SessionTable<>(SessionCredentials::sizeBytes);
 
   /// An authenticated sender.
   ///
@@ -77,7 +63,7 @@ public final class Logins {
       return check(request, header, true);
     }
     String token = header.substring(SCHEME.length());
-    SessionCredentials login = sessions.getIfPresent(token);
+    SessionCredentials login = sessions.get(token);
     if (login == null) {
       throw new ApiError(401, "The session has ended. Log in again.");
     }
@@ -85,7 +71,7 @@ public final class Logins {
       return check(request, login.authorization().reveal(), false);
     } catch (HttpError e) {
       if (e.status() == 401) {
-        sessions.invalidate(token);
+        sessions.remove(token);
       }
       throw e;
     }
@@ -114,7 +100,7 @@ public final class Logins {
   public void logOut(Exchange request) {
     String header = request.header("Authorization");
     if (header != null && header.startsWith(SCHEME)) {
-      sessions.invalidate(header.substring(SCHEME.length()));
+      sessions.remove(header.substring(SCHEME.length()));
     }
   }
 
