@@ -49,10 +49,12 @@ class JmxTest {
         var beans = client.getMBeanServerConnection();
         var active =
             new ObjectName("kafka.controller:type=KafkaController,name=ActiveControllerCount");
+        var offline = new ObjectName("kafka.log:type=LogManager,name=OfflineLogDirectoryCount");
         var bytes = new ObjectName("kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec");
 
         assertThat(beans.getAttribute(active, "Value")).isEqualTo(1);
         assertThat(beans.getAttribute(bytes, "Count")).isEqualTo(0L);
+        assertThat(beans.getAttribute(offline, "Value")).isEqualTo(0);
       }
     } finally {
       broker.destroyForcibly().waitFor();

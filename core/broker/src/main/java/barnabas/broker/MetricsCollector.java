@@ -107,8 +107,11 @@ final class MetricsCollector {
   private void arrived() {
     LagReport report = lag;
     if (--open == 0 && report != null) {
+      int offline =
+          (int) node.disks().stream().filter(disk -> asking.isOffline(disk.path())).count();
       done.accept(
-          new NodeMetrics(node.id(), large, cluster, List.of(shards), report, transactions));
+          new NodeMetrics(
+              node.id(), large, offline, cluster, List.of(shards), report, transactions));
     }
   }
 }

@@ -304,6 +304,7 @@ final class DirectoryMovesTest {
 
     assertThat(disks.moveTo("more")).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
     assertThat(disks.describe("more").errorCode()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR.code());
+    assertThat(disks.nodes().snapshot(disks.broker()).offlineDirectories()).isOne();
     assertThat(disks.moveTo("../data")).isEqualTo(ErrorCode.LOG_DIR_NOT_FOUND);
     assertThat(disks.ask(TwoDisks.request(TOPIC, "data", -1)))
         .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);

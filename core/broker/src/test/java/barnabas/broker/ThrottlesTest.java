@@ -77,6 +77,8 @@ class ThrottlesTest {
     three.nodes.start(3);
     three.world.runFor(2_000);
     assertThat(three.poll(3, Partition::replicaLag)).isEqualTo(1);
+    assertThat(three.nodes.snapshot(3).shards())
+        .anyMatch(each -> each.totals().replicaLagMax() == 1);
 
     throttle(TOPIC, "", 0);
 

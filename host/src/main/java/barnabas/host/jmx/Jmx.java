@@ -58,6 +58,7 @@ public final class Jmx {
   private long updatedUptimeMs;
   private double updatedBusySeconds;
   private long idleNanos;
+  private boolean listedTopics = true;
   private boolean listedPartitions = true;
 
   /// @param node collects the node's metrics
@@ -174,10 +175,13 @@ public final class Jmx {
     }
     for (var sample : samples.entrySet()) {
       Bean bean = Objects.requireNonNullElseGet(beans.get(sample.getKey()), Bean::new);
-      bean.update(sample.getValue(), seconds);
+      // A topic that was left out has its count from the whole uptime, not from one interval.
+      boolean wasLeftOut = !listedTopics && sample.getKey().contains(",topic=");
+      bean.update(sample.getValue(), wasLeftOut ? uptimeMs / 1_000.0 : seconds);
       if (beans.put(sample.getKey(), bean) == null) {
         server.registerMBean(bean, new ObjectName(sample.getKey()));
       }
     }
+    listedTopics = table.listsTopics();
   }
 }

@@ -52,6 +52,10 @@ final class KafkaBeans {
     this.listsPartitions = !node.large() && topicCount + partitions.size() <= listedMax;
   }
 
+  boolean listsTopics() {
+    return listsTopics;
+  }
+
   boolean listsPartitions() {
     return listsPartitions;
   }
@@ -76,6 +80,7 @@ final class KafkaBeans {
     if (image.brokers().containsKey(node.brokerId())) {
       gauge(SERVER + "BrokerState", stopping ? PENDING_CONTROLLED_SHUTDOWN : RUNNING);
       gauge(SERVER + "ClusterId", image.clusterId());
+      gauge("kafka.log:type=LogManager,name=OfflineLogDirectoryCount", node.offlineDirectories());
       replicas();
       traffic();
       if (listsPartitions) {
@@ -142,7 +147,7 @@ final class KafkaBeans {
     meter(REPLICAS + "IsrExpandsPerSec", "expands", byTopic(each -> each.appended().isrExpands()));
     gauge(
         "kafka.server:type=ReplicaFetcherManager,name=MaxLag,clientId=Replica",
-        partitions.stream().mapToLong(PartitionMetrics::replicaLag).max().orElse(0));
+        node.shards().stream().mapToLong(each -> each.totals().replicaLagMax()).max().orElse(0));
     gauge(
         "kafka.coordinator.group:type=GroupMetadataManager,name=NumOffsets",
         node.lag().groups().stream()

@@ -24,6 +24,9 @@ final class MetricsPage {
   /// Each named transaction creates a new time series in the monitoring system.
   private static final int NAMED_TRANSACTIONS_MAX = 20;
 
+  /// On each page that is being sent, a group takes about as much heap as in its coordinator.
+  private static final int NAMED_EMPTY_GROUPS_MAX = 5_000;
+
   private final Families families = new Families();
 
   private MetricsPage() {}
@@ -146,11 +149,14 @@ final class MetricsPage {
   }
 
   private void lag(LagReport report) {
+    int empty = 0;
     for (GroupSnapshot group : report.groups()) {
       families.add(Metric.GROUPS, 1, group.state());
-      families.add(Metric.GROUP_MEMBERS, group.members(), group.groupId());
-      families.add(Metric.GROUP_REBALANCES, group.rebalances(), group.groupId());
-      families.add(Metric.GROUP_ENDANGERED, 0, group.groupId());
+      if (group.members() > 0 || empty++ < NAMED_EMPTY_GROUPS_MAX) {
+        families.add(Metric.GROUP_MEMBERS, group.members(), group.groupId());
+        families.add(Metric.GROUP_REBALANCES, group.rebalances(), group.groupId());
+        families.add(Metric.GROUP_ENDANGERED, 0, group.groupId());
+      }
       group.positions().forEach(position -> queue(group.groupId(), position));
     }
     report.lags().values().forEach(lag -> lag(lag, report.nowMs()));

@@ -101,7 +101,7 @@ class LogSeriesTest {
             0,
             0,
             List.of(),
-            new ShardMetrics.Totals(1, 1, 0, 1, 1, 0, 0),
+            new ShardMetrics.Totals(1, 1, 0, 1, 1, 0, 0, 0),
             List.of(
                 new TopicMetrics(
                     "a",
@@ -121,7 +121,7 @@ class LogSeriesTest {
     var lag = new LagReport(List.of(), Map.of(), 0, 0, 0, 0);
     var node =
         new NodeMetrics(
-            1, large, ClusterMetrics.NONE, List.of(shard, shard), lag, TransactionReport.NONE);
+            1, large, 0, ClusterMetrics.NONE, List.of(shard, shard), lag, TransactionReport.NONE);
     var bytes = new ByteArrayOutputStream();
     new LogSeries(node).write(new SeriesWriter(bytes, false));
     return bytes.toString(UTF_8).lines().toList();

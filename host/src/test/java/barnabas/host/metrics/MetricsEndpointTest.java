@@ -46,6 +46,7 @@ class MetricsEndpointTest {
         new NodeMetrics(
             1,
             false,
+            0,
             ClusterMetrics.NONE,
             shards,
             new LagReport(List.of(), Map.of(), 0, 0, 0, 0),
@@ -96,7 +97,7 @@ class MetricsEndpointTest {
   @Test
   void aPageThatFailsMidwayHasNoLastChunk() {
     var withoutCounts = new TopicMetrics("t", false, 0, 0, 0, 0, 0, null, null);
-    var totals = new ShardMetrics.Totals(0, 0, 0, 0, 0, 0, 0);
+    var totals = new ShardMetrics.Totals(0, 0, 0, 0, 0, 0, 0, 0);
     shards.add(
         new ShardMetrics(
             "loop-0",

@@ -9,6 +9,7 @@ import barnabas.broker.measure.ClusterMetrics;
 import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeMetrics;
 import barnabas.broker.measure.TransactionReport;
+import barnabas.coordinator.GroupSnapshot;
 import barnabas.coordinator.transaction.TransactionSnapshot.Open;
 import barnabas.host.os.HostMeter;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /// The metrics that exist only while something is wrong.
 class MetricsPageTest {
   private final List<BlockingTransaction> blocking = new ArrayList<>();
+  private final List<GroupSnapshot> groups = new ArrayList<>();
 
   @Test
   void allBlockingTransactionsAreCountedAndTheOldestAreNamed() {
@@ -43,12 +45,25 @@ class MetricsPageTest {
     assertThat(gauge("barnabas_transactions_hanging").getFirst().getValue()).isEqualTo(1);
   }
 
+  @Test
+  void allAbandonedGroupsAreCountedAndOnlySomeAreNamed() {
+    for (int n = 0; n < 5_010; n++) {
+      groups.add(new GroupSnapshot("old" + n, "Empty", 0, 0, List.of()));
+    }
+    groups.add(new GroupSnapshot("live", "Stable", 3, 1, List.of()));
+
+    var members = gauge("barnabas_group_members").stream().map(each -> each.getValue());
+
+    assertThat(members).hasSize(5_001).contains(3.0);
+    assertThat(gauge("barnabas_groups")).anyMatch(each -> each.getValue() == 5_010);
+  }
+
   private List<GaugeDataPointSnapshot> gauge(String name) {
-    var lag = new LagReport(List.of(), Map.of(), 0, 0, 0, 0);
+    var lag = new LagReport(groups, Map.of(), 0, 0, 0, 0);
     var transactions =
         new TransactionReport(TransactionReport.NONE.coordinated(), blocking, 40_000);
     return MetricsPage.of(
-            new NodeMetrics(1, false, ClusterMetrics.NONE, List.of(), lag, transactions),
+            new NodeMetrics(1, false, 0, ClusterMetrics.NONE, List.of(), lag, transactions),
             new HostMeter(),
             new ClientMetrics())
         .stream()

@@ -8,6 +8,7 @@ import java.util.List;
 public record NodeMetrics(
     int brokerId,
     boolean large,
+    int offlineDirectories,
     ClusterMetrics cluster,
     List<ShardMetrics> shards,
     LagReport lag,

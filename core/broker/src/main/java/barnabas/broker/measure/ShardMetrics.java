@@ -32,6 +32,7 @@ public record ShardMetrics(
   /// The numbers of a loop's partitions in each state.
   ///
   /// @param troubledLeftOut those that have a [Trouble], and are too many to be listed
+  /// @param replicaLagMax in records, also of partitions that are not listed
   public record Totals(
       int partitions,
       int led,
@@ -39,5 +40,6 @@ public record ShardMetrics(
       int underReplicated,
       int atMinIsr,
       int underMinIsr,
-      int troubledLeftOut) {}
+      int troubledLeftOut,
+      long replicaLagMax) {}
 }

@@ -54,6 +54,7 @@ public final class ShardScan {
   private int atMinIsr;
   private int underMinIsr;
   private int troubledLeftOut;
+  private long replicaLagMax;
 
   /// @param large whether the node has more replicas than the query's limit
   public ShardScan(Shard shard, MetricsQuery query, boolean large) {
@@ -111,6 +112,7 @@ public final class ShardScan {
 
   private void count(PartitionMetrics metrics) {
     partitions++;
+    replicaLagMax = Math.max(replicaLagMax, metrics.replicaLag());
     led += metrics.leading() ? 1 : 0;
     offline += metrics.offline() ? 1 : 0;
     underReplicated += metrics.underReplicated() ? 1 : 0;
@@ -163,7 +165,14 @@ public final class ShardScan {
         shard.writers().lentBytes(),
         shard.requests().read(),
         new ShardMetrics.Totals(
-            partitions, led, offline, underReplicated, atMinIsr, underMinIsr, troubledLeftOut),
+            partitions,
+            led,
+            offline,
+            underReplicated,
+            atMinIsr,
+            underMinIsr,
+            troubledLeftOut,
+            replicaLagMax),
         Collections.unmodifiableCollection(topics.values()),
         Collections.unmodifiableList(listed),
         Collections.unmodifiableMap(read),
