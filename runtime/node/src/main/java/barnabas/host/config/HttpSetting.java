@@ -40,7 +40,7 @@ public record HttpSetting(Network.Address address, boolean secure) {
   /// Null if metrics are disabled. Without `https://` there is no authentication, so a non-loopback
   /// address needs the same opt-in as a plaintext listener.
   static @Nullable ListenerSetting metrics(
-      SortedMap<String, String> given, List<ListenerSetting> listeners, List<String> warnings)
+      SortedMap<String, String> given, Membership membership, List<String> warnings)
       throws StartRefused {
     String text = given.getOrDefault(METRICS_KEY, "").strip();
     if (text.isEmpty()) {
@@ -50,7 +50,7 @@ public record HttpSetting(Network.Address address, boolean secure) {
     Network.Address address = setting.address();
     ServerSecurity security =
         setting.secure()
-            ? following(setting.logins(METRICS_KEY, "METRICS", given), listeners, given)
+            ? following(setting.logins(METRICS_KEY, "METRICS", given), membership, given)
             : null;
     var listener =
         new ListenerSetting(
@@ -70,20 +70,19 @@ public record HttpSetting(Network.Address address, boolean secure) {
   /// Metrics that share their PLAIN users with a listener follow its dynamic configs. Others take
   /// the tokens of the first listener with SASL.
   private static ServerSecurity following(
-      ServerSecurity own, List<ListenerSetting> listeners, SortedMap<String, String> given) {
+      ServerSecurity own, Membership membership, SortedMap<String, String> given) {
     if (hasOwnUsers("METRICS", given)) {
       return own;
     }
     EnabledMechanism passwords = own.sessions().offers().getFirst();
-    for (ListenerSetting listener : listeners) {
+    for (ListenerSetting listener : membership.allListeners()) {
       if (listener.security() instanceof ServerSecurity its
           && its.sessions().offers().stream()
               .anyMatch(each -> each.mechanism().equals(passwords.mechanism()))) {
         return withUsers(own, its.sessions());
       }
     }
-    return listenerWithUsers(
-            listeners, given.getOrDefault("inter.broker.listener.name", "").strip())
+    return listenerWithUsers(membership, given)
         .map(ListenerSetting::security)
         .map(its -> its.sessions().offer(OAuth.NAME))
         .map(tokens -> withUsers(own, offering(own, passwords, tokens)))
@@ -92,12 +91,21 @@ public record HttpSetting(Network.Address address, boolean secure) {
 
   /// The first SASL listener. A later listener used between brokers is private, and is skipped.
   public static Optional<ListenerSetting> listenerWithUsers(
-      List<ListenerSetting> listeners, String interBroker) {
+      Membership membership, Map<String, String> given) {
+    List<ListenerSetting> listeners = membership.listeners();
+    String interBroker = interBrokerListener(membership, given);
     return listeners.stream()
         .filter(each -> each.security() != null && each.security().sessions().protocol().hasSasl())
         .filter(
             each -> each.equals(listeners.getFirst()) || !each.name().equalsIgnoreCase(interBroker))
         .findFirst();
+  }
+
+  /// A single node has no such listener for other brokers, but its settings may still name one.
+  public static String interBrokerListener(Membership membership, Map<String, String> given) {
+    return membership.cluster().interBrokerListener() instanceof String name
+        ? name
+        : given.getOrDefault("inter.broker.listener.name", "").strip().toUpperCase(Locale.ROOT);
   }
 
   private static ServerSecurity withUsers(ServerSecurity own, ListenerSecurity users) {

@@ -99,7 +99,7 @@ public record ServerSettings(
     for (ListenerSetting listener : membership.listeners()) {
       listener.checkExposure(given, warnings);
     }
-    ListenerSetting metrics = HttpSetting.metrics(given, membership.allListeners(), warnings);
+    ListenerSetting metrics = HttpSetting.metrics(given, membership, warnings);
     warnings.addAll(
         SecuritySettingsCheck.check(given, membership, allListeners(membership, metrics)));
     if (membership.hasTls()) {

@@ -176,7 +176,7 @@ public record ChildSettings(
   }
 
   private Optional<ListenerSetting> listenerWithUsers() {
-    return HttpSetting.listenerWithUsers(settings.listeners(), interBrokerListener());
+    return HttpSetting.listenerWithUsers(settings.membership(), settings.fixed());
   }
 
   /// Explains why an endpoint requires authentication although the first listener does not.
@@ -260,7 +260,7 @@ public record ChildSettings(
   /// can't reach that one, so it counts only if it is nearer than the first listener without
   /// security. The two have the same principal.
   private String listenerOfChildren() {
-    String named = interBrokerListener();
+    String named = HttpSetting.interBrokerListener(settings.membership(), settings.fixed());
     List<ListenerSetting> plain =
         settings.listeners().stream()
             .filter(each -> protocolOf(each) == SecurityProtocol.PLAINTEXT)
@@ -275,12 +275,6 @@ public record ChildSettings(
         .map(ListenerSetting::name)
         .findFirst()
         .orElse("");
-  }
-
-  /// A single node has no such listener for other brokers, but its settings may still name one.
-  private String interBrokerListener() {
-    String name = settings.membership().cluster().interBrokerListener();
-    return name != null ? name : text("inter.broker.listener.name").toUpperCase(Locale.ROOT);
   }
 
   private static SecurityProtocol protocolOf(ListenerSetting listener) {
