@@ -83,8 +83,13 @@ const UNIT_MS: Record<string, number> = { ms: 1, s: 1e3, min: 6e4, h: 36e5, d: 8
 /** A setting's value without its unit, such as that of `3d` or `1.5 GiB`. The broker judges all other texts. */
 export function plainSetting(name: string, value: string): string {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?) ?([a-z]{1,3})$/i.exec(value.trim()) ?? [];
-  const isSize = /\.(bytes|throttled\.rate|bytes\.per\.second)$/.test(name) && /^(B|[KMGT]i?B?)$/i.test(unit) && !/^[KMGT]b$/.test(unit);
+  const isSize =
+    /\.(bytes|throttled\.rate|bytes\.per\.second)$/.test(name) &&
+    /^(B|[KMGT]i?B?)$/i.test(unit) &&
+    !/^[KMGT]b$/.test(unit);
   // As in the commands, a unit that may mean bits or months is refused.
-const factor = name.endsWith(".ms") ? UNIT_MS[unit === "m" && !name.includes("retention") ? "min" : unit] : isSize && 1024 ** "BKMGT".indexOf(unit.charAt(0).toUpperCase());
+  const factor = name.endsWith(".ms")
+    ? UNIT_MS[unit === "m" && !name.includes("retention") ? "min" : unit]
+    : isSize && 1024 ** "BKMGT".indexOf(unit.charAt(0).toUpperCase());
   return factor ? String(Math.round(Number(number) * factor)) : value;
 }

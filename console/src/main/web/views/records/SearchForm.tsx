@@ -142,7 +142,8 @@ function Export({ topic, query }: { topic: string; query: RecordQuery }) {
     <Menu label="Export" icon="download">
       <p class="hint">All records that match</p>
       <Button onClick={() => save("/export/decoded")}>JSON Lines</Button>
-      <Button onClick={() => save(".csv")}>CSV</Button><Button onClick={() => save("/export")}>Exact copy</Button>
+      <Button onClick={() => save(".csv")}>CSV</Button>
+      <Button onClick={() => save("/export")}>Exact copy</Button>
     </Menu>
   ) : (
     <Button icon="stop" onClick={() => abort.current?.abort()}>

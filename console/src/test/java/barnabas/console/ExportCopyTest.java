@@ -75,6 +75,13 @@ class ExportCopyTest {
         .isEqualTo(export("original", "oldest&limit=2"));
   }
 
+  @Test
+  void undecodedDataIsNotEncodedAgain() {
+    assertThat(
+            run(1, export("typed", "oldest"), "produce --json twice --value-subject typed-value"))
+        .contains("was not decoded");
+  }
+
   private static String export(String topic, String order) {
     return node.api().send("GET topics/" + topic + "/records/export?order=" + order, "").text();
   }

@@ -7,6 +7,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
 import barnabas.client.ProducerRecord;
 import barnabas.record.Header;
+import barnabas.schemas.format.WireFormat;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.JsonText;
 import barnabas.tools.schemas.EncodingOptions;
@@ -146,7 +147,17 @@ final class JsonLines implements LineReader {
   private static @Nullable ByteBuffer payload(
       @Nullable Object given, Map<?, ?> record, Part part, boolean hasSchema) {
     if (!record.containsKey(part.schemaId())) {
-      return bytes(given);
+      ByteBuffer bytes = bytes(given);
+      if (hasSchema
+          && record.containsKey("offset")
+          && bytes != null
+          && WireFormat.read(bytes, null) != null) {
+        throw new ToolFailure(
+            "has a "
+                + part.name()
+                + " with a schema id that was not decoded; copy the records undecoded, without a schema");
+      }
+      return bytes;
     } else if (hasSchema) {
       return Utf8.bytes(Json.of(given));
     }

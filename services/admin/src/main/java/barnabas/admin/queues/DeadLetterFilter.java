@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Selects dead letters. All conditions must hold.
 ///
 /// @param key the whole key
-/// @param text a part of the value, in any letter case. The field names of a decoded value count
+/// @param text a part of the value, in any letter case. The field names of Avro and Protobuf count
 ///   only for a text with a quote
 /// @param reason rejected, released or timed out
 /// @param ids of single letters; empty for any
