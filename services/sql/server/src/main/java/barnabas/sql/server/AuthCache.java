@@ -6,6 +6,7 @@ import barnabas.http.DecisionCache;
 import barnabas.http.LoginCache;
 import barnabas.process.Message;
 import barnabas.process.Message.Kind;
+import barnabas.process.Pipe;
 import barnabas.sql.service.Caller.Permission;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.world.Certificate;

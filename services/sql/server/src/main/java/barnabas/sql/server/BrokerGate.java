@@ -2,6 +2,7 @@ package barnabas.sql.server;
 
 import barnabas.auth.UserIdentity;
 import barnabas.http.Credentials;
+import barnabas.process.Pipe;
 import barnabas.security.tls.TlsContext;
 import barnabas.sql.service.Authenticator;
 import barnabas.sql.service.Caller;

@@ -2,6 +2,7 @@ package barnabas.sql.server;
 
 import barnabas.process.GarbageWatch;
 import barnabas.process.Message.Kind;
+import barnabas.process.Pipe;
 import barnabas.process.SqlStartup;
 import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.service.Answer.QueryInfo;

@@ -2,10 +2,12 @@ package barnabas.sql.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.process.BrokerLog;
 import barnabas.process.Causes;
 import barnabas.process.Message;
 import barnabas.process.Message.Kind;
 import barnabas.process.Parent;
+import barnabas.process.Pipe;
 import barnabas.process.SqlStartup;
 import barnabas.security.options.Options;
 import barnabas.security.tls.TlsContext;

@@ -1,6 +1,8 @@
 package barnabas.sql.server;
 
+import barnabas.process.BrokerLog;
 import barnabas.process.Message;
+import barnabas.process.Pipe;
 import barnabas.sql.engine.Engine;
 import barnabas.sql.engine.Job;
 import java.io.IOException;

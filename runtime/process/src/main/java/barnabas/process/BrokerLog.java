@@ -1,4 +1,4 @@
-package barnabas.sql.server;
+package barnabas.process;
 
 import org.slf4j.ILoggerFactory;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
@@ -8,7 +8,7 @@ public final class BrokerLog extends NOP_FallbackServiceProvider {
   private static volatile Pipe broker = (_, _) -> {};
 
   /// Call before the first logger is created.
-  static void begin(Pipe pipe) {
+  public static void begin(Pipe pipe) {
     broker = pipe;
     System.setProperty("slf4j.internal.verbosity", "WARN");
     System.setProperty("slf4j.provider", BrokerLog.class.getName());

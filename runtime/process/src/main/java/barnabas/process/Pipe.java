@@ -1,9 +1,7 @@
-package barnabas.sql.server;
-
-import barnabas.process.Message;
+package barnabas.process;
 
 /// Sends messages to the broker. Callable on any thread.
-interface Pipe {
+public interface Pipe {
   /// The broker drops a line of 32 KiB, and a letter may take nine bytes there.
   int LETTERS_MAX = 3_000;
 

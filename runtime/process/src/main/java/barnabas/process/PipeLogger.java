@@ -1,6 +1,5 @@
-package barnabas.sql.server;
+package barnabas.process;
 
-import barnabas.process.Causes;
 import barnabas.process.Message.Kind;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -11,8 +10,8 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/// An SLF4J logger that forwards to the broker's log: INFO and above for SQL classes, otherwise
-/// WARN and above. Shared by all threads.
+/// An SLF4J logger that forwards to the broker's log: INFO and above for the services' own classes,
+/// otherwise WARN and above. Shared by all threads.
 final class PipeLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1;
   private static final int FRAMES_MAX = 12;
@@ -23,12 +22,12 @@ final class PipeLogger extends LegacyAbstractLogger {
       Set.of("barnabas.sockets.HostLoop", "org.eclipse.jetty.util.ssl.SslContextFactory.config");
 
   private final transient Pipe broker;
-  private final boolean ofSql;
+  private final boolean ofService;
 
   PipeLogger(String name, Pipe broker) {
     this.name = name;
     this.broker = broker;
-    this.ofSql = name.startsWith("barnabas.sql.");
+    this.ofService = name.startsWith("barnabas.sql.") || name.startsWith("barnabas.tables.");
   }
 
   @Override
@@ -43,7 +42,7 @@ final class PipeLogger extends LegacyAbstractLogger {
 
   @Override
   public boolean isInfoEnabled() {
-    return ofSql;
+    return ofService;
   }
 
   @Override
