@@ -3,6 +3,7 @@ package barnabas.broker;
 import barnabas.broker.shard.BugReporter;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.Metadata;
+import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
@@ -45,7 +46,10 @@ final class ImagePublisher implements ClusterListener {
     if (!begun) {
       return;
     }
-    if (delta.changedConfigs().stream().anyMatch(each -> each.kind() == ConfigResource.Kind.BROKER)
+    if (delta.changedConfigs().stream()
+            .anyMatch(each -> each.kind() == ConfigResource.Kind.BROKER || hasTable(delta, each))
+        || delta.deletedTopics().stream()
+            .anyMatch(each -> hasTable(delta, ConfigResource.topic(each.name())))
         || delta.before().brokers().size() != delta.after().brokers().size()
         || !delta.before().features().equals(delta.after().features())) {
       configListener.accept(delta.after());
@@ -63,5 +67,10 @@ final class ImagePublisher implements ClusterListener {
   @Override
   public void failed(NodeFailure reason) {
     failed.accept(reason);
+  }
+
+  private static boolean hasTable(ClusterDelta delta, ConfigResource topic) {
+    return delta.before().configs(topic).containsKey(TopicSettings.TABLE)
+        || delta.after().configs(topic).containsKey(TopicSettings.TABLE);
   }
 }

@@ -198,7 +198,7 @@ public final class Node {
   }
 
   /// Registers a listener that receives the image, on the quorum's loop, whenever broker configs,
-  /// feature levels or the number of brokers may have changed. Call it before the start.
+  /// tables, feature levels or the number of brokers may have changed. Call it before the start.
   public void onConfigs(Consumer<ClusterImage> listener) {
     imagePublisher.onConfigs(listener);
   }

@@ -50,6 +50,9 @@ final class ConfigRules {
       if (fault != null) {
         return Verdict.of(INVALID_CONFIG, "%s", fault);
       }
+      if (ConfigKey.isOfTable(key.name()) && !Features.reached(image, Features.TABLES_LEVEL)) {
+        return Features.check(image, Features.TABLES_LEVEL, key.name());
+      }
       if (isOfRegistry(key) && !Features.reached(image, Features.SCHEMAS_LEVEL)) {
         return Features.check(image, Features.SCHEMAS_LEVEL, key.name());
       }

@@ -51,6 +51,9 @@ public record TopicSettings(
 
   public static final String FORMER_IDS = "import.former.ids";
 
+  /// Whether the topic is written to an Iceberg table.
+  public static final String TABLE = "iceberg.enable";
+
   /// Whether a record is acknowledged only once it is synced.
   public boolean synced() {
     return flushMessages == 1;

@@ -148,4 +148,10 @@ public record ConfigKey(
             })
         .toList();
   }
+
+  /// Whether a topic's key concerns its Iceberg table. A table reveals the records, so such a key
+  /// needs the permission to read them.
+  public static boolean isOfTable(String name) {
+    return name.startsWith("iceberg.");
+  }
 }

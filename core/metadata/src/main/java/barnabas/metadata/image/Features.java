@@ -116,6 +116,9 @@ public final class Features {
   /// From this level on, every controller applies the topic rules.
   public static final short TOPIC_RULES_LEVEL = 6;
 
+  /// Topics may have the configs of Iceberg tables.
+  public static final short TABLES_LEVEL = 6;
+
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
       List.of(

@@ -1,6 +1,7 @@
 package barnabas.broker.api.config;
 
 import static barnabas.metadata.acl.Operation.ALTER_CONFIGS;
+import static barnabas.metadata.acl.Operation.READ;
 
 import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Authorizations;
@@ -10,6 +11,7 @@ import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.AlterConfigs.Operation;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Cordons;
@@ -65,6 +67,10 @@ final class ConfigChanges {
       refuse(type, name, "Unknown config operation.");
     } else if (fault != null) {
       refuse(type, name, fault);
+    } else if (kind == ConfigResource.Kind.TOPIC
+        && operations.stream().anyMatch(each -> ConfigKey.isOfTable(each.key()))
+        && !context.allows(READ, Resource.topic(name))) {
+      settle(type, name, new Verdict(ErrorCode.TOPIC_AUTHORIZATION_FAILED, Resource.DENIED));
     } else if (kind == ConfigResource.Kind.CLIENT_METRICS
         && !Features.reached(parts.image(), Features.TELEMETRY_LEVEL)) {
       // An older controller could not decode the command.

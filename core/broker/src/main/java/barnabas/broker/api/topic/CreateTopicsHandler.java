@@ -13,6 +13,7 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.command.TopicSettings;
+import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.TopicRules;
 import barnabas.wire.CreateTopicsRequest;
@@ -85,7 +86,9 @@ record CreateTopicsHandler(ApiContext apis) implements Handler {
     List<CreateTopics.Wanted> wanted = new ArrayList<>();
     List<CreatableTopicResult> refused = new ArrayList<>();
     for (CreatableTopic topic : request.topics()) {
-      if (!Authorizations.mayCreate(client, topic.name())) {
+      if (!Authorizations.mayCreate(client, topic.name())
+          || (topic.configs().stream().anyMatch(each -> ConfigKey.isOfTable(each.name()))
+              && !client.allows(Operation.READ, Resource.topic(topic.name())))) {
         refused.add(refused(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED, Resource.DENIED));
       } else if (collidesWithHidden(client, image, topic.name())) {
         refused.add(
