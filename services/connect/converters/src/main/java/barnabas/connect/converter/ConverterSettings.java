@@ -103,7 +103,7 @@ record ConverterSettings(SchemaType type, Map<String, String> values, boolean ke
       case CLOSED_OBJECTS -> !flag("object.additional.properties", true);
       case NUMERIC_DECIMALS ->
           values.getOrDefault("decimal.format", "").strip().equalsIgnoreCase("NUMERIC");
-      case EXACT_NUMBERS -> false;
+      case EXACT_NUMBERS, REPORT_LOSSES -> false;
       case PLAIN_UNION_NAMES -> flag("generalized.sum.type.support", false);
     };
   }

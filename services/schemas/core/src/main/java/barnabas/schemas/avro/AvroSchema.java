@@ -66,6 +66,10 @@ public final class AvroSchema implements ParsedSchema {
     return codec.read(payload);
   }
 
+  public @Nullable Object read(ByteBuffer payload, PayloadLimits limits) {
+    return new AvroCodec(schema, limits).read(payload);
+  }
+
   @Override
   public SchemaType type() {
     return SchemaType.AVRO;

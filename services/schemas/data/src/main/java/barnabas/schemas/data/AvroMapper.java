@@ -55,7 +55,9 @@ final class AvroMapper {
     var writer = new GenericDatumWriter<@Nullable Object>(avro);
     return new DataCodec(
         new AvroMapper(options).map(avro),
-        schema::read,
+        options.contains(DataOption.REPORT_LOSSES)
+            ? payload -> schema.read(payload, ReadReport.LIMITS)
+            : schema::read,
         datum -> {
           // The wire format has a record that is only bytes without their length.
           if (avro.getType() == Schema.Type.BYTES) {

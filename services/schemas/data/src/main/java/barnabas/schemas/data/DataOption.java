@@ -27,5 +27,7 @@ public enum DataOption {
   /// No number loses digits or its unit; see [DataCodec#NUMBER] and [DataCodec#LOGICAL_TYPE].
   EXACT_NUMBERS,
   /// The alternatives of a JSON Schema's `oneOf` have names without dots.
-  PLAIN_UNION_NAMES
+  PLAIN_UNION_NAMES,
+  /// Protobuf's times have microseconds, and a [ReadReport] notes the fields that the schema lacks.
+  REPORT_LOSSES
 }

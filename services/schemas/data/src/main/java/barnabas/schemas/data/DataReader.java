@@ -37,12 +37,13 @@ public final class DataReader {
     this.options = options;
   }
 
+  /// @param type null for any
   /// @param header the value of the record's header with a schema id, if it has one
   /// @param subject selects the context of the id
   /// @throws InvalidPayloadException if the record is at fault
   /// @throws RegistryException if it is not: the registry is down, or refuses this client
   public SchemaAndValue read(
-      SchemaType type, ByteBuffer data, @Nullable ByteBuffer header, String subject) {
+      @Nullable SchemaType type, ByteBuffer data, @Nullable ByteBuffer header, String subject) {
     WireFormat wire = WireFormat.read(data, header);
     if (wire == null) {
       throw new InvalidPayloadException(
@@ -50,7 +51,7 @@ public final class DataReader {
     }
     try {
       ParsedSchema schema = registry.schema(wire.id(), subject);
-      if (schema.type() != type) {
+      if (type != null && schema.type() != type) {
         throw new InvalidPayloadException(
             "", "the schema with the %s is %s, not %s".formatted(wire.id(), schema.type(), type));
       }

@@ -71,7 +71,13 @@ final class JsonMapper {
   static DataCodec codec(JsonSchema schema, Set<DataOption> options) {
     return new DataCodec(
         new JsonMapper(schema, options).map(schema.document()),
-        payload -> parse(UTF_8.decode(payload.duplicate()).toString()),
+        payload -> {
+          String text = UTF_8.decode(payload.duplicate()).toString();
+          if (options.contains(DataOption.REPORT_LOSSES) && !UTF_8.encode(text).equals(payload)) {
+            throw new DataException("the payload is not UTF-8");
+          }
+          return parse(text);
+        },
         datum -> print(datum).getBytes(UTF_8));
   }
 
@@ -222,7 +228,17 @@ final class JsonMapper {
               datum -> datum.get(name),
               (datum, value) -> datum.put(name, value)));
     }
-    return Member.struct(Map.class, () -> new LinkedHashMap<>(nulls), members, options);
+    return Member.struct(Map.class, () -> new LinkedHashMap<>(nulls), members, options)
+        .checked(options, datum -> noteUnknown(Mapping.as(Map.class, datum), properties.keySet()));
+  }
+
+  private static void noteUnknown(Map<?, ?> object, Set<String> known) {
+    object.forEach(
+        (name, value) -> {
+          if (value != null && !known.contains(name)) {
+            ReadReport.noteLoss("the schema lacks the property " + name);
+          }
+        });
   }
 
   /// Those of an object, and of the alternatives beside them.

@@ -8,7 +8,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Decimal;
@@ -131,6 +133,18 @@ record Mapping(
         builder,
         (schema, datum) -> reader.apply(schema, decode.apply(datum)),
         writer.andThen(encode));
+  }
+
+  /// The same type, which shows each datum that it reads to a check of [DataOption#REPORT_LOSSES].
+  Mapping checked(Set<DataOption> options, Consumer<Object> check) {
+    return options.contains(DataOption.REPORT_LOSSES)
+        ? encoded(
+            datum -> {
+              check.accept(datum);
+              return datum;
+            },
+            datum -> datum)
+        : this;
   }
 
   /// Names the type. The name of a logical type changes the class of its values.

@@ -31,9 +31,13 @@ record Member<D>(
       Class<D> type, Supplier<D> empty, List<Member<D>> members, Set<DataOption> options) {
     SchemaBuilder builder = SchemaBuilder.struct();
     members.forEach(member -> builder.field(member.name, member.mapping.builder().build()));
+    boolean counts = options.contains(DataOption.REPORT_LOSSES);
     return new Mapping(
         builder,
         (schema, datum) -> {
+          if (counts) {
+            ReadReport.countValues(members.size());
+          }
           var struct = new Struct(schema);
           for (Field field : schema.fields()) {
             members.get(field.index()).read(Mapping.as(type, datum), field, struct);

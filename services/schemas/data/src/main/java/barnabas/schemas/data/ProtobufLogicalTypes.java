@@ -32,7 +32,7 @@ final class ProtobufLogicalTypes {
   private ProtobufLogicalTypes() {}
 
   /// Null for other messages, also if they have such a name and other fields.
-  static @Nullable Mapping of(Descriptor type, Map<String, String> parameters) {
+  static @Nullable Mapping of(Descriptor type, Map<String, String> parameters, boolean micros) {
     String fields =
         type.getFields().stream()
             .map(field -> field.isRepeated() ? " LIST" : " " + field.getJavaType())
@@ -49,23 +49,35 @@ final class ProtobufLogicalTypes {
                 return build(type, date.getYear(), date.getMonthValue(), date.getDayOfMonth());
               });
       case ProtobufMapper.TIME + " INT INT INT INT" ->
-          time(
-              Type.INT32,
-              Time.LOGICAL_NAME,
-              it ->
-                  LocalTime.of(integer(it, 0), integer(it, 1), integer(it, 2), integer(it, 3))
-                          .toNanoOfDay()
-                      / NANOS_PER_MS,
-              ms -> {
-                LocalTime it = LocalTime.MIDNIGHT.plusNanos(ms * NANOS_PER_MS);
-                return build(type, it.getHour(), it.getMinute(), it.getSecond(), it.getNano());
-              });
+          micros
+              ? micros(
+                  "time-micros",
+                  3,
+                  it ->
+                      (long)
+                          LocalTime.of(integer(it, 0), integer(it, 1), integer(it, 2))
+                              .toSecondOfDay())
+              : time(
+                  Type.INT32,
+                  Time.LOGICAL_NAME,
+                  it ->
+                      LocalTime.of(integer(it, 0), integer(it, 1), integer(it, 2), integer(it, 3))
+                              .toNanoOfDay()
+                          / NANOS_PER_MS,
+                  ms -> {
+                    LocalTime it = LocalTime.MIDNIGHT.plusNanos(ms * NANOS_PER_MS);
+                    return build(type, it.getHour(), it.getMinute(), it.getSecond(), it.getNano());
+                  });
       case ProtobufMapper.TIMESTAMP + " LONG INT" ->
-          time(
-              Type.INT64,
-              Timestamp.LOGICAL_NAME,
-              it -> Instant.ofEpochSecond((long) field(it, 0), integer(it, 1)).toEpochMilli(),
-              ms -> build(type, Math.floorDiv(ms, 1_000), Math.floorMod(ms, 1_000) * NANOS_PER_MS));
+          micros
+              ? micros("timestamp-micros", 1, it -> (long) field(it, 0))
+              : time(
+                  Type.INT64,
+                  Timestamp.LOGICAL_NAME,
+                  it -> Instant.ofEpochSecond((long) field(it, 0), integer(it, 1)).toEpochMilli(),
+                  ms ->
+                      build(
+                          type, Math.floorDiv(ms, 1_000), Math.floorMod(ms, 1_000) * NANOS_PER_MS));
       default -> null;
     };
   }
@@ -92,8 +104,32 @@ final class ProtobufLogicalTypes {
         });
   }
 
+  /// Only for reading.
+  private static Mapping micros(
+      String logicalType, int nanosIndex, Function<Object, Long> seconds) {
+    Mapping mapping =
+        time(
+            Type.INT64,
+            null,
+            it -> {
+              int nanos = integer(it, nanosIndex);
+              if (nanos % 1_000 != 0) {
+                ReadReport.noteLoss("a time has digits below a microsecond");
+              }
+              return Math.addExact(Math.multiplyExact(seconds.apply(it), 1_000_000), nanos / 1_000);
+            },
+            _ -> {
+              throw new DataException("microseconds can't be written");
+            });
+    mapping.builder().parameter(DataCodec.LOGICAL_TYPE, logicalType);
+    return mapping;
+  }
+
   private static Mapping time(
-      Type raw, String name, Function<Object, Long> decode, LongFunction<Message> encode) {
+      Type raw,
+      @Nullable String name,
+      Function<Object, Long> decode,
+      LongFunction<Message> encode) {
     Mapping mapping = Mapping.primitive(raw);
     mapping.builder().version(1);
     return mapping

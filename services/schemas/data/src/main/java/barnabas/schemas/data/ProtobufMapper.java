@@ -56,7 +56,9 @@ final class ProtobufMapper {
         options.contains(DataOption.UNWRAP_RECORDS) && isWrapper(type)
             ? mapper.unwrapped(type, ProtobufSchema.fieldParameters(type.getFields().getFirst()))
             : mapper.message(type, null),
-        record::read,
+        options.contains(DataOption.REPORT_LOSSES)
+            ? ((ProtobufCodec) record.with(ReadReport.LIMITS))::read
+            : record::read,
         datum -> ((Message) requireNonNull(datum)).toByteArray());
   }
 
@@ -104,7 +106,13 @@ final class ProtobufMapper {
                 (message, part) -> ((Message.Builder) message).mergeFrom((Message) part)));
       }
     }
-    return struct(type, members);
+    return struct(type, members).checked(options, ProtobufMapper::noteUnknown);
+  }
+
+  private static void noteUnknown(Object message) {
+    if (!((MessageOrBuilder) message).getUnknownFields().isEmpty()) {
+      ReadReport.noteLoss("the message has a field that its schema lacks");
+    }
   }
 
   private Mapping struct(Descriptor type, List<Member<MessageOrBuilder>> members) {
@@ -153,7 +161,8 @@ final class ProtobufMapper {
       return scalar(field, parameters);
     }
     Descriptor type = field.getMessageType();
-    Mapping logical = ProtobufLogicalTypes.of(type, parameters);
+    Mapping logical =
+        ProtobufLogicalTypes.of(type, parameters, options.contains(DataOption.REPORT_LOSSES));
     if (logical != null) {
       return logical;
     }

@@ -46,6 +46,13 @@ public record Envelope(ByteBuffer schema, ByteBuffer payload) {
     }
   }
 
+  /// Null for the JSON `null`.
+  ///
+  /// @throws SqlRefusal if the schema is not valid
+  public @Nullable Schema connectSchema() {
+    return EnvelopeSchemas.read(schema);
+  }
+
   /// As [#type], for the columns of a key or a value.
   ///
   /// @throws SqlRefusal if the schema is not valid

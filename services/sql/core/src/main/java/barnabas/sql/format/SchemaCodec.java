@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A refusal of the kind UNAVAILABLE is no fault of the record.
 public final class SchemaCodec implements Codec {
-  static final Set<DataOption> OPTIONS =
-      EnumSet.of(
+  public static final Set<DataOption> OPTIONS =
+      Set.of(
           DataOption.KEEP_NULLS,
           DataOption.UNWRAP_FIELDS,
           DataOption.CLOSED_OBJECTS,

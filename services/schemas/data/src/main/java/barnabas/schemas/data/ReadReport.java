@@ -1,0 +1,57 @@
+package barnabas.schemas.data;
+
+import barnabas.schemas.format.PayloadLimits;
+import org.apache.kafka.connect.errors.DataException;
+import org.jspecify.annotations.Nullable;
+
+/// Notes what the reading of one record has left out, and limits its values. A codec with
+/// [DataOption#REPORT_LOSSES] must run within [#during]. Owned by the reading thread.
+public final class ReadReport {
+  /// With missing fields: two bytes can stand for a struct of a thousand.
+  private static final int VALUES_MAX = 500_000;
+
+  static final PayloadLimits LIMITS = new PayloadLimits(VALUES_MAX / 2, 2, 8 << 20);
+  private static final ScopedValue<ReadReport> CURRENT = ScopedValue.newInstance();
+
+  private long values;
+  private boolean unselected;
+  private @Nullable String loss;
+
+  public void during(Runnable reading) {
+    ScopedValue.where(CURRENT, this).run(reading);
+  }
+
+  /// The first thing that was rounded or left out; null if there is none.
+  public @Nullable String loss() {
+    return loss;
+  }
+
+  /// Whether nothing was rounded or left out, not even at the user's request.
+  public boolean isComplete() {
+    return loss == null && !unselected;
+  }
+
+  /// The heap of the values, beyond their bytes.
+  public long heapBytes() {
+    return values * Integer.SIZE;
+  }
+
+  /// The user has chosen columns, and the record has another field.
+  public static void noteUnselected() {
+    CURRENT.get().unselected = true;
+  }
+
+  public static void noteLoss(String what) {
+    ReadReport report = CURRENT.get();
+    report.loss = report.loss == null ? what : report.loss;
+  }
+
+  /// @throws DataException above the limit
+  public static void countValues(int count) {
+    ReadReport report = CURRENT.get();
+    report.values += count;
+    if (report.values > VALUES_MAX) {
+      throw new DataException("the record has too many fields and elements");
+    }
+  }
+}
