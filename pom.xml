@@ -55,6 +55,8 @@
     <module>services/sql/core</module>
     <module>services/sql/flink</module>
     <module>services/sql/server</module>
+    <module>services/tables/catalog</module>
+    <module>services/tables/writer</module>
     <module>services/buckets/s3</module>
     <module>services/buckets/azure</module>
     <module>host</module>
@@ -145,6 +147,7 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>connect-worker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>connect-converters</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>sql-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>tables-catalog</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>sql-flink</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>sql-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><version>${project.version}</version></dependency>

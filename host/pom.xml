@@ -25,6 +25,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>process</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>connect-shared</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>tables-catalog</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>schemas-registry</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
@@ -32,7 +33,7 @@
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>sim-ports</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -158,7 +158,7 @@ make_cache() {
   : >"$1"
   record_cache "$lib/broker.aot" "$1" "$java" -XX:AOTCacheOutput="$lib/broker.aot" "${training_flags[@]}" \
     -XX:TieredStopAtLevel=2 -XX:TieredCompileTaskTimeout=60000 \
-    -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" -Dbarnabas.sql="$lib/sql" \
+    -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" -Dbarnabas.sql="$lib/sql" -Dbarnabas.tables="$lib/tables" \
     -cp "$(class_path)" barnabas.tools.TrainingRun "$scratch/data" || status=$?
   rm -rf "$scratch"
   return "$status"
@@ -319,7 +319,7 @@ launch() {
     # A node restarts itself by this path. Its symbolic links stay unresolved: an upgrade may point one elsewhere.
     [[ $launcher = /* ]] || launcher=$PWD/${launcher#./}
     flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher" -Dbarnabas.connect="$lib/connect"
-      -Dbarnabas.sql="$lib/sql")
+      -Dbarnabas.sql="$lib/sql" -Dbarnabas.tables="$lib/tables")
     case " $* " in *' --check '* | *' --dry-run '* | *' --help '* | *' -h '*) ;; *) agents=true ;; esac
     if [[ -n ${JMX_PORT:-}${KAFKA_JMX_PORT:-}${KAFKA_JMX_OPTS:-}${BARNABAS_JMX:-} ||
       ${KAFKA_OPTS:-}${EXTRA_ARGS:-}${BARNABAS_OPTS:-}${JAVA_TOOL_OPTIONS:-}${JDK_JAVA_OPTIONS:-} =~ $agent_options ]]; then

@@ -146,6 +146,7 @@ public final class Server {
     this.serviceContext =
         new Service.Context(node, meter, settings, given, this::listeners, registry);
     registry.attach(node);
+    registry.attach(services.tables());
     var configs = new Configs(catalogue, settings.nodeId(), settings.fixed());
     if (remote != null) {
       remote.attach(node, configs);

@@ -81,7 +81,7 @@ abstract class Service<S> {
   }
 
   /// Waits until the service has stopped. It never starts afterwards.
-  final void stop() {
+  void stop() {
     RunningService<S> started;
     synchronized (this) {
       disabledReason = "the broker is stopping";
@@ -102,6 +102,11 @@ abstract class Service<S> {
     return running != null
         ? running.status(listener)
         : statusOf(isWanted(configs, image) ? ServiceState.STARTING : ServiceState.IDLE, "");
+  }
+
+  /// Null until the node serves.
+  final synchronized @Nullable Context context() {
+    return context;
   }
 
   private void reconcile() {

@@ -39,7 +39,8 @@ record Services(
     DeviceMonitor devices,
     @Nullable HostRemoteStorage remote,
     Service<ConnectWorker> connect,
-    Service<SqlServer> sql)
+    Service<SqlServer> sql,
+    TablesService tables)
     implements NodeProcess {
 
   private static final int OPEN_FILES_MAX = OpenFiles.limit();
@@ -50,15 +51,23 @@ record Services(
       LazyRegistry registry,
       DeviceMonitor devices,
       @Nullable HostRemoteStorage remote) {
-    this(process, registry, devices, remote, new Connect(settings), new Sql(settings));
+    this(
+        process,
+        registry,
+        devices,
+        remote,
+        new Connect(settings),
+        new Sql(settings),
+        new TablesService(settings));
   }
 
   /// In the order in which they start. They stop in reverse.
   List<Service<?>> all() {
-    return List.of(connect, sql);
+    return List.of(connect, sql, tables);
   }
 
   void configure(Map<String, String> configs, ClusterImage image) {
+    tables.findTables(configs, image);
     for (Service<?> service : all()) {
       service.configure(configs, image);
     }
@@ -128,13 +137,13 @@ record Services(
   }
 
   /// Null on a controller-only node, and without the launcher, which sets the property.
-  private static @Nullable Path jars(String property, ServerSettings settings) {
+  static @Nullable Path jars(String property, ServerSettings settings) {
     String directory = System.getProperty(property);
     return directory == null || settings.listeners().isEmpty() ? null : Path.of(directory);
   }
 
   /// Why a service can't run; empty if it can. The broker-only packages lack the services' jars.
-  private static String obstacle(@Nullable Path jars, String service, String bySettings) {
+  static String obstacle(@Nullable Path jars, String service, String bySettings) {
     return jars == null || Files.isDirectory(jars)
         ? bySettings
         : "this is a broker-only package, without %s; install the full package or image"

@@ -119,17 +119,10 @@ record SqlSettings(ChildSettings keys) implements SqlPlan.Source {
     return tls;
   }
 
-  /// The file may be one that a producer or a consumer uses too.
   private Map<String, String> client() throws IOException {
-    SortedMap<String, String> client = keys.file(CLIENT_CONFIG);
-    Map<String, String> registry =
-        client.containsKey("schema.registry.url")
-            ? new TreeMap<>(client)
-            : keys.ownRegistry(client);
-    client.keySet().removeIf(key -> !key.matches("(security|ssl|sasl)\\..*|config\\.providers.*"));
-    String protocol = client.getOrDefault("security.protocol", "PLAINTEXT");
-    client.put("bootstrap.servers", keys.broker(protocol, CLIENT_CONFIG).toString());
-    registry.forEach((key, value) -> client.put(SqlStartup.REGISTRY + key, value));
+    Map<String, String> file = keys.file(CLIENT_CONFIG);
+    Map<String, String> client = keys.kafkaClient(CLIENT_CONFIG, file);
+    keys.registryClient(file).forEach((key, value) -> client.put(SqlStartup.REGISTRY + key, value));
     return client;
   }
 

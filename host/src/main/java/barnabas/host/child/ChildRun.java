@@ -123,7 +123,8 @@ final class ChildRun implements Child.Listener {
           LOGIN,
           RIGHT,
           CHANGED,
-          VERDICT -> {
+          VERDICT,
+          TABLES -> {
         if (!owner.asked(message, child())) {
           log.warn("{} sent an unexpected message: {}", role.name(), message);
         }

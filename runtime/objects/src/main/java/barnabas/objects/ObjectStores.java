@@ -42,7 +42,7 @@ public final class ObjectStores {
     return new StoreUrl.InBucket(given.scheme(), given.bucket(), given.prefix(), options);
   }
 
-  static ObjectStore open(StoreUrl url) throws IOException {
+  public static ObjectStore open(StoreUrl url) throws IOException {
     return switch (url) {
       case StoreUrl.InFolder folder -> new FolderStore(folder.root().toAbsolutePath());
       case StoreUrl.InBucket bucket -> new BucketStore(bucket, adapter(bucket));

@@ -61,6 +61,8 @@ public record Message(Kind kind, List<String> fields) {
     /// To the server: number of the question; ALLOWED, UNKNOWN, FORBIDDEN or UNAVAILABLE; encoded
     /// `UserIdentity`.
     VERDICT(3),
+    /// To the writer of tables: topic, key and value for each config of each table.
+    TABLES(0),
     /// Output that is not a message.
     PRINTED(1);
 

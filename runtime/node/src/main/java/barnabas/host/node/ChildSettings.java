@@ -287,6 +287,25 @@ public record ChildSettings(
     return settings.listeners().getFirst();
   }
 
+  /// The address and the security settings of a child's Kafka clients. The file that the key names
+  /// may be one that a producer or a consumer uses too.
+  public SortedMap<String, String> kafkaClient(String key, Map<String, String> file)
+      throws IOException {
+    SortedMap<String, String> client = new TreeMap<>(file);
+    client
+        .keySet()
+        .removeIf(name -> !name.matches("(security|ssl|sasl)\\..*|config\\.providers.*"));
+    client.put(
+        "bootstrap.servers",
+        broker(client.getOrDefault("security.protocol", "PLAINTEXT"), key).toString());
+    return client;
+  }
+
+  /// The settings for the registry that a client's file names, or else for this node's.
+  public Map<String, String> registryClient(Map<String, String> file) {
+    return file.containsKey("schema.registry.url") ? file : ownRegistry(file);
+  }
+
   /// The settings of a client of this node's schema registry, with the password and the
   /// certificates of a Kafka client. Empty if the node has no registry.
   public Map<String, String> ownRegistry(Map<String, String> client) {

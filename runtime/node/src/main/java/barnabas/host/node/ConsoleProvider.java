@@ -6,6 +6,7 @@ import barnabas.http.Admission;
 import barnabas.http.Endpoint;
 import barnabas.http.jetty.JettyExchange;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// The service by which a node finds the web console.
 public interface ConsoleProvider {
@@ -21,7 +22,8 @@ public interface ConsoleProvider {
       ConsoleSettings settings,
       Admission<HttpUser> admission,
       ListenerSetting listener,
-      Endpoint<JettyExchange> registry) {}
+      Endpoint<JettyExchange> registry,
+      @Nullable CatalogProvider tables) {}
 
   /// A running console.
   interface Console extends Endpoint<JettyExchange>, AutoCloseable {

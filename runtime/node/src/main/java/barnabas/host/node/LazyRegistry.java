@@ -52,6 +52,7 @@ public final class LazyRegistry implements SchemaValidator {
   private volatile String reason = "it was not started";
   private volatile @Nullable RegistryService registry;
   private volatile ConsoleMode consoleMode = ConsoleMode.OFF;
+  private volatile @Nullable CatalogProvider tables;
   private @Nullable SharedPort served;
   private boolean closed;
 
@@ -82,6 +83,11 @@ public final class LazyRegistry implements SchemaValidator {
   /// To be called before the node starts.
   public void attach(Node attached) {
     node = attached;
+  }
+
+  /// To be called before the node starts.
+  public void attach(CatalogProvider provider) {
+    tables = provider;
   }
 
   /// Binds the port; connections wait until [#accept]. A failure is logged, and leaves the broker
@@ -263,7 +269,7 @@ public final class LazyRegistry implements SchemaValidator {
         consoleMode == ConsoleMode.OFF
             ? null
             : new ConsoleSettings(own, heap(), readOnly, Release.RUNNING.name(), on.keys);
-    served = new SharedPort(on.socket, on.listener, own, load(), console);
+    served = new SharedPort(on.socket, on.listener, own, load(), tables, console);
   }
 
   private synchronized SchemaValidator validatorOrRefusal() {

@@ -3,6 +3,7 @@ package barnabas.host.node;
 import barnabas.broker.Node;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.http.HttpGuard;
+import barnabas.host.http.HttpUser;
 import barnabas.http.Admission;
 import barnabas.http.Endpoint;
 import barnabas.http.HttpError;
@@ -17,8 +18,8 @@ import java.time.Duration;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the schema registry and the web console on one port, with one admission. The console is
-/// loaded with its first request. Thread-safe.
+/// Serves the schema registry, the catalog of tables and the web console on one port, with one
+/// admission. The console is loaded with its first request. Thread-safe.
 final class SharedPort implements Endpoint<JettyExchange> {
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
   private static final JettyServer.Settings SETTINGS =
@@ -26,6 +27,8 @@ final class SharedPort implements Endpoint<JettyExchange> {
 
   private final Endpoint<JettyExchange> registry;
   private final ConsoleProvider.@Nullable Context context;
+  private final Admission<HttpUser> admission;
+  private final @Nullable CatalogProvider tables;
   private final JettyServer server;
   private ConsoleProvider.@Nullable Console console;
 
@@ -35,16 +38,18 @@ final class SharedPort implements Endpoint<JettyExchange> {
       ListenerSetting listener,
       Node node,
       RegistryService schemas,
+      @Nullable CatalogProvider tables,
       @Nullable ConsoleSettings settings)
       throws IOException {
     var rules = new HttpRules(listener.hostNames(), (InetSocketAddress) socket.getLocalAddress());
-    var admission = new Admission<>(rules::admitsHost, HttpGuard.caching(listener, node));
+    this.tables = tables;
+    admission = new Admission<>(rules::admitsHost, HttpGuard.caching(listener, node));
     TlsContext tls = listener.tls();
     registry = schemas.restApi(admission);
     context =
         settings == null
             ? null
-            : new ConsoleProvider.Context(settings, admission, listener, registry);
+            : new ConsoleProvider.Context(settings, admission, listener, registry, tables);
     server = JettyServer.start(socket, SETTINGS, tls, this);
   }
 
@@ -60,6 +65,8 @@ final class SharedPort implements Endpoint<JettyExchange> {
       String target = root == null ? ConsoleProvider.PATH : root;
       exchange.setHeader("Location", target.substring(target.lastIndexOf('/') + 1) + "/");
       exchange.send(302, new byte[0]);
+    } else if (tables != null && path.startsWith(CatalogProvider.PATH + "/")) {
+      tables.catalog(admission).handle(exchange);
     } else {
       registry.handle(exchange);
     }

@@ -1,0 +1,100 @@
+package barnabas.host;
+
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.host.child.RunningService;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.http.HttpUser;
+import barnabas.host.node.CatalogProvider;
+import barnabas.host.tables.CatalogReader;
+import barnabas.host.tables.RestCatalog;
+import barnabas.host.tables.RunningWriter;
+import barnabas.host.tables.TableSettings;
+import barnabas.http.Admission;
+import barnabas.http.Endpoint;
+import barnabas.http.HttpError;
+import barnabas.http.jetty.JettyExchange;
+import barnabas.metadata.command.TopicSettings;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.process.ServiceState;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The writer of Iceberg tables runs while a topic has one. Its status says why it does not run, or
+/// is empty.
+final class TablesService extends Service<String> implements CatalogProvider {
+  private volatile Map<String, Map<String, String>> tables = Map.of();
+  private volatile @Nullable RestCatalog catalog;
+
+  TablesService(ServerSettings settings) {
+    boolean off =
+        settings.fixed().getOrDefault(TableSettings.WAREHOUSE, "").strip().equalsIgnoreCase("off");
+    Path jars = Services.jars("barnabas.tables", settings);
+    super(
+        jars,
+        Services.obstacle(jars, "Iceberg tables", off ? TableSettings.WAREHOUSE + " is off" : ""));
+  }
+
+  @Override
+  boolean isWanted(Map<String, String> configs, ClusterImage image) {
+    return !tables.isEmpty();
+  }
+
+  /// Finds the topics with a table, and their configs. A table waits for the end of an import.
+  void findTables(Map<String, String> configs, ClusterImage image) {
+    Map<String, Map<String, String>> found = new TreeMap<>();
+    for (var each : image.configs().entrySet()) {
+      Map<String, String> own = each.getValue();
+      if (each.getKey().kind() == ConfigResource.Kind.TOPIC
+          && Boolean.parseBoolean(own.getOrDefault(TopicSettings.TABLE, "").strip())
+          && own.getOrDefault(TopicSettings.IMPORT_SOURCE, "").isBlank()) {
+        Map<String, String> all = new TreeMap<>(own);
+        all.putIfAbsent("cleanup.policy", configs.getOrDefault("log.cleanup.policy", ""));
+        all.putIfAbsent(
+            "delete.retention.ms", configs.getOrDefault("log.cleaner.delete.retention.ms", ""));
+        found.put(each.getKey().name(), all);
+      }
+    }
+    tables = found;
+  }
+
+  @Override
+  RunningService<String> start(Path directory, Context on) {
+    return new RunningWriter(directory, new TableSettings(on.keys()), () -> tables, on.meter());
+  }
+
+  @Override
+  String statusOf(ServiceState state, String reason) {
+    return reason;
+  }
+
+  @Override
+  public synchronized Endpoint<JettyExchange> catalog(Admission<HttpUser> admission) {
+    RestCatalog open = catalog;
+    if (open == null) {
+      if (!(context() instanceof Context on)) {
+        throw new HttpError(503, "The broker is starting.");
+      }
+      open =
+          new RestCatalog(
+              admission,
+              new CatalogReader(
+                  new TableSettings(on.keys()),
+                  () -> tables.keySet(),
+                  () -> requireNonNullElse(status(""), "it was not started by the launcher")));
+      catalog = open;
+    }
+    return open;
+  }
+
+  @Override
+  void stop() {
+    super.stop();
+    if (catalog instanceof RestCatalog open) {
+      open.reader().close();
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package barnabas.host.tables;
+
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.Admin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.host.http.HttpUser;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.process.Causes;
+import barnabas.tables.catalog.CatalogLog;
+import barnabas.tables.catalog.TableNames;
+import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.catalog.TablesReport;
+import barnabas.tables.catalog.Warehouse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The broker's view of the tables. It connects at its first use. Thread-safe; its methods block.
+public final class CatalogReader {
+  private final TableSettings settings;
+  private final Supplier<Set<String>> enabled;
+  private final Supplier<String> problem;
+  private Map<String, String> client = Map.of();
+  private @Nullable CatalogLog log;
+  private @Nullable Warehouse warehouse;
+
+  /// @param enabled the topics that ask for a table
+  /// @param problem why this broker's writer does not run; else empty
+  public CatalogReader(
+      TableSettings settings, Supplier<Set<String>> enabled, Supplier<String> problem) {
+    this.settings = settings;
+    this.enabled = enabled;
+    this.problem = problem;
+  }
+
+  /// A reason can quote a record, so only a topic's readers get it.
+  public TablesReport report(HttpUser user) throws IOException {
+    Set<String> topics = enabled.get();
+    String trouble = problem.get();
+    Map<String, TableStatus> statuses = new TreeMap<>();
+    Map<String, Long> ends = Map.of();
+    try {
+      var _ = settings.warehouse();
+      CatalogLog read = log();
+      statuses = read.statuses();
+      ends = endSums(read.admin(), topics);
+    } catch (IOException | ToolFailure e) {
+      trouble = trouble.isEmpty() ? Causes.of(e) : trouble;
+    }
+    for (String topic : topics) {
+      statuses.putIfAbsent(topic, TableStatus.starting(topic));
+    }
+    List<TablesReport.TableRow> rows = new ArrayList<>();
+    for (TableStatus status : statuses.values()) {
+      String topic = status.topic();
+      if (user.permissions().allow(Operation.DESCRIBE, Resource.topic(topic))) {
+        TableStatus shown =
+            !topics.contains(topic)
+                ? status.in(TableStatus.State.STOPPED, "")
+                : user.permissions().allow(Operation.READ, Resource.topic(topic))
+                    ? status
+                    : status.in(status.state(), "");
+        long lag =
+            ends.get(topic) instanceof Long end
+                    && status.contents().committedMs() >= 0
+                    && status.state() != TableStatus.State.BLOCKED
+                ? Math.max(0, end - status.contents().offsetSum())
+                : -1;
+        rows.add(new TablesReport.TableRow(names().rows(topic), shown, lag));
+      }
+    }
+    return new TablesReport(
+        trouble,
+        !settings.keys().text(TableSettings.CATALOG_CONFIG).isEmpty(),
+        names().namespace(),
+        rows);
+  }
+
+  public synchronized void close() {
+    if (log != null) {
+      log.close();
+      log = null;
+    }
+    if (warehouse != null) {
+      warehouse.close();
+      warehouse = null;
+    }
+  }
+
+  TableNames names() throws IOException {
+    return settings.names();
+  }
+
+  /// Read to its end.
+  CatalogLog log() throws IOException {
+    return connected(settings.client()).catchUp();
+  }
+
+  synchronized Warehouse warehouse() throws IOException {
+    if (warehouse == null) {
+      warehouse = Warehouse.open(settings.warehouse());
+    }
+    return warehouse;
+  }
+
+  private synchronized CatalogLog connected(Map<String, String> now) throws IOException {
+    if (log == null || !now.equals(client)) {
+      close();
+      try {
+        log = new CatalogLog(now);
+      } catch (IllegalArgumentException e) {
+        throw new IOException(TableSettings.CLIENT_CONFIG + ": " + e.getMessage(), e);
+      }
+      client = now;
+    }
+    return log;
+  }
+
+  /// Without the topics that have an offline partition.
+  private static Map<String, Long> endSums(BlockingAdmin admin, Set<String> topics) {
+    Topology topology = admin.ask((one, reply) -> one.describe(List.copyOf(topics), reply));
+    Map<TopicPartition, Long> asked = new TreeMap<>();
+    for (Topology.Topic topic : topology.topics().values()) {
+      if (Lookups.online(topic).equals(topic)) {
+        topic
+            .partitions()
+            .forEach(
+                each -> asked.put(new TopicPartition(topic.name(), each.index()), Admin.LATEST));
+      }
+    }
+    SortedMap<TopicPartition, Long> ends = admin.ask((one, reply) -> one.listOffsets(asked, reply));
+    Map<String, Long> sums = new TreeMap<>();
+    ends.forEach((partition, end) -> sums.merge(partition.topic(), end, Long::sum));
+    return sums;
+  }
+}

@@ -1,0 +1,100 @@
+package barnabas.host.tables;
+
+import barnabas.host.disk.DataDirectory;
+import barnabas.host.node.ChildSettings;
+import barnabas.metadata.image.TierConfigs;
+import barnabas.objects.StoreUrl;
+import barnabas.process.Message;
+import barnabas.process.Parent;
+import barnabas.tables.catalog.TableNames;
+import barnabas.tables.catalog.WriterOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Reads the broker's `iceberg.` keys, and the files that they name.
+public record TableSettings(ChildSettings keys) {
+  public static final String WAREHOUSE = "iceberg.warehouse";
+  static final String CLIENT_CONFIG = "iceberg.client.config";
+  static final String CATALOG_CONFIG = "iceberg.catalog.config";
+  static final String JVM_OPTIONS = "iceberg.jvm.options";
+
+  TableNames names() throws IOException {
+    String namespace = keys.text("iceberg.namespace");
+    if (!namespace.matches("\\w{0,100}")) {
+      throw new IOException("iceberg.namespace may have only letters, digits and underscores");
+    }
+    return new TableNames(namespace.isEmpty() ? "kafka" : namespace);
+  }
+
+  /// A bucket's URL, or an absolute path.
+  String warehouse() throws IOException {
+    List<Path> logs =
+        keys.settings().directories().stream()
+            .map(each -> each.toAbsolutePath().normalize())
+            .toList();
+    String text = keys.text(WAREHOUSE);
+    if (text.isEmpty()) {
+      String remote = keys.text(TierConfigs.URL);
+      text =
+          remote.isEmpty()
+              ? logs.getFirst().resolveSibling("barnabas-tables").toString()
+              : remote.replaceFirst("/*(\\?|$)", "/iceberg$1");
+    }
+    if (!(StoreUrl.parse(text) instanceof StoreUrl.InFolder(Path given))) {
+      return text;
+    }
+    Path folder = given.toAbsolutePath().normalize();
+    if (!given.toString().matches("\\.{0,2}/[^$]*") || folder.toString().matches(".*[#?].*")) {
+      throw new IOException(
+          WAREHOUSE
+              + " must be a bucket's URL, or a folder that begins with / or ./ and has no $, # or ?");
+    } else if (logs.stream().anyMatch(folder::startsWith)) {
+      throw new IOException(WAREHOUSE + " must be outside of the log directories");
+    }
+    return folder.toString();
+  }
+
+  Map<String, String> client() throws IOException {
+    return keys.kafkaClient(CLIENT_CONFIG, keys.file(CLIENT_CONFIG));
+  }
+
+  /// The writer's startup messages.
+  List<Message> orders() throws IOException {
+    Path cache = keys.settings().directories().getFirst().resolve("tables").toAbsolutePath();
+    DataDirectory.prepare(cache);
+    List<Message> orders = new ArrayList<>();
+    add(
+        orders,
+        Message.Kind.OPTION,
+        "",
+        Map.of(
+            Parent.DIRECTORY,
+            cache.toString(),
+            WriterOptions.NODE,
+            "" + keys.settings().nodeId(),
+            WriterOptions.WAREHOUSE,
+            warehouse(),
+            WriterOptions.NAMESPACE,
+            names().namespace()));
+    add(orders, Message.Kind.SETTING, WriterOptions.CLIENT, client());
+    add(
+        orders,
+        Message.Kind.SETTING,
+        WriterOptions.REGISTRY,
+        keys.registryClient(keys.file(CLIENT_CONFIG)));
+    Map<String, String> catalog = keys.file(CATALOG_CONFIG);
+    if (!keys.text(CATALOG_CONFIG).isEmpty() && !catalog.containsKey("uri")) {
+      throw new IOException("the file of " + CATALOG_CONFIG + " needs the property uri");
+    }
+    add(orders, Message.Kind.SETTING, WriterOptions.CATALOG, catalog);
+    return orders;
+  }
+
+  private static void add(
+      List<Message> orders, Message.Kind kind, String prefix, Map<String, String> values) {
+    values.forEach((key, value) -> orders.add(Message.of(kind, prefix + key, value)));
+  }
+}

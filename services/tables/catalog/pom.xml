@@ -1,0 +1,19 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.barnabas</groupId>
+    <artifactId>barnabas</artifactId>
+    <version>0.4.0</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>tables-catalog</artifactId>
+  <description>The catalog and the status of Iceberg tables, without Iceberg's library</description>
+
+  <dependencies>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>admin</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>objects</artifactId></dependency>
+  </dependencies>
+</project>

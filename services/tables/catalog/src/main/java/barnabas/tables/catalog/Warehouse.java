@@ -1,0 +1,63 @@
+package barnabas.tables.catalog;
+
+import barnabas.objects.ObjectStores;
+import barnabas.objects.StoreUrl;
+import barnabas.world.ObjectStore;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The folder or bucket of all tables. It converts between objects' names and the absolute
+/// locations in Iceberg's files. Thread-safe.
+public record Warehouse(StoreUrl url, ObjectStore store) implements AutoCloseable {
+  /// The catalog's entry for the file by which a writer knows that it shares the others' warehouse.
+  public static final String MARKER = "warehouse";
+
+  public static Warehouse open(String text) throws IOException {
+    StoreUrl url = StoreUrl.parse(text);
+    return new Warehouse(url, ObjectStores.open(url));
+  }
+
+  public String location(String name) {
+    return switch (url) {
+      case StoreUrl.InFolder folder -> "file://" + folder + "/" + name;
+      case StoreUrl.InBucket azure when azure.scheme().equals("azure") ->
+          "abfss://"
+              + azure.prefix().replaceFirst("/", "@" + azure.bucket() + ".dfs.core.windows.net/")
+              + name;
+      case StoreUrl.InBucket bucket -> bucket + name;
+    };
+  }
+
+  /// @throws IOException if the location is elsewhere. Others can write the files that name it.
+  public String name(String location) throws IOException {
+    // Hadoop spells these schemes differently.
+    String usual = location.replaceFirst("^(file:)?/+", "file:///").replaceFirst("^s3a:", "s3:");
+    String root = location("");
+    if (!usual.startsWith(root)
+        || usual.substring(root.length()).matches("(?s)/.*|(.*/)?\\.\\.(/.*)?")) {
+      throw new IOException(location + " is outside of this broker's iceberg.warehouse, " + root);
+    }
+    return usual.substring(root.length());
+  }
+
+  /// The properties with which a reader finds the bucket. It needs credentials of its own.
+  public Map<String, String> readerProperties() {
+    Map<String, String> properties = new TreeMap<>();
+    if (url instanceof StoreUrl.InBucket bucket && bucket.scheme().equals("s3")) {
+      if (bucket.options().get("endpoint") instanceof String endpoint) {
+        properties.put("s3.endpoint", endpoint);
+        properties.put("s3.path-style-access", bucket.options().getOrDefault("path-style", "true"));
+      }
+      if (bucket.options().get("region") instanceof String region) {
+        properties.put("client.region", region);
+      }
+    }
+    return properties;
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

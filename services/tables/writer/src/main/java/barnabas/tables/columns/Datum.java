@@ -1,0 +1,102 @@
+package barnabas.tables.columns;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.DataException;
+import org.jspecify.annotations.Nullable;
+
+/// A decoded key or value, or a part of one. A struct is Connect's, or an array with a value for
+/// each field.
+public record Datum(Schema schema, @Nullable Object value) {
+  /// The text with which Debezium replaces a large value that an update has not changed.
+  private static final String UNAVAILABLE = "__debezium_unavailable_value";
+
+  private static final byte[] UNAVAILABLE_BYTES = UNAVAILABLE.getBytes(UTF_8);
+
+  /// Whether it is the envelope of a change by Debezium.
+  public boolean isChange() {
+    return schema.type() == Schema.Type.STRUCT
+        && schema.field("op") != null
+        && schema.field("source") != null
+        && schema.field("after") != null;
+  }
+
+  /// The row after a change; null after a delete.
+  public @Nullable Datum changedRow() {
+    if (!isChange()) {
+      throw new DataException("it is no change of Debezium, unlike the topic's first record");
+    }
+    String operation = String.valueOf(field("op").value);
+    Datum row = field("after");
+    if (operation.equals("d")) {
+      return null;
+    } else if (!Set.of("c", "r", "u").contains(operation) || row.value == null) {
+      throw new DataException("the change with op=" + operation + " has no row");
+    } else if (operation.equals("u") && row.schema.type() == Schema.Type.STRUCT) {
+      for (Field each : row.schema.fields()) {
+        if (isUnavailable(get(row.value, each))) {
+          throw new DataException(
+              "the update lacks the unchanged value of "
+                  + each.name()
+                  + "; set REPLICA IDENTITY FULL for the source table");
+        }
+      }
+    }
+    return row;
+  }
+
+  /// Whether it is Debezium's change for TRUNCATE.
+  public boolean isTruncation() {
+    return isChange() && "t".equals(field("op").value);
+  }
+
+  /// A key's values as JSON, which stays the same when a column is renamed or widened.
+  public String keyJson() {
+    return json().toString();
+  }
+
+  Datum field(String name) {
+    Field field = schema.field(name);
+    return new Datum(field.schema(), value == null ? null : get(value, field));
+  }
+
+  static @Nullable Object get(Object struct, Field field) {
+    return struct instanceof Object[] values
+        ? values[field.index()]
+        : ((Struct) struct).getWithoutDefault(field.name());
+  }
+
+  private JsonNode json() {
+    var nodes = JsonNodeFactory.instance;
+    if (value != null && schema.type() == Schema.Type.STRUCT) {
+      return nodes
+          .arrayNode()
+          .addAll(schema.fields().stream().map(each -> field(each.name()).json()).toList());
+    }
+    Object plain = Primitives.of(schema) instanceof Column column ? column.convert(value) : value;
+    return nodes.pojoNode(plain instanceof BigDecimal number ? number.stripTrailingZeros() : plain);
+  }
+
+  private static boolean isUnavailable(@Nullable Object value) {
+    return switch (value) {
+      case String text -> text.contains(UNAVAILABLE);
+      case byte[] bytes -> Arrays.equals(bytes, UNAVAILABLE_BYTES);
+      case Map<?, ?> map -> map.containsKey(UNAVAILABLE);
+      case List<?> list ->
+          (list.size() == 1 && isUnavailable(list.getFirst()))
+              || (list.size() == UNAVAILABLE_BYTES.length
+                  && list.toString().equals(Arrays.toString(UNAVAILABLE_BYTES)));
+      case null, default -> false;
+    };
+  }
+}

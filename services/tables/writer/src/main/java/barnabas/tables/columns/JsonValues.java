@@ -1,0 +1,159 @@
+package barnabas.tables.columns;
+
+import barnabas.admin.text.Utf8;
+import barnabas.schemas.data.ReadReport;
+import barnabas.schemas.format.JsonText;
+import barnabas.schemas.format.Limits;
+import barnabas.sql.format.ConnectTypes;
+import barnabas.sql.syntax.Parser;
+import barnabas.sql.syntax.Statement;
+import barnabas.sql.type.SqlType;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.apache.kafka.connect.data.Decimal;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.errors.DataException;
+import org.jspecify.annotations.Nullable;
+
+/// Reads JSON by a Connect schema. Unlike SQL's and Connect's readers, it never rounds.
+enum JsonValues {
+  /// As Connect's JsonConverter writes it.
+  CONNECT,
+  /// As applications write it: names in any letter case, and decimals as digits.
+  PLAIN;
+
+  /// The schema of a list of columns in SQL's syntax. Names that SQL has in upper case become lower
+  /// case.
+  static Schema columns(String list) {
+    var create =
+        (Statement.CreateType) Parser.parse("CREATE TYPE t AS STRUCT<" + list + ">", Map.of());
+    return ConnectTypes.schema(lowerCase(create.type()), null, false).build();
+  }
+
+  Datum read(Schema schema, ByteBuffer bytes) {
+    if (!(Utf8.text(bytes) instanceof String text)) {
+      throw new DataException("it is not JSON in UTF-8");
+    }
+    return new Datum(schema, value(schema, JsonText.readPayload(text)));
+  }
+
+  private @Nullable Object value(Schema schema, JsonNode json) {
+    if (json.isNull()) {
+      return null;
+    } else if (Decimal.LOGICAL_NAME.equals(schema.name())) {
+      return json.isTextual() && this == CONNECT
+          ? Decimal.toLogical(schema, bytes(json))
+          : number(json);
+    } else if (this == PLAIN && schema.name() != null && json.isTextual()) {
+      // A time.
+      return json.textValue();
+    }
+    return switch (schema.type()) {
+      case BOOLEAN -> expect(json.isBoolean(), "a boolean", json).booleanValue();
+      case INT8, INT16, INT32 -> number(json).intValueExact();
+      case INT64 -> number(json).longValueExact();
+      case FLOAT32, FLOAT64 ->
+          json.isDouble() || (json.isTextual() && json.asText().matches("NaN|-?Infinity"))
+              ? Double.parseDouble(json.asText())
+              : Primitives.nearestDouble(number(json).toString());
+      case STRING -> json.isTextual() ? json.textValue() : JsonText.compact(json);
+      case BYTES -> bytes(json);
+      case ARRAY ->
+          expect(json.isArray(), "an array", json)
+              .valueStream()
+              .map(each -> value(schema.valueSchema(), each))
+              .toList();
+      case MAP -> map(schema, expect(json.isContainerNode(), "an object", json));
+      case STRUCT -> struct(schema, expect(json.isObject(), "an object", json));
+    };
+  }
+
+  private Object struct(Schema schema, JsonNode json) {
+    ReadReport.countValues(schema.fields().size());
+    @Nullable Object[] values = new Object[schema.fields().size()];
+    json.forEachEntry(
+        (name, value) -> {
+          Field field = schema.field(name);
+          if (field == null && this == PLAIN) {
+            field = schema.field(name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT));
+          }
+          if (field != null
+              && (field.name().equals(name)
+                  || (!json.has(field.name()) && values[field.index()] == null))) {
+            try {
+              values[field.index()] = value(field.schema(), value);
+            } catch (DataException | ArithmeticException | IllegalArgumentException e) {
+              throw new DataException("field " + name + ": " + e.getMessage());
+            }
+          } else if (!value.isNull() && this == PLAIN) {
+            ReadReport.noteUnselected();
+          } else if (!value.isNull()) {
+            ReadReport.noteLoss("the schema lacks the field " + name);
+          }
+        });
+    return values;
+  }
+
+  /// An object, or a list of pairs.
+  private Object map(Schema schema, JsonNode json) {
+    Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
+    BiConsumer<JsonNode, JsonNode> put =
+        (key, value) -> map.put(value(schema.keySchema(), key), value(schema.valueSchema(), value));
+    if (json.isObject()) {
+      json.forEachEntry((name, value) -> put.accept(TextNode.valueOf(name), value));
+    } else {
+      json.forEach(
+          pair ->
+              put.accept(
+                  expect(pair.isArray() && pair.size() == 2, "a pair", pair).get(0), pair.get(1)));
+    }
+    expect(map.size() == json.size(), "distinct keys", json);
+    return map;
+  }
+
+  private static BigDecimal number(JsonNode json) {
+    return json.isNumber()
+        ? json.decimalValue()
+        : new BigDecimal(
+            expect(json.asText().matches("-?\\d{1,200}(\\.\\d{1,200})?"), "a number", json)
+                .asText());
+  }
+
+  private static byte[] bytes(JsonNode json) {
+    return Base64.getDecoder().decode(expect(json.isTextual(), "Base64", json).textValue());
+  }
+
+  private static JsonNode expect(boolean holds, String what, JsonNode json) {
+    if (!holds) {
+      throw new DataException("expected " + what + ", not " + Limits.abbreviate(json));
+    }
+    return json;
+  }
+
+  private static SqlType lowerCase(SqlType type) {
+    return switch (type) {
+      case SqlType.ArrayOf array -> new SqlType.ArrayOf(lowerCase(array.element()));
+      case SqlType.MapOf map -> new SqlType.MapOf(lowerCase(map.key()), lowerCase(map.value()));
+      case SqlType.Struct struct ->
+          new SqlType.Struct(
+              struct.fields().stream()
+                  .map(
+                      each ->
+                          new barnabas.sql.type.Field(
+                              each.name().equals(each.name().toUpperCase(Locale.ROOT))
+                                  ? each.name().toLowerCase(Locale.ROOT)
+                                  : each.name(),
+                              lowerCase(each.type())))
+                  .toList());
+      case SqlType.Simple _, SqlType.Decimal _ -> type;
+    };
+  }
+}

@@ -1,0 +1,99 @@
+package barnabas.tables.columns;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.records.SchemaFraming;
+import barnabas.admin.text.ToolFailure;
+import barnabas.auth.Bytes;
+import barnabas.record.Record;
+import barnabas.schemas.client.RegistryClient;
+import barnabas.schemas.client.RegistryEndpoint;
+import barnabas.schemas.client.RegistryException;
+import barnabas.schemas.data.DataOption;
+import barnabas.schemas.data.DataReader;
+import barnabas.schemas.data.ReadReport;
+import barnabas.schemas.format.WireFormat;
+import barnabas.sql.format.Envelope;
+import barnabas.sql.format.SchemaCodec;
+import barnabas.sql.type.SqlRefusal;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.errors.DataException;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes a topic's keys and values: by their schema ids, by the schemas in Connect's JSON, or by
+/// a list of columns. It must run within a [ReadReport], and throws `RegistryException` if the
+/// registry is at fault. Owned by one thread.
+public final class RecordReader {
+  private static final int ENVELOPES_MAX = 16;
+
+  private final String topic;
+  private final @Nullable RegistryClient registry;
+  private final @Nullable DataReader schemas;
+  private final @Nullable Schema columns;
+  private final Map<ByteBuffer, Schema> envelopes = new HashMap<>();
+
+  /// @param endpoint null without a registry
+  /// @param jsonColumns empty if the values name their schemas
+  public RecordReader(String topic, @Nullable RegistryEndpoint endpoint, String jsonColumns) {
+    Set<DataOption> options = EnumSet.copyOf(SchemaCodec.OPTIONS);
+    options.add(DataOption.REPORT_LOSSES);
+    this.topic = topic;
+    registry = endpoint == null ? null : new RegistryClient(endpoint);
+    schemas = registry == null ? null : new DataReader(registry, options, true);
+    try {
+      columns = jsonColumns.isEmpty() ? null : JsonValues.columns(jsonColumns);
+    } catch (SqlRefusal | DataException e) {
+      throw new ToolFailure("iceberg.json.columns: " + e.getMessage());
+    }
+  }
+
+  /// The bytes as they are.
+  public static Datum bytes(ByteBuffer value) {
+    return new Datum(Schema.BYTES_SCHEMA, Bytes.copy(value));
+  }
+
+  public boolean hasSubject() {
+    return registry != null
+        && registry.version(SchemaFraming.subject(topic, false), "latest") != null;
+  }
+
+  /// Null if it names no schema.
+  public @Nullable Datum read(Record record, boolean key) {
+    ByteBuffer bytes = requireNonNull(key ? record.key() : record.value());
+    ByteBuffer header = SchemaFraming.header(record, key);
+    if (columns != null && !key) {
+      return JsonValues.PLAIN.read(columns, bytes);
+    } else if (WireFormat.read(bytes, header) != null) {
+      if (schemas == null) {
+        throw new RegistryException(
+            0,
+            0,
+            "the broker has no schema registry; set schema.registry.url in the file of iceberg.client.config, or iceberg.value.format=bytes",
+            null);
+      }
+      var read = schemas.read(null, bytes, header, SchemaFraming.subject(topic, key));
+      return new Datum(read.schema(), read.value());
+    }
+    return Envelope.of(bytes) instanceof Envelope envelope
+            && schemaOf(envelope) instanceof Schema schema
+        ? JsonValues.CONNECT.read(schema, envelope.payload())
+        : null;
+  }
+
+  private @Nullable Schema schemaOf(Envelope envelope) {
+    Schema known = envelopes.get(envelope.schema());
+    if (known == null && envelope.connectSchema() instanceof Schema parsed) {
+      if (envelopes.size() >= ENVELOPES_MAX) {
+        envelopes.clear();
+      }
+      envelopes.put(ByteBuffer.wrap(Bytes.copy(envelope.schema())), parsed);
+      return parsed;
+    }
+    return known;
+  }
+}

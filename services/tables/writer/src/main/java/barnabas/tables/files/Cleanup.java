@@ -1,0 +1,75 @@
+package barnabas.tables.files;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.iceberg.ManifestContent;
+import org.apache.iceberg.ManifestFile;
+import org.apache.iceberg.ManifestFiles;
+import org.apache.iceberg.ManifestReader;
+import org.apache.iceberg.ReachableFileUtil;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.TableProperties;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes a table's old snapshots, and the files that no snapshot has.
+public record Cleanup(PinnedTable table) {
+  private static final Logger LOG = LoggerFactory.getLogger(Cleanup.class);
+
+  /// An expiry reads the manifests of all snapshots, so it waits for a fifth more. It keeps tagged
+  /// snapshots.
+  public void expireSnapshots(int kept) {
+    if (isAllowed() && table.metadata().snapshots().size() > kept + kept / 5) {
+      table.table().expireSnapshots().retainLast(kept).expireOlderThan(Long.MAX_VALUE).commit();
+    }
+  }
+
+  /// Deletes the files that a writer has left before a commit, or in an expiry.
+  public void deleteOrphans(long nowMs) {
+    Map<String, String> orphans = new HashMap<>();
+    for (String folder :
+        List.of(table.table().location() + "/data/", table.table().location() + "/metadata/")) {
+      table.io().list(folder).stream()
+          .filter(name -> FileNames.isOld(name, nowMs))
+          .forEach(name -> orphans.put(name, folder));
+    }
+    if (orphans.isEmpty() || !isAllowed()) {
+      return;
+    }
+    forEachReachable(location -> orphans.remove(FileNames.of(location)));
+    orphans.forEach((name, folder) -> table.io().deleteFile(folder + name));
+    if (!orphans.isEmpty()) {
+      LOG.info("deleted the orphan files of {}: {}", table.table().name(), orphans.size());
+    }
+  }
+
+  private void forEachReachable(Consumer<String> visitor) {
+    ReachableFileUtil.metadataFileLocations(table.table(), false).forEach(visitor);
+    Set<ManifestFile> manifests = new HashSet<>();
+    for (Snapshot snapshot : table.metadata().snapshots()) {
+      visitor.accept(snapshot.manifestListLocation());
+      manifests.addAll(snapshot.allManifests(table.io()));
+    }
+    for (ManifestFile manifest : manifests) {
+      visitor.accept(manifest.path());
+      try (ManifestReader<?> files =
+          manifest.content() == ManifestContent.DATA
+              ? ManifestFiles.read(manifest, table.io(), table.table().specs())
+              : ManifestFiles.readDeleteManifest(manifest, table.io(), table.table().specs())) {
+        files.forEach(file -> visitor.accept(file.location()));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  private boolean isAllowed() {
+    return table.metadata().propertyAsBoolean(TableProperties.GC_ENABLED, true);
+  }
+}

@@ -1,0 +1,38 @@
+package barnabas.tables.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The names of the writer's files begin with the time, since a store's lists have none.
+final class FileNames {
+  /// No commit refers to a new file that is older.
+  static final long COMMIT_AGE_MS_MAX = 6 * 3_600_000L;
+
+  private static final long ORPHAN_AGE_MS_MIN = 4 * COMMIT_AGE_MS_MAX;
+  private static final Pattern DATED = Pattern.compile("b(\\d{13})-.*");
+
+  private FileNames() {}
+
+  static String dated(String name) {
+    return "b" + System.currentTimeMillis() + "-" + name;
+  }
+
+  /// False for the files of other engines.
+  static boolean isOld(String name, long nowMs) {
+    Matcher dated = DATED.matcher(name);
+    return dated.matches() && nowMs - Long.parseLong(dated.group(1)) > ORPHAN_AGE_MS_MIN;
+  }
+
+  static String of(String location) {
+    return location.substring(location.lastIndexOf('/') + 1);
+  }
+
+  /// What a [KeyIndex] stores for a data file.
+  static long id(String location) {
+    UUID hash = UUID.nameUUIDFromBytes(location.getBytes(UTF_8));
+    return hash.getMostSignificantBits() ^ hash.getLeastSignificantBits();
+  }
+}

@@ -1,0 +1,252 @@
+package barnabas.tables.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.auth.Bytes;
+import barnabas.process.FileTrees;
+import barnabas.tables.columns.KafkaColumns;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.iceberg.StructLike;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteBufferManager;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The file and the position of each key's row, in RocksDB. It is a cache for one snapshot, and is
+/// rebuilt from the table for any other. Owned by its table's writer.
+public final class KeyIndex implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyIndex.class);
+  private static final int KEY_BYTES_MAX = 48;
+  private static final int BATCH_KEYS = 20_000;
+  private static final long MEMORY_BYTES = 64 << 20;
+
+  /// The key of the snapshot. Without a write-ahead log, a crash loses only the newest writes. So
+  /// it is deleted before changes, and written after them.
+  private static final byte[] SNAPSHOT = {};
+
+  private static @Nullable Shared shared;
+
+  private final Path folder;
+  private final List<Change> changes = new ArrayList<>();
+  private @Nullable RocksDB database;
+
+  /// Where a row is.
+  record Place(long fileId, int position) {}
+
+  private record Change(ByteBuffer key, @Nullable Place place) {}
+
+  /// The native objects of all tables. One cache bounds their memory.
+  private record Shared(Options options, WriteOptions writing) {}
+
+  private interface Use<T> {
+    T of(RocksDB open) throws RocksDBException, IOException;
+  }
+
+  public KeyIndex(Path folder) {
+    this.folder = folder;
+  }
+
+  /// A long key is replaced by its SHA-256.
+  static ByteBuffer keyOf(int partition, ByteBuffer key) {
+    boolean hashed = key.remaining() > KEY_BYTES_MAX;
+    try {
+      ByteBuffer stored =
+          hashed
+              ? ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(Bytes.copy(key)))
+              : key.duplicate();
+      return ByteBuffer.allocate(Integer.BYTES + stored.remaining())
+          .putInt(hashed ? ~partition : partition)
+          .put(stored)
+          .flip();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  /// Makes it the index of the table's current snapshot.
+  void follow(PinnedTable table) {
+    if (use(open -> Arrays.equals(open.get(SNAPSHOT), version(table)))) {
+      return;
+    }
+    delete();
+    List<StoredFile> files = table.files(_ -> true);
+    if (!files.isEmpty()) {
+      LOG.info("indexing the keys of {}", table.table().name());
+    }
+    for (StoredFile file : files) {
+      if (!file.isReadable()) {
+        throw new ToolFailure(
+            "another program has written equality deletes, or files that are not Parquet; have it rewrite "
+                + file.data().location());
+      }
+      long id = file.id();
+      file.forEachRow(
+          KafkaColumns.upToKey(table.table().schema()), (row, position) -> put(row, id, position));
+    }
+    endChanges(table);
+  }
+
+  /// Visits the places of those keys that have a row.
+  void find(List<ByteBuffer> keys, Consumer<Place> visitor) {
+    // Java's multiGet would report a read error as a missing key.
+    use(
+        open -> {
+          var value = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
+          for (ByteBuffer key : keys) {
+            if (open.get(key.array(), value.array()) != RocksDB.NOT_FOUND) {
+              visitor.accept(new Place(value.getLong(0), value.getInt(Long.BYTES)));
+            }
+          }
+          return true;
+        });
+  }
+
+  void beginChanges() {
+    use(
+        open -> {
+          open.delete(shared(folder).writing, SNAPSHOT);
+          return true;
+        });
+  }
+
+  void put(StructLike row, long fileId, int position) {
+    if (KafkaColumns.key(row) instanceof ByteBuffer key) {
+      put(keyOf(KafkaColumns.partition(row), key), new Place(fileId, position));
+    }
+  }
+
+  /// @param place null if the key has no row
+  void put(ByteBuffer key, @Nullable Place place) {
+    changes.add(new Change(key, place));
+    if (changes.size() >= BATCH_KEYS) {
+      writeChanges();
+    }
+  }
+
+  /// It is now the index of the table's current snapshot.
+  void endChanges(PinnedTable table) {
+    writeChanges();
+    use(
+        open -> {
+          open.put(shared(folder).writing, SNAPSHOT, version(table));
+          return true;
+        });
+  }
+
+  public void delete() {
+    close();
+    WarehouseIo.call(
+        () -> {
+          if (Files.exists(folder)) {
+            FileTrees.delete(folder);
+          }
+          return true;
+        });
+  }
+
+  @Override
+  public void close() {
+    changes.clear();
+    if (database != null) {
+      database.close();
+      database = null;
+    }
+  }
+
+  /// RocksDB inserts sorted keys faster.
+  private void writeChanges() {
+    changes.sort(Comparator.comparing(Change::key));
+    use(
+        open -> {
+          try (var batch = new WriteBatch()) {
+            var value = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
+            for (Change each : changes) {
+              if (each.place == null) {
+                batch.delete(each.key.array());
+              } else {
+                batch.put(
+                    each.key.array(),
+                    value.clear().putLong(each.place.fileId).putInt(each.place.position).array());
+              }
+            }
+            open.write(shared(folder).writing, batch);
+          }
+          return true;
+        });
+    changes.clear();
+  }
+
+  private <T> T use(Use<T> use) {
+    try {
+      if (database == null) {
+        database = RocksDB.open(shared(Files.createDirectories(folder)).options, folder.toString());
+      }
+      return use.of(database);
+    } catch (RocksDBException | IOException e) {
+      delete();
+      throw new ToolFailure(
+          "the index of keys in " + folder + " will be rebuilt: " + e.getMessage());
+    }
+  }
+
+  private static byte[] version(PinnedTable table) {
+    return (table.table().uuid() + " " + table.snapshotId()).getBytes(UTF_8);
+  }
+
+  /// @param folder takes the native library, unless that is on `java.library.path`
+  private static synchronized Shared shared(Path folder) throws IOException {
+    if (shared == null) {
+      NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
+      RocksDB.loadLibrary();
+      var cache = new LRUCache(MEMORY_BYTES, 2);
+      var files =
+          new BlockBasedTableConfig()
+              .setBlockCache(cache)
+              .setCacheIndexAndFilterBlocks(true)
+              .setIndexType(IndexType.kTwoLevelIndexSearch)
+              .setPartitionFilters(true)
+              .setFilterPolicy(new BloomFilter(10));
+      shared =
+          new Shared(
+              new Options()
+                  .setCreateIfMissing(true)
+                  .setTableFormatConfig(files)
+                  .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                  .setWriteBufferManager(new WriteBufferManager(MEMORY_BYTES / 2, cache))
+                  .setWriteBufferSize(MEMORY_BYTES / 4)
+                  .setArenaBlockSize(64 << 10)
+                  .setMaxOpenFiles(256)
+                  .setAllowFAllocate(false)
+                  .setMaxManifestFileSize(4 << 20)
+                  .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                  .setMaxLogFileSize(1 << 20)
+                  .setKeepLogFileNum(2)
+                  .setStatsDumpPeriodSec(0),
+              new WriteOptions().setDisableWAL(true));
+    }
+    return shared;
+  }
+}

@@ -1,0 +1,153 @@
+package barnabas.tables.files;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.iceberg.AppendFiles;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotUpdate;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.io.OutputFile;
+import org.apache.iceberg.util.SnapshotUtil;
+
+/// A table as it was loaded, with its own commits since. After any failure it must be loaded again.
+/// Closing it deletes the data files that no commit can have. Owned by one thread.
+public final class PinnedTable implements AutoCloseable {
+  /// In each snapshot, so that a rollback takes it back. In the table's properties too, since other
+  /// engines expire snapshots.
+  private static final String POSITION = "barnabas.position";
+
+  private final PinnedOperations operations;
+  private final Table table;
+  private final WarehouseIo io;
+  private final List<String> uncommitted = new ArrayList<>();
+
+  PinnedTable(String name, TableOperations catalog, WarehouseIo io) {
+    this.io = io;
+    operations = new PinnedOperations(catalog, io, System.currentTimeMillis());
+    table = new BaseTable(operations, name, _ -> {});
+  }
+
+  public Table table() {
+    return table;
+  }
+
+  public TableMetadata metadata() {
+    return operations.current();
+  }
+
+  /// The position that belongs to the current rows; empty before the first commit.
+  public String position() {
+    for (Snapshot each : SnapshotUtil.currentAncestors(table)) {
+      if (each.summary().get(POSITION) instanceof String position) {
+        return position;
+      }
+    }
+    return lastPosition();
+  }
+
+  /// The position of the last commit, even if that was rolled back.
+  public String lastPosition() {
+    return metadata().property(POSITION, "");
+  }
+
+  /// Commits a snapshot together with the position after its rows.
+  public void commit(String position, Function<Transaction, SnapshotUpdate<?>> change) {
+    Transaction transaction = table.newTransaction();
+    SnapshotUpdate<?> update = change.apply(transaction);
+    update.set(POSITION, position);
+    update.commit();
+    transaction.updateProperties().set(POSITION, position).commit();
+    attempt(transaction::commitTransaction);
+  }
+
+  public void append(String position, List<DataFile> files) {
+    commit(
+        position,
+        transaction -> {
+          AppendFiles append = transaction.newAppend();
+          files.forEach(append::appendFile);
+          return append;
+        });
+  }
+
+  public void changeSchema(Schema schema) {
+    operations.commit(metadata(), metadata().updateSchema(schema));
+  }
+
+  /// For new files that another table's commit is about to name.
+  public void keepFiles() {
+    uncommitted.clear();
+  }
+
+  /// A figure of the current snapshot, such as `total-records`.
+  public long total(String name) {
+    return table.currentSnapshot() == null
+        ? 0
+        : Long.parseLong(table.currentSnapshot().summary().getOrDefault(name, "0"));
+  }
+
+  @Override
+  public void close() {
+    uncommitted.forEach(io::deleteFile);
+  }
+
+  /// Commits other files with the same rows.
+  void commit(RewriteFiles rewrite) {
+    attempt(rewrite.validateFromSnapshot(snapshotId()).set(POSITION, position())::commit);
+  }
+
+  long snapshotId() {
+    return PinnedOperations.snapshotId(metadata());
+  }
+
+  WarehouseIo io() {
+    return io;
+  }
+
+  OutputFile newFile(String suffix) {
+    uncommitted.add(
+        table.location() + "/data/" + FileNames.dated(UUID.randomUUID() + suffix + ".parquet"));
+    return io.newOutputFile(uncommitted.getLast());
+  }
+
+  /// The current data files that match, with their deletes.
+  List<StoredFile> files(Predicate<StoredFile> wanted) {
+    return WarehouseIo.call(
+        () -> {
+          List<StoredFile> files = new ArrayList<>();
+          try (var tasks = table.newScan().planFiles()) {
+            for (FileScanTask task : tasks) {
+              var file = new StoredFile(io, task.file(), task.deletes());
+              if (wanted.test(file)) {
+                files.add(file);
+              }
+            }
+          }
+          return files;
+        });
+  }
+
+  /// Only a refusal proves that the files are not in the table.
+  private void attempt(Runnable commit) {
+    List<String> files = List.copyOf(uncommitted);
+    uncommitted.clear();
+    try {
+      commit.run();
+    } catch (ValidationException refused) {
+      uncommitted.addAll(files);
+      throw refused;
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package barnabas.tables.files;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.util.BinPacking;
+import org.apache.iceberg.util.PartitionMap;
+import org.jspecify.annotations.Nullable;
+
+/// Merges a table's small files, and rewrites those with many deleted rows. Files of similar size
+/// are merged, so a row is copied only a few times.
+///
+/// @param index null for a table without upserts
+public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
+  private static final int FAN_IN = 6;
+  private static final int GROUP_FILES_MAX = 200;
+  private static final long TINY_BYTES = 128 << 10;
+  private static final long SMALL_BYTES = RowFiles.FILE_BYTES_MAX / 4;
+  private static final int ROW_HEAP_BYTES = 4 << 10;
+
+  /// A partition without a new file in so many commits is merged whole.
+  private static final int SETTLED_COMMITS = 100;
+
+  /// Commits one rewrite.
+  ///
+  /// @param goesOn asked before each further group of files
+  /// @return whether work is left
+  public boolean run(BooleanSupplier goesOn) {
+    Iterator<List<StoredFile>> groups = groups().iterator();
+    if (!groups.hasNext()) {
+      return false;
+    }
+    if (index != null) {
+      index.follow(table);
+      index.beginChanges();
+    }
+    RewriteFiles rewrite = table.table().newRewrite();
+    do {
+      copy(groups.next(), rewrite);
+    } while (groups.hasNext() && goesOn.getAsBoolean());
+    table.commit(rewrite);
+    if (index != null) {
+      index.endChanges(table);
+    }
+    return groups.hasNext();
+  }
+
+  private List<List<StoredFile>> groups() {
+    PartitionMap<List<StoredFile>> partitions = PartitionMap.create(table.table().specs());
+    for (StoredFile file :
+        table.files(each -> each.isReadable() && (isSparse(each) || size(each) < SMALL_BYTES))) {
+      partitions
+          .computeIfAbsent(file.data().specId(), file.data().partition(), ArrayList::new)
+          .add(file);
+    }
+    List<List<StoredFile>> groups = new ArrayList<>();
+    for (List<StoredFile> files : partitions.values()) {
+      boolean settled =
+          files.stream()
+              .allMatch(
+                  each ->
+                      each.data().dataSequenceNumber() + SETTLED_COMMITS
+                          < table.metadata().lastSequenceNumber());
+      for (List<StoredFile> similar :
+          files.stream()
+              .collect(Collectors.groupingBy(each -> settled ? 0 : sizeClass(each)))
+              .values()) {
+        groups.addAll(
+            new BinPacking.ListPacker<StoredFile>(RowFiles.FILE_BYTES_MAX, 1, false)
+                .pack(
+                    similar.size() >= (settled ? 2 : FAN_IN)
+                        ? similar
+                        : similar.stream().filter(Rewrites::isSparse).toList(),
+                    each -> Math.max(size(each), RowFiles.FILE_BYTES_MAX / GROUP_FILES_MAX)));
+      }
+    }
+    groups.removeIf(group -> group.size() == 1 && !isSparse(group.getFirst()));
+    return groups;
+  }
+
+  private void copy(List<StoredFile> group, RewriteFiles rewrite) {
+    try (var out = new RowFiles(table)) {
+      for (StoredFile file :
+          group.stream()
+              .sorted(Comparator.comparing(each -> each.data().dataSequenceNumber()))
+              .toList()) {
+        file.forEachRow(
+            out.schema(),
+            (row, _) ->
+                out.write(
+                    row,
+                    ROW_HEAP_BYTES,
+                    index instanceof KeyIndex keys
+                        ? (id, position) -> keys.put(row, id, position)
+                        : RowFiles.Placement.NONE));
+        rewrite.deleteFile(file.data());
+        file.ownDeletes().forEach(rewrite::deleteFile);
+      }
+      out.flush().forEach(rewrite::addFile);
+    }
+  }
+
+  private static boolean isSparse(StoredFile file) {
+    return 2 * file.deletedCount() >= file.data().recordCount();
+  }
+
+  private static int sizeClass(StoredFile file) {
+    return (int)
+        Math.ceil(Math.log(Math.max(1.0, (double) size(file) / TINY_BYTES)) / Math.log(FAN_IN));
+  }
+
+  private static long size(StoredFile file) {
+    return file.data().fileSizeInBytes();
+  }
+}

@@ -1,0 +1,185 @@
+package barnabas.tables.files;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.MetricsConfig;
+import org.apache.iceberg.PartitionKey;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.StructLike;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.data.parquet.InternalWriter;
+import org.apache.iceberg.io.DataWriter;
+import org.apache.iceberg.io.OutputFile;
+import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.util.Tasks;
+
+/// Writes rows to a Parquet file for each partition. An open file takes megabytes, so the rows of
+/// further partitions wait in the heap. Owned by one thread.
+public final class RowFiles implements AutoCloseable {
+  static final long FILE_BYTES_MAX = 128 << 20;
+
+  /// Small pages and frequent checks bound the heap, also when large rows follow small ones.
+  static final Map<String, String> PARQUET =
+      Map.of(
+          TableProperties.PARQUET_COMPRESSION,
+          "zstd",
+          TableProperties.PARQUET_COMPRESSION_LEVEL,
+          "1",
+          TableProperties.PARQUET_ROW_GROUP_SIZE_BYTES,
+          "8388608",
+          TableProperties.PARQUET_PAGE_SIZE_BYTES,
+          "262144",
+          TableProperties.PARQUET_DICT_SIZE_BYTES,
+          "131072",
+          TableProperties.PARQUET_ROW_GROUP_CHECK_MIN_RECORD_COUNT,
+          "1",
+          TableProperties.PARQUET_ROW_GROUP_CHECK_MAX_RECORD_COUNT,
+          "8");
+
+  private static final int OPEN_MAX = 3;
+  private static final int OPEN_FIELDS_MAX = 200;
+  private static final int FILES_MAX = 500;
+  private static final long WAITING_BYTES_MAX = 24 << 20;
+  private static final int SIZE_CHECK_BYTES = 1 << 20;
+
+  private final PinnedTable target;
+  private final Map<PartitionKey, OpenFile> open = new HashMap<>();
+  private final Map<PartitionKey, List<Waiting>> waiting = new HashMap<>();
+  private final List<DataFile> written = new ArrayList<>();
+  private final PartitionSpec spec;
+  private Schema schema;
+  private PartitionKey partition;
+  private long waitingBytes;
+  private long uncheckedBytes;
+  private boolean hasFullFile;
+
+  /// Learns where a row is, at the latest in [#flush].
+  public interface Placement {
+    Placement NONE = (_, _) -> {};
+
+    void placed(long fileId, int position);
+  }
+
+  private record Waiting(StructLike row, Placement placement) {}
+
+  public RowFiles(PinnedTable target) {
+    this.target = target;
+    schema = target.table().schema();
+    spec = target.table().spec();
+    partition = new PartitionKey(spec, schema);
+  }
+
+  /// The schema of the rows.
+  public Schema schema() {
+    return schema;
+  }
+
+  /// Commits another schema, for the following rows.
+  public void changeSchema(Schema next) {
+    flush();
+    target.changeSchema(next);
+    schema = next;
+    partition = new PartitionKey(spec, schema);
+  }
+
+  public void write(StructLike row, long heapBytes, Placement placement) {
+    partition.partition(row);
+    OpenFile file = open.get(partition);
+    if (file == null
+        && open.size() < Math.clamp(OPEN_FIELDS_MAX / schema.highestFieldId(), 1, OPEN_MAX)) {
+      file = open(partition.copy());
+    }
+    if (file != null) {
+      file.write(row, placement);
+    } else {
+      waiting
+          .computeIfAbsent(partition.copy(), _ -> new ArrayList<>())
+          .add(new Waiting(row, placement));
+      waitingBytes += heapBytes;
+    }
+    uncheckedBytes += heapBytes;
+    if (uncheckedBytes > SIZE_CHECK_BYTES) {
+      uncheckedBytes = 0;
+      hasFullFile |= file != null && file.writer.length() > FILE_BYTES_MAX;
+    }
+    if (waitingBytes > WAITING_BYTES_MAX) {
+      flush();
+    }
+  }
+
+  /// Whether it is time to commit.
+  public boolean isFull() {
+    return hasFullFile || written.size() + waiting.size() >= FILES_MAX;
+  }
+
+  /// Stores all rows, and returns all files so far.
+  public List<DataFile> flush() {
+    close();
+    waiting.forEach(
+        (key, rows) -> {
+          OpenFile file = open(key);
+          rows.forEach(each -> file.write(each.row, each.placement));
+          close();
+        });
+    waiting.clear();
+    waitingBytes = 0;
+    return List.copyOf(written);
+  }
+
+  /// Closes each open file, also after the failure of another.
+  @Override
+  public void close() {
+    List<OpenFile> files = List.copyOf(open.values());
+    open.clear();
+    Tasks.foreach(files)
+        .noRetry()
+        .throwFailureWhenFinished()
+        .run(
+            file ->
+                written.add(
+                    WarehouseIo.call(
+                        () -> {
+                          file.writer.close();
+                          return file.writer.toDataFile();
+                        })));
+  }
+
+  private OpenFile open(PartitionKey key) {
+    OutputFile out = target.newFile("");
+    var file =
+        new OpenFile(
+            FileNames.id(out.location()),
+            WarehouseIo.call(
+                () ->
+                    Parquet.writeData(out)
+                        .schema(schema)
+                        .withSpec(spec)
+                        .withPartition(key)
+                        .setAll(PARQUET)
+                        .metricsConfig(MetricsConfig.forTable(target.table()))
+                        .createWriterFunc(InternalWriter::createWriter)
+                        .build()));
+    open.put(key, file);
+    return file;
+  }
+
+  private static final class OpenFile {
+    private final long id;
+    private final DataWriter<StructLike> writer;
+    private int rowCount;
+
+    OpenFile(long id, DataWriter<StructLike> writer) {
+      this.id = id;
+      this.writer = writer;
+    }
+
+    void write(StructLike row, Placement placement) {
+      writer.write(row);
+      placement.placed(id, rowCount++);
+    }
+  }
+}

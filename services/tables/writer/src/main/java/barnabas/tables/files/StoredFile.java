@@ -1,0 +1,99 @@
+package barnabas.tables.files;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.ObjIntConsumer;
+import org.apache.iceberg.ContentFile;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileContent;
+import org.apache.iceberg.FileFormat;
+import org.apache.iceberg.MetadataColumns;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.StructLike;
+import org.apache.iceberg.data.parquet.InternalReader;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.io.FileIO;
+import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.util.ContentFileUtil;
+
+/// A data file of a snapshot, with the delete files that apply to it.
+record StoredFile(FileIO io, DataFile data, List<DeleteFile> deletes) {
+  long id() {
+    return FileNames.id(data.location());
+  }
+
+  /// Other engines may write other formats, and equality deletes.
+  boolean isReadable() {
+    return data.format() == FileFormat.PARQUET
+        && deletes.stream()
+            .allMatch(
+                each ->
+                    each.content() == FileContent.POSITION_DELETES
+                        && each.format() == FileFormat.PARQUET);
+  }
+
+  /// The delete files that concern no other data file.
+  List<DeleteFile> ownDeletes() {
+    return deletes.stream().filter(ContentFileUtil::isFileScoped).toList();
+  }
+
+  long deletedCount() {
+    return ownDeletes().stream().mapToLong(DeleteFile::recordCount).sum();
+  }
+
+  /// The rows that some of its delete files name.
+  BitSet deletedBy(List<DeleteFile> files) {
+    var rows = new BitSet();
+    for (DeleteFile file : files) {
+      boolean own = ContentFileUtil.isFileScoped(file);
+      var columns =
+          own
+              ? new Schema(MetadataColumns.DELETE_FILE_POS)
+              : new Schema(MetadataColumns.DELETE_FILE_POS, MetadataColumns.DELETE_FILE_PATH);
+      read(
+          file,
+          columns,
+          (row, _) -> {
+            if (own || data.location().equals(row.get(1, String.class))) {
+              rows.set(Math.toIntExact(row.get(0, Long.class)));
+            }
+          });
+    }
+    return rows;
+  }
+
+  /// Visits the rows that are not deleted, with their positions.
+  void forEachRow(Schema projection, ObjIntConsumer<StructLike> visitor) {
+    BitSet deleted = deletedBy(deletes);
+    read(
+        data,
+        projection,
+        (row, position) -> {
+          if (!deleted.get(position)) {
+            visitor.accept(row, position);
+          }
+        });
+  }
+
+  /// Verifies the pages, since a rewrite would give damaged rows new checksums.
+  private void read(ContentFile<?> file, Schema projection, ObjIntConsumer<StructLike> visitor) {
+    int position = 0;
+    try (CloseableIterable<StructLike> rows =
+        Parquet.read(io.newInputFile(file.location(), file.fileSizeInBytes()))
+            .project(projection)
+            .set("parquet.page.verify-checksum.enabled", "true")
+            .createReaderFunc(stored -> InternalReader.create(projection, stored))
+            .build()) {
+      for (StructLike row : rows) {
+        visitor.accept(row, position++);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    ValidationException.check(position == file.recordCount(), "%s has lost rows", file.location());
+  }
+}

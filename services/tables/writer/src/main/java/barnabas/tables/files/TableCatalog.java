@@ -1,0 +1,135 @@
+package barnabas.tables.files;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.tables.catalog.CatalogLog;
+import barnabas.tables.columns.KafkaColumns;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.catalog.Catalog;
+import org.apache.iceberg.catalog.SessionCatalog;
+import org.apache.iceberg.catalog.SupportsNamespaces;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.AlreadyExistsException;
+import org.apache.iceberg.exceptions.NoSuchNamespaceException;
+import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.rest.HTTPClient;
+import org.apache.iceberg.rest.RESTSessionCatalog;
+import org.apache.iceberg.rest.RESTUtil;
+import org.jspecify.annotations.Nullable;
+
+/// Loads and creates tables, in the built-in catalog or in another REST catalog. Thread-safe.
+public final class TableCatalog {
+  private static final String TOPIC = "barnabas.topic";
+
+  private final CatalogLog log;
+  private final WarehouseIo io;
+  private final @Nullable Catalog external;
+
+  /// @param rest the properties of another catalog; empty for the built-in one
+  public TableCatalog(CatalogLog log, WarehouseIo io, Map<String, String> rest) {
+    this.log = log;
+    this.io = io;
+    if (rest.isEmpty()) {
+      external = null;
+    } else {
+      var session =
+          new RESTSessionCatalog(
+              all ->
+                  HTTPClient.builder(all)
+                      .uri(all.get("uri"))
+                      .withHeaders(RESTUtil.configHeaders(all))
+                      .build(),
+              (_, _) -> io);
+      Map<String, String> properties =
+          new HashMap<>(
+              Map.of(
+                  "rest.client.connection-timeout-ms",
+                  "10000",
+                  "rest.client.socket-timeout-ms",
+                  "30000"));
+      properties.putAll(rest);
+      session.initialize("external", properties);
+      external = session.asCatalog(SessionCatalog.SessionContext.createEmpty());
+    }
+  }
+
+  /// Null if there is no such table.
+  ///
+  /// @throws ToolFailure if it is not this topic's, or can't be written any more
+  public @Nullable PinnedTable load(String name, String topic) {
+    TableOperations operations;
+    try {
+      operations =
+          external == null
+              ? new LogOperations(log, io, name, topic)
+              : ((BaseTable) external.loadTable(TableIdentifier.parse(name))).operations();
+    } catch (NoSuchTableException | NoSuchNamespaceException _) {
+      return null;
+    }
+    TableMetadata metadata = operations.current();
+    if (metadata == null) {
+      return null;
+    } else if (!topic.equals(metadata.properties().get(TOPIC))) {
+      throw new ToolFailure(
+          "the catalog has a table " + name + " that was not made for this topic");
+    } else if (metadata.formatVersion() != 2 || !KafkaColumns.areIn(metadata.schema())) {
+      throw new ToolFailure(
+          "another program has changed the format version of " + name + ", or its first column");
+    }
+    return new PinnedTable(name, operations, io);
+  }
+
+  /// Each table has a new folder, so none can delete the files of an earlier one with its name.
+  public PinnedTable create(String name, String topic, Schema schema) {
+    TableIdentifier id = TableIdentifier.parse(name);
+    String location =
+        io.warehouse()
+            .location("%s/%.200s-%s".formatted(id.namespace(), id.name(), UUID.randomUUID()));
+    Map<String, String> properties =
+        Map.of(
+            TOPIC,
+            topic,
+            TableProperties.FORMAT_VERSION,
+            "2",
+            TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED,
+            "true",
+            TableProperties.METADATA_PREVIOUS_VERSIONS_MAX,
+            "10",
+            TableProperties.MANIFEST_MIN_MERGE_COUNT,
+            "10",
+            TableProperties.MANIFEST_TARGET_SIZE_BYTES,
+            "1048576");
+    if (external == null) {
+      var operations = new LogOperations(log, io, name, topic);
+      if (operations.current() != null) {
+        throw new AlreadyExistsException("another writer has created %s", name);
+      }
+      operations.commit(
+          null,
+          TableMetadata.newTableMetadata(
+              schema, PartitionSpec.unpartitioned(), location, properties));
+      return new PinnedTable(name, operations, io);
+    }
+    if (external instanceof SupportsNamespaces namespaces
+        && !namespaces.namespaceExists(id.namespace())) {
+      namespaces.createNamespace(id.namespace());
+    }
+    return new PinnedTable(
+        name,
+        ((BaseTable)
+                external
+                    .buildTable(id, schema)
+                    .withLocation(location)
+                    .withProperties(properties)
+                    .create())
+            .operations(),
+        io);
+  }
+}

@@ -1,0 +1,55 @@
+package barnabas.tables.writer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.admin.text.ToolFailure;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/// The records that a topic's two tables have. It is a part of each commit (docs/format/tables.md).
+///
+/// @param offsets the next one of each partition
+/// @param epochs the leader epoch of each partition's last record; -1 if unknown
+/// @param completeMs the tables lack no tombstone from before this time
+/// @param errorFiles the sizes of the files that this commit adds to the second table, by location
+record Position(
+    int format,
+    String topicId,
+    List<Long> offsets,
+    List<Integer> epochs,
+    long completeMs,
+    Map<String, Long> errorFiles) {
+  static final int FORMAT = 1;
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+  /// @param text empty for a new table
+  static Position parse(String text) {
+    try {
+      Position position =
+          text.isEmpty()
+              ? new Position(FORMAT, "", List.of(), List.of(), System.currentTimeMillis(), Map.of())
+              : JSON.readValue(text, Position.class);
+      if (position.format != FORMAT) {
+        throw new ToolFailure("a later release has written this table");
+      }
+      return position;
+    } catch (IOException e) {
+      throw new UncheckedIOException("the table's position is malformed", e);
+    }
+  }
+
+  String text() {
+    return JSON.valueToTree(this).toString();
+  }
+
+  /// Stands for this position, so an operator accepts one loss and no later one.
+  String token() {
+    return UUID.nameUUIDFromBytes((topicId + offsets).getBytes(UTF_8)).toString().substring(0, 8);
+  }
+}

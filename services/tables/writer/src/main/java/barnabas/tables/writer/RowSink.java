@@ -1,0 +1,211 @@
+package barnabas.tables.writer;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.text.Utf8;
+import barnabas.record.BoundedRecords;
+import barnabas.record.Header;
+import barnabas.record.Record;
+import barnabas.schemas.client.RegistryException;
+import barnabas.schemas.data.ReadReport;
+import barnabas.schemas.format.Limits;
+import barnabas.tables.columns.Datum;
+import barnabas.tables.columns.KafkaColumns;
+import barnabas.tables.columns.RecordReader;
+import barnabas.tables.columns.Row;
+import barnabas.tables.columns.SchemaMerge;
+import barnabas.tables.files.KeyIndex;
+import barnabas.tables.files.PinnedTable;
+import barnabas.tables.files.RowFiles;
+import barnabas.tables.files.Upserts;
+import java.nio.ByteBuffer;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.iceberg.DataFile;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.errors.DataException;
+import org.jspecify.annotations.Nullable;
+
+/// Writes each record of one commit to the table, or with a reason to the second table. Owned by
+/// one thread.
+final class RowSink implements TopicReader.Sink, AutoCloseable {
+  private static final int DECODED_BYTES_MAX = 2 << 20;
+  private static final int SCHEMAS_MAX = 50;
+  private static final int ROW_HEAP_BYTES = 300;
+
+  private final PinnedTable table;
+  private final ErrorTable errors;
+  private final TableConfig config;
+  private final Layout layout;
+  private final RecordReader reader;
+  private final Consumer<String> consent;
+  private final RowFiles rows;
+  private final @Nullable Upserts upserts;
+  private final Map<Schema, Function<Object, Row>> converters = new IdentityHashMap<>();
+
+  /// A record in the making.
+  private static final class Change {
+    private @Nullable ByteBuffer key;
+
+    /// Null for a tombstone.
+    private @Nullable Row row;
+
+    /// The schema that the row needs, if the table lacks it.
+    private org.apache.iceberg.@Nullable Schema wider;
+
+    private boolean truncates;
+  }
+
+  /// @param consent throws unless a difference between table and source is accepted
+  RowSink(
+      PinnedTable table,
+      ErrorTable errors,
+      KeyIndex index,
+      TableConfig config,
+      Layout layout,
+      RecordReader reader,
+      Consumer<String> consent) {
+    this.table = table;
+    this.errors = errors;
+    this.config = config;
+    this.layout = layout;
+    this.reader = reader;
+    this.consent = consent;
+    rows = new RowFiles(table);
+    upserts = layout.mode() == Layout.Mode.APPEND ? null : new Upserts(table, index);
+  }
+
+  /// Decodes a record. Only the registry's failures are not the record's, and no record may stop
+  /// its table.
+  ///
+  /// @return why it does not fit; else null
+  static @Nullable String attempt(Record record, ReadReport report, Runnable decoding) {
+    if (BoundedRecords.skipReason(record.headers()) instanceof String reason) {
+      return reason + " Its value is only in the topic.";
+    } else if (bytes(record) > DECODED_BYTES_MAX) {
+      return "the record has more than " + DECODED_BYTES_MAX + " bytes";
+    }
+    try {
+      report.during(decoding);
+      return null;
+    } catch (RegistryException e) {
+      throw e;
+    } catch (RuntimeException | StackOverflowError e) {
+      return Limits.abbreviate(e.getMessage() == null ? e : e.getMessage());
+    }
+  }
+
+  @Override
+  public void add(int partition, Record record) {
+    var report = new ReadReport();
+    var change = new Change();
+    String reason = attempt(record, report, () -> decode(record, change));
+    if (reason == null && report.loss() != null && !config.keepsInexact()) {
+      reason = report.loss() + "; iceberg.inexact.records=keep accepts such records";
+    }
+    if (change.truncates) {
+      consent.accept("the source table was truncated, but this table keeps its rows");
+    }
+    if (reason != null) {
+      errors.add(
+          new Row(KafkaColumns.of(partition, record, record.key(), true), reason),
+          ROW_HEAP_BYTES + bytes(record));
+      return;
+    }
+    if (change.wider != null) {
+      rows.changeSchema(change.wider);
+      converters.clear();
+    }
+    RowFiles.Placement placement =
+        upserts == null
+            ? RowFiles.Placement.NONE
+            : upserts.replace(partition, requireNonNull(change.key));
+    if (change.row != null || upserts == null) {
+      Row row = change.row == null ? new Row(new Object[1]) : change.row;
+      row.set(0, KafkaColumns.of(partition, record, change.key, !report.isComplete()));
+      rows.write(
+          row,
+          ROW_HEAP_BYTES + 4L * row.size() + 2 * bytes(record) + report.heapBytes(),
+          placement);
+    }
+  }
+
+  @Override
+  public boolean isFull() {
+    return rows.isFull() || errors.isFull() || (upserts != null && upserts.isFull());
+  }
+
+  void commit(Position position) {
+    List<DataFile> files = rows.flush();
+    if (upserts == null) {
+      table.append(position.text(), files);
+    } else {
+      upserts.commit(position.text(), files);
+    }
+  }
+
+  @Override
+  public void close() {
+    rows.close();
+  }
+
+  private void decode(Record record, Change change) {
+    Datum value = null;
+    if (record.value() != null) {
+      value = layout.decodes() ? reader.read(record, false) : RecordReader.bytes(record.value());
+      if (value == null) {
+        throw new DataException("the value names no schema");
+      }
+    }
+    change.key = record.key();
+    if (layout.mode() == Layout.Mode.CHANGES) {
+      change.truncates = value != null && value.isTruncation();
+      value = value == null ? null : value.changedRow();
+      if (record.key() != null && reader.read(record, true) instanceof Datum key) {
+        change.key = Utf8.bytes(key.keyJson());
+      }
+    }
+    if (upserts != null && change.key == null) {
+      throw new DataException("an upsert needs a key");
+    } else if (!KafkaColumns.hasValidTime(record)) {
+      ReadReport.noteLoss("the timestamp " + record.timestampMs() + " is out of range");
+    }
+    if (value != null) {
+      change.row =
+          value.value() == null
+              ? new Row(new Object[1])
+              : converter(value.schema(), change).apply(value.value());
+    }
+  }
+
+  private Function<Object, Row> converter(Schema values, Change change) {
+    Function<Object, Row> known = converters.get(values);
+    if (known != null) {
+      return known;
+    } else if (converters.size() >= SCHEMAS_MAX) {
+      converters.clear();
+    }
+    SchemaMerge.Result merged =
+        SchemaMerge.of(rows.schema(), table.metadata().lastColumnId(), values);
+    if (merged.schema().asStruct().equals(rows.schema().asStruct())) {
+      converters.put(values, merged.converter());
+    } else {
+      change.wider = merged.schema();
+    }
+    return merged.converter();
+  }
+
+  private static long bytes(Record record) {
+    long bytes = record.payloadBytes();
+    for (Header each : record.headers()) {
+      bytes +=
+          Record.HEAP_OVERHEAD_BYTES
+              + each.key().length()
+              + (each.value() == null ? 0 : each.value().remaining());
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,248 @@
+package barnabas.tables.writer;
+
+import static java.util.Objects.requireNonNullElseGet;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.CommittedOffset;
+import barnabas.client.TopicPartition;
+import barnabas.process.Backoff;
+import barnabas.process.Causes;
+import barnabas.tables.catalog.TableNames;
+import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.columns.KafkaColumns;
+import barnabas.tables.columns.RecordReader;
+import barnabas.tables.files.Cleanup;
+import barnabas.tables.files.KeyIndex;
+import barnabas.tables.files.PinnedTable;
+import barnabas.tables.files.Rewrites;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.iceberg.Snapshot;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps one table up to date, in rounds. A round loads the table, writes the records after its
+/// position, commits, and does maintenance. Between rounds the records wait in the topic, so an
+/// idle table takes no memory. Owned by the thread of its current round.
+final class TableWriter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);
+
+  /// For reading, and again for rewrites. Other tables wait meanwhile.
+  private static final long TURN_NANOS = 4_000_000_000L;
+
+  /// An idle table has a round this often, so that its group's offsets don't expire.
+  private static final long IDLE_MS_MAX = 3_600_000;
+
+  private static final long SWEEP_MS = 24 * IDLE_MS_MAX;
+  private static final int ROUNDS_PER_REWRITE = 3;
+
+  private final WriterContext context;
+  private final String topic;
+  private final KeyIndex index;
+  private final Backoff backoff = new Backoff();
+  private volatile TableStatus status;
+  private TableStatus.Contents contents;
+
+  /// The bounds that the last round has reached; null if it has left work.
+  private @Nullable TopicBounds reached;
+
+  private long roundMs;
+  private long completeMs;
+  private long sweptMs;
+  private int roundsUntilRewrite;
+
+  TableWriter(WriterContext context, String topic) {
+    this.context = context;
+    this.topic = topic;
+    index = new KeyIndex(context.indexes().resolve(topic));
+    status = TableStatus.starting(topic);
+    contents = context.log().statuses().getOrDefault(topic, status).contents();
+  }
+
+  /// Callable on any thread.
+  TableStatus status() {
+    return status;
+  }
+
+  /// Runs a round if there is work, and reports its result.
+  ///
+  /// @return the time until the next one
+  long run(TableConfig config) {
+    long beganMs = System.currentTimeMillis();
+    try {
+      TopicBounds bounds = TopicBounds.read(context.log().admin(), topic);
+      if (!bounds.equals(reached) || beganMs - roundMs > IDLE_MS_MAX) {
+        reached = null;
+        roundMs = beganMs;
+        reached = round(config, bounds) ? bounds : null;
+      }
+      completeMs = reached == null ? completeMs : beganMs;
+      report(TableStatus.State.RUNNING, "", "");
+      backoff.reset();
+      return reached == null
+          ? 0
+          : Math.max(0, config.intervalMs() - Math.max(0, System.currentTimeMillis() - beganMs));
+    } catch (Blocked e) {
+      report(TableStatus.State.BLOCKED, String.valueOf(e.getMessage()), e.token());
+    } catch (RuntimeException e) {
+      LOG.debug("a round of {} has failed", topic, e);
+      report(
+          TableStatus.State.FAILED,
+          Causes.of(e).replace("barnabas.admin.text.ToolFailure: ", ""),
+          "");
+    }
+    return backoff.nextMs();
+  }
+
+  /// Deletes the cache, when another writer has the table or none.
+  void retire(boolean stopped) {
+    index.delete();
+    if (stopped) {
+      var _ = context.log().admin().deleteGroup(TableNames.group(topic));
+    }
+  }
+
+  @Override
+  public void close() {
+    index.close();
+  }
+
+  /// @return whether no work is left
+  private boolean round(TableConfig config, TopicBounds bounds) {
+    String name = context.names().rows(topic);
+    try (var errors = new ErrorTable(context.catalog(), context.names().errors(topic), topic);
+        PinnedTable table =
+            requireNonNullElseGet(
+                context.catalog().load(name, topic),
+                () -> context.catalog().create(name, topic, KafkaColumns.ROWS))) {
+      errors.follow(table);
+      measure(table, errors);
+      TopicReader read = write(config, bounds, table, errors);
+      measure(table, errors);
+      commitGroup(read.position(0, Map.of()));
+      boolean maintained = !config.isMaintained() || maintain(config, table, errors);
+      measure(table, errors);
+      read.requireNoFailure();
+      return maintained && (read.isAtEnd() || contents.mode().isEmpty());
+    }
+  }
+
+  private TopicReader write(
+      TableConfig config, TopicBounds bounds, PinnedTable table, ErrorTable errors) {
+    Position from = Position.parse(table.position());
+    var reader = new RecordReader(topic, context.registry(), config.jsonColumns());
+    Supplier<TopicReader> topics =
+        () -> new TopicReader(context.log().admin(), config, bounds, from);
+    TopicReader read = topics.get();
+    Layout layout = Layout.stored(table, config);
+    if (layout == null) {
+      commitGroup(read.position(0, Map.of()));
+      layout = Layout.choose(table, config, topics.get(), reader, turn());
+    }
+    if (layout == null) {
+      return read;
+    }
+    long knownMs =
+        config.resumeToken().equals(from.token())
+            ? roundMs
+            : Math.max(completeMs, from.completeMs());
+    if (layout.mode() != Layout.Mode.APPEND
+        && config.isCompacted()
+        && roundMs - knownMs > config.tombstoneMs()) {
+      read.refuseGaps();
+    }
+    try (var sink =
+        new RowSink(table, errors, index, config, layout, reader, read::requireConsent)) {
+      read.readInto(sink, turn());
+      Position next = read.position(read.isAtEnd() ? roundMs : knownMs, errors.flush());
+      if (!next.offsets().equals(from.offsets())
+          || !next.epochs().equals(from.epochs())
+          || !next.topicId().equals(from.topicId())) {
+        sink.commit(next);
+        errors.follow(table);
+      }
+    }
+    return read;
+  }
+
+  /// @return whether no work is left
+  private boolean maintain(TableConfig config, PinnedTable table, ErrorTable errors) {
+    if (--roundsUntilRewrite > 0) {
+      return true;
+    }
+    roundsUntilRewrite = ROUNDS_PER_REWRITE;
+    boolean sweeps = roundMs - sweptMs > SWEEP_MS;
+    boolean more = false;
+    for (PinnedTable each :
+        errors.table() instanceof PinnedTable second ? List.of(table, second) : List.of(table)) {
+      var cleanup = new Cleanup(each);
+      cleanup.expireSnapshots(config.snapshots());
+      if (sweeps) {
+        cleanup.deleteOrphans(roundMs);
+      }
+      boolean upserts =
+          Layout.stored(each, config) instanceof Layout layout
+              && layout.mode() != Layout.Mode.APPEND;
+      more |= new Rewrites(each, upserts ? index : null).run(turn());
+    }
+    sweptMs = sweeps ? roundMs : sweptMs;
+    roundsUntilRewrite = more ? 0 : ROUNDS_PER_REWRITE;
+    return !more;
+  }
+
+  /// The group's offsets only feed the lag metrics and the warnings about retention.
+  private void commitGroup(Position position) {
+    Map<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
+    for (int i = 0; i < position.offsets().size(); i++) {
+      offsets.put(new TopicPartition(topic, i), CommittedOffset.of(position.offsets().get(i)));
+    }
+    context
+        .log()
+        .admin()
+        .<String>apply(
+            (one, reply) -> one.groups().commit(TableNames.group(topic), offsets, reply));
+  }
+
+  private void measure(PinnedTable table, ErrorTable errors) {
+    Snapshot snapshot = table.table().currentSnapshot();
+    contents =
+        new TableStatus.Contents(
+            table.table().location(),
+            table.metadata().property(Layout.MODE, ""),
+            table.total("total-records") - table.total("total-position-deletes"),
+            errors.table() instanceof PinnedTable second ? second.total("total-records") : 0,
+            table.total("total-data-files") + table.total("total-delete-files"),
+            table.total("total-files-size"),
+            snapshot == null ? -1 : snapshot.timestampMillis(),
+            Position.parse(table.position()).offsets().stream().mapToLong(each -> each).sum());
+  }
+
+  private void report(TableStatus.State state, String reason, String token) {
+    if (state == TableStatus.State.RUNNING && state != status.state()) {
+      LOG.info("writing the table of {} to {}", topic, contents.location());
+    } else if (!reason.equals(status.reason())) {
+      LOG.warn(
+          "the table of {} {}: {}",
+          topic,
+          state == TableStatus.State.BLOCKED ? "is blocked" : "has failed, and will be tried again",
+          reason);
+    }
+    status = new TableStatus(topic, state, reason, token, context.node(), contents);
+    try {
+      if (!status.equals(context.log().catchUp().statuses().get(topic))) {
+        context.log().report(status);
+      }
+    } catch (ToolFailure e) {
+      LOG.warn("failed to store the status of the table of {}: {}", topic, e.getMessage());
+    }
+  }
+
+  private static BooleanSupplier turn() {
+    long beganNanos = System.nanoTime();
+    return () -> System.nanoTime() - beganNanos < TURN_NANOS;
+  }
+}

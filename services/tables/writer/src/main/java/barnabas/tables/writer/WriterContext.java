@@ -1,0 +1,98 @@
+package barnabas.tables.writer;
+
+import barnabas.admin.text.Utf8;
+import barnabas.objects.StoreUrl;
+import barnabas.process.FileTrees;
+import barnabas.process.Parent;
+import barnabas.schemas.client.RegistryEndpoint;
+import barnabas.schemas.data.RegistrySettings;
+import barnabas.security.options.Options;
+import barnabas.tables.catalog.CatalogLog;
+import barnabas.tables.catalog.TableNames;
+import barnabas.tables.catalog.Warehouse;
+import barnabas.tables.catalog.WriterOptions;
+import barnabas.tables.files.TableCatalog;
+import barnabas.tables.files.WarehouseIo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// What the writers of one process share.
+///
+/// @param registry null if there is none
+/// @param indexes has a folder for each table with upserts
+record WriterContext(
+    int node,
+    CatalogLog log,
+    TableCatalog catalog,
+    TableNames names,
+    @Nullable RegistryEndpoint registry,
+    Path indexes) {
+  /// Connects, and creates the catalog's topic and the warehouse if they are missing.
+  ///
+  /// @param options by the names of [WriterOptions]
+  /// @param settings with its prefixes
+  static WriterContext open(Map<String, String> options, Map<String, String> settings)
+      throws IOException {
+    var given = new Options(options);
+    Path cache = Path.of(given.text(Parent.DIRECTORY));
+    Path staging = cache.resolve("staging");
+    FileTrees.delete(Files.createDirectories(staging));
+    var io =
+        new WarehouseIo(
+            Warehouse.open(given.text(WriterOptions.WAREHOUSE)), Files.createDirectories(staging));
+    var log = new CatalogLog(Options.below(WriterOptions.CLIENT, settings));
+    log.createTopic();
+    requireShared(log, io.warehouse());
+    Map<String, String> registry = Options.below(WriterOptions.REGISTRY, settings);
+    return new WriterContext(
+        given.number(WriterOptions.NODE, 0),
+        log,
+        new TableCatalog(
+            log,
+            io,
+            new RegistrySettings(Options.below(WriterOptions.CATALOG, settings))
+                .resolved()
+                .values()),
+        new TableNames(given.text(WriterOptions.NAMESPACE)),
+        registry.isEmpty() ? null : new RegistrySettings(registry).resolved().client().endpoint(),
+        Files.createDirectories(cache.resolve("keys")));
+  }
+
+  /// Brokers on different machines can have a folder with the same path. So the first writer leaves
+  /// a file, which all others must see.
+  private static void requireShared(CatalogLog log, Warehouse warehouse) throws IOException {
+    CatalogLog.Entry marker = log.catchUp().entry(Warehouse.MARKER);
+    if (marker.location().isEmpty()) {
+      String name = "marker-" + UUID.randomUUID();
+      try {
+        if (warehouse.url() instanceof StoreUrl.InFolder(Path root) && !Files.exists(root)) {
+          Files.setPosixFilePermissions(
+              Files.createDirectories(root), PosixFilePermissions.fromString("rwx------"));
+        }
+        warehouse
+            .store()
+            .put(name, Utf8.bytes("Brokers check by this file that they share the warehouse.\n"));
+      } catch (IOException e) {
+        throw new IOException("cannot write to " + warehouse.url() + "; set iceberg.warehouse", e);
+      }
+      if (log.replace(marker, marker.next("", warehouse.location(name)))
+          == CatalogLog.Outcome.REFUSED) {
+        warehouse.store().delete(name);
+      }
+    }
+    String location = log.entry(Warehouse.MARKER).location();
+    try {
+      var _ = warehouse.store().get(warehouse.name(location));
+    } catch (IOException e) {
+      throw new IOException(
+          "all brokers need the same iceberg.warehouse, in a bucket or a shared folder, but this one can't read "
+              + location,
+          e);
+    }
+  }
+}

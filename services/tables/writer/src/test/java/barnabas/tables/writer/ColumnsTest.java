@@ -1,0 +1,219 @@
+package barnabas.tables.writer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.schemas.format.SchemaType;
+import barnabas.tables.catalog.TableStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Schemas become columns, and no value is changed on its way.
+class ColumnsTest {
+  @TempDir static Path folder;
+  @AutoClose private static TableRig rig;
+
+  @BeforeAll
+  static void start() throws IOException {
+    rig = new TableRig(folder);
+  }
+
+  @Test
+  void newVersionsAddAndWidenColumns() {
+    var topic = rig.topic();
+    topic.send(SchemaType.AVRO, record("n", "'int'", "f", "'float'"), "{'n':1,'f':0.5}");
+    topic.write();
+
+    topic.send(
+        SchemaType.AVRO,
+        record("n", "'long'", "f", "'double'", "s", "'string'"),
+        "{'n':5000000000,'f':0.1,'s':'é'}");
+    topic.send(SchemaType.AVRO, record("n", "'int'"), "{'n':3}");
+    topic.send(SchemaType.AVRO, record("n", "'string'", "x", "'int'"), "{'n':'four','x':1}");
+
+    assertThat(topic.write().columns()).containsExactly("n long", "f double", "s string");
+    assertThat(topic.rows()).containsExactly("1|0.5|null", "5000000000|0.1|é", "3|null|null");
+    assertThat(topic.reasons())
+        .containsExactly("field n: a string does not fit the column of type long");
+  }
+
+  @Test
+  void unionsRecursionEmptyStructsAndSimilarNamesHaveColumns() {
+    var topic = rig.topic();
+    String schema =
+        record(
+            "id",
+            "'int'",
+            "ID",
+            "'int'",
+            "_kafka",
+            "'int'",
+            "u",
+            "['int','string']",
+            "e",
+            "{'type':'record','name':'E','fields':[]}",
+            "m",
+            "{'type':'map','values':{'type':'array','items':'int'}}",
+            "next",
+            "['null','R']");
+    topic.send(
+        SchemaType.AVRO,
+        schema,
+        "{'id':1,'ID':2,'_kafka':3,'u':'a','e':{},'m':{'k':[1]},'next':null}");
+    topic.write();
+    topic.send(SchemaType.AVRO, record("ID", "'int'", "ID_2", "'int'"), "{'ID':4,'ID_2':5}");
+
+    assertThat(topic.write().columns())
+        .containsExactly(
+            "id int",
+            "ID_2 int",
+            "_kafka_2 int",
+            "u struct<int int, string string>",
+            "e struct<_empty boolean>",
+            "m map<string, list<int>>",
+            "next string",
+            "ID_2_2 int");
+    assertThat(topic.rows())
+        .containsExactly(
+            "1|2|3|Record(null, a)|Record(null)|{k=[1]}|null|null",
+            "null|4|null|null|null|null|null|5");
+  }
+
+  @Test
+  void protobufKeepsUnsignedNumbersAndMicroseconds() {
+    var topic = rig.topic();
+    topic.send(
+        SchemaType.PROTOBUF,
+        "syntax='proto3'; import 'google/protobuf/timestamp.proto'; message M { uint64 a=1; uint32 b=2; google.protobuf.Timestamp t=3; }",
+        "{'a':'18446744073709551615','b':4294967295,'t':'2026-01-01T00:00:00.000001Z'}",
+        "{'t':'2026-01-01T00:00:00.000000001Z'}");
+
+    assertThat(topic.write().rows())
+        .containsExactly("18446744073709551615|4294967295|2026-01-01T00:00:00.000001Z");
+    assertThat(topic.reasons()).singleElement().asString().contains("below a microsecond");
+  }
+
+  @Test
+  void inexactRecordsAreRejectedOrKeptWithTheirBytes() {
+    var rejecting = rig.topic();
+    var keeping = rig.topic("iceberg.inexact.records=keep");
+    for (var topic : List.of(rejecting, keeping)) {
+      topic.send(
+          SchemaType.JSON,
+          "{'properties':{'a.b':{'type':'number'}}}",
+          "{'a.b':0.1}",
+          "{'a.b':9007199254740993}",
+          "{'other':1}");
+      topic.write();
+    }
+
+    assertThat(rejecting.columns()).containsExactly("a_b double");
+    assertThat(rejecting.rows()).containsExactly("0.1");
+    assertThat(rejecting.reasons().toString()).contains("more digits", "lacks the property other");
+    assertThat(TableRig.read(keeping.table()))
+        .map(row -> TableRig.kafka(row, "value") != null)
+        .containsExactly(false, true, true);
+  }
+
+  @Test
+  void plainJsonTakesTheColumnsOfAStream() {
+    var topic = rig.topic("iceberg.json.columns=id INT, total DECIMAL(5,2), sent TIMESTAMP");
+    for (String value :
+        List.of(
+            "{'Id':1,'total':'9.5','sent':'2026-01-01T01:00:00.000001+01:00','more':1}",
+            "{'id':1.5}",
+            "{'total':1.234}",
+            "{'total':1000}",
+            "not json")) {
+      topic.send(null, value);
+    }
+
+    assertThat(topic.write().rows()).containsExactly("1|9.50|2026-01-01T00:00:00.000001Z");
+    assertThat(topic.reasons()).hasSize(4);
+    assertThat(TableRig.shown(TableRig.kafka(topic.errors().getLast(), "value")))
+        .isEqualTo("not json");
+  }
+
+  @Test
+  void hugeDeepAndWideRecordsEndInTheSecondTable() {
+    var topic = rig.topic();
+    IntFunction<String> wide =
+        count ->
+            IntStream.range(0, count)
+                .mapToObj(i -> "'f" + i + "':{'type':'integer'}")
+                .collect(Collectors.joining(",", "{'properties':{", "}}"));
+    topic.send(SchemaType.JSON, wide.apply(2_000), "{}");
+    topic.send(SchemaType.JSON, "{'properties':{'a':".repeat(30) + "{}" + "}}".repeat(30), "{}");
+    topic.send(
+        SchemaType.JSON,
+        "{'type':'array','items':" + wide.apply(900) + "}",
+        "[" + "{},".repeat(2_000) + "{}]");
+    topic.send(null, "{'schema':{'type':'string'},'payload':" + "[".repeat(100_000) + "}");
+    topic.sendBytes(null, new byte[3 << 20]);
+    topic.sendBytes(null, new byte[9 << 20]);
+    topic.send(SchemaType.JSON, wide.apply(1), "{'f0':1}");
+
+    assertThat(topic.write().rows()).containsExactly("1");
+    assertThat(topic.reasons())
+        .hasSize(6)
+        .asString()
+        .contains(
+            "1000 fields", "16 levels", "too many fields", "2097152 bytes", "only in the topic");
+  }
+
+  @Test
+  void anOutageOfTheRegistryRejectsNoRecord() throws IOException {
+    var topic = rig.topic();
+    topic.send(SchemaType.AVRO, "'int'", "1");
+    topic.write().send(SchemaType.AVRO, "'int'", "2");
+
+    var cutOff =
+        new TableWriter(
+            rig.context("warehouse", rig.broker.schemaRegistryUrl() + "/wrong"), topic.name);
+
+    assertThat(topic.run(cutOff).state()).isEqualTo(TableStatus.State.FAILED);
+    assertThat(topic.write().rows()).containsExactly("1", "2");
+    assertThat(topic.errors()).isEmpty();
+  }
+
+  @Test
+  void debeziumsChangesAreAppliedAlsoWhenAKeysTypeIsWidened() {
+    var topic = rig.topic();
+    change(topic, "int32", 1, "r", "a");
+    change(topic, "int32", 2, "c", "b");
+    topic.write();
+    change(topic, "int64", 1, "u", "c");
+    change(topic, "int64", 2, "d", null);
+    change(topic, "int64", 1, "u", "__debezium_unavailable_value");
+
+    assertThat(topic.write().rows()).containsExactly("c");
+    assertThat(topic.reasons()).singleElement().asString().contains("REPLICA IDENTITY FULL");
+    change(topic, "int64", 0, "t", null);
+    assertThat(topic.run(topic.writer).reason()).contains("truncated");
+  }
+
+  private static void change(
+      TableRig.Topic topic, String keyType, int id, String operation, String text) {
+    topic.send(
+        "{'schema':{'type':'struct','fields':[{'field':'id','type':'%s'}]},'payload':{'id':%d}}"
+            .formatted(keyType, id)
+            .replace('\'', '"'),
+        "{'schema':{'type':'struct','fields':[{'field':'op','type':'string'},{'field':'source','type':'string'},{'field':'after','type':'struct','fields':[{'field':'s','type':'string'}]}]},'payload':{'op':'%s','after':%s}}"
+            .formatted(operation, text == null ? null : "{'s':'" + text + "'}"));
+  }
+
+  private static String record(String... namesAndTypes) {
+    return IntStream.range(0, namesAndTypes.length / 2)
+        .mapToObj(
+            i ->
+                "{'name':'%s','type':%s}".formatted(namesAndTypes[2 * i], namesAndTypes[2 * i + 1]))
+        .collect(Collectors.joining(",", "{'type':'record','name':'R','fields':[", "]}"));
+  }
+}

@@ -1,0 +1,216 @@
+package barnabas.tables.writer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.client.TopicPartition;
+import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.catalog.Warehouse;
+import barnabas.tables.files.Cleanup;
+import barnabas.tables.files.PinnedTable;
+import barnabas.tables.files.TableCatalog;
+import barnabas.tables.files.WarehouseIo;
+import barnabas.world.ObjectStore;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Each committed record is in one of the two tables, once.
+class ExactlyOnceTest {
+  @TempDir static Path folder;
+  @AutoClose private static TableRig rig;
+
+  @BeforeAll
+  static void start() throws IOException {
+    rig = new TableRig(folder);
+  }
+
+  @Test
+  void abortedAndOpenTransactionsAreLeftOut() {
+    var topic = rig.topic().write();
+    try (var producer = rig.cluster.producer(Map.of("transactional.id", "x"))) {
+      producer.initTransactions().join();
+      for (String end : List.of("abort", "commit", "open")) {
+        producer.begin().join();
+        producer.send(topic.name, "k", end).join();
+        if (!end.equals("open")) {
+          (end.equals("abort") ? producer.abort() : producer.commit()).join();
+        }
+      }
+
+      assertThat(topic.write().rows()).containsExactly("commit");
+    }
+  }
+
+  @Test
+  void aWriterThatWasPausedCannotCommit() throws IOException {
+    var topic = rig.topic();
+    topic.send(null, "a");
+    topic.write().send(null, "b");
+    PinnedTable paused =
+        rig.context("warehouse", rig.broker.schemaRegistryUrl())
+            .catalog()
+            .load("kafka." + topic.name, topic.name);
+    topic.write();
+
+    assertThatThrownBy(() -> paused.append(paused.position(), List.of()))
+        .isInstanceOf(ValidationException.class);
+    assertThat(topic.write().rows()).containsExactly("a", "b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"append", "upsert"})
+  void racingWritersWithAFailingStoreKeepTheTablesRight(String mode) throws IOException {
+    var random = new Random(Long.getLong("barnabas.seed", 1));
+    var topic =
+        rig.topic("iceberg.mode=" + mode, "iceberg.json.columns=n INT", "iceberg.snapshots=5");
+    List<TableWriter> writers =
+        List.of(failingWriter(topic, random.nextLong()), failingWriter(topic, random.nextLong()));
+    Map<String, String> expected = new HashMap<>();
+    int bad = 0;
+
+    for (int n = 0; n < 300; n++) {
+      String key = "k" + random.nextInt(30);
+      int kind = random.nextInt(10);
+      String value = kind == 0 ? "bad" : kind == 1 ? null : "{\"n\":" + n + "}";
+      rig.producer
+          .send(
+              topic.record(
+                  key.hashCode() % 2,
+                  random.nextInt(5) * 86_400_000L,
+                  key,
+                  value == null ? null : value.getBytes(UTF_8)))
+          .join();
+      if (kind == 0) {
+        bad++;
+      } else if (kind == 1 && mode.equals("upsert")) {
+        expected.remove(key);
+      } else {
+        expected.put(mode.equals("upsert") ? key : "" + n, kind == 1 ? "null" : "" + n);
+      }
+      if (n % 15 == 0) {
+        writers.parallelStream().forEach(topic::run);
+      }
+    }
+    new Cleanup(topic.write().table()).deleteOrphans(Long.MAX_VALUE);
+
+    assertThat(topic.rows()).containsExactlyInAnyOrderElementsOf(expected.values());
+    assertThat(topic.errors()).hasSize(bad);
+    assertThat(topic.writer.status().contents().rows()).isEqualTo(expected.size());
+    assertThat(topic.writer.status().contents().files()).isLessThan(30);
+    assertThat(topic.table().table().snapshots()).hasSizeLessThan(9);
+  }
+
+  @Test
+  void deletedRecordsBlockTheTableUntilEachLossIsAccepted() {
+    var topic = rig.topic();
+    topic.send(null, "a");
+    topic.write();
+    for (long start : new long[] {2, 4}) {
+      topic.send(null, "lost");
+      topic.send(null, "b");
+      rig.cluster.admin().deleteRecords(Map.of(new TopicPartition(topic.name, 0), start)).join();
+
+      resume(topic, "were deleted before");
+    }
+
+    assertThat(topic.rows()).containsExactly("a", "b", "b");
+  }
+
+  @Test
+  void aNewTopicWithTheSameNameBlocksTheTable() {
+    var topic = rig.topic();
+    topic.send(null, "old");
+    topic.write();
+    rig.cluster.admin().deleteTopic(topic.name).join();
+    rig.broker.createTopic(topic.name, 1);
+    rig.cluster.producer().send(topic.name, "new").join();
+
+    resume(topic, "created again");
+
+    assertThat(topic.rows()).containsExactlyInAnyOrder("old", "new");
+  }
+
+  @Test
+  void aRollbackByAnotherEngineIsWrittenAgain() {
+    var topic = rig.topic("cleanup.policy=compact");
+    topic.send("k", "a");
+    long first = topic.write().table().table().currentSnapshot().snapshotId();
+    topic.send("k", "b");
+    topic.write().table().table().manageSnapshots().rollbackTo(first).commit();
+
+    topic.send("l", "c");
+
+    assertThat(topic.write().rows()).containsExactly("b", "c");
+  }
+
+  @Test
+  void aBrokerWithAnotherFolderWritesNothing() {
+    assertThatThrownBy(() -> rig.context("elsewhere", rig.broker.schemaRegistryUrl()))
+        .hasMessageContaining("the same iceberg.warehouse");
+  }
+
+  @Test
+  void onlyOldOrphansOfTheWriterAreDeleted() throws IOException {
+    var topic = rig.topic();
+    topic.send(null, "a");
+    Path data = Path.of(URI.create(topic.write().table().table().location())).resolve("data");
+    Path old = Files.createFile(data.resolve("b1000000000000-x"));
+    Path recent = Files.createFile(data.resolve("b1000086400000-x"));
+    Path foreign = Files.createFile(data.resolve("x"));
+
+    new Cleanup(topic.table()).deleteOrphans(1_000_090_000_000L);
+
+    assertThat(List.of(old, recent, foreign))
+        .filteredOn(Files::exists)
+        .containsExactly(recent, foreign);
+  }
+
+  private static void resume(TableRig.Topic topic, String reason) {
+    TableStatus status = topic.run(topic.writer);
+    assertThat(status.state()).isEqualTo(TableStatus.State.BLOCKED);
+    assertThat(status.reason()).contains(reason);
+    topic.configs.put("iceberg.resume", status.resumeToken());
+    topic.write();
+  }
+
+  /// Some operations of its store fail after they have had their effect.
+  private static TableWriter failingWriter(TableRig.Topic topic, long seed) throws IOException {
+    WriterContext own = rig.context("warehouse", rig.broker.schemaRegistryUrl());
+    Warehouse real = Warehouse.open(folder + "/warehouse");
+    var random = new Random(seed);
+    var failing =
+        (ObjectStore)
+            Proxy.newProxyInstance(
+                ObjectStore.class.getClassLoader(),
+                new Class<?>[] {ObjectStore.class},
+                (_, method, arguments) -> {
+                  Object result = method.invoke(real.store(), arguments);
+                  if (random.nextInt(60) == 0) {
+                    throw new IOException("injected");
+                  }
+                  return result;
+                });
+    var catalog =
+        new TableCatalog(
+            own.log(), new WarehouseIo(new Warehouse(real.url(), failing), folder), Map.of());
+    return new TableWriter(
+        new WriterContext(
+            own.node(), own.log(), catalog, own.names(), own.registry(), own.indexes()),
+        topic.name);
+  }
+}
