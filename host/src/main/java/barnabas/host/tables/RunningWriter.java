@@ -123,7 +123,13 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
   private Child start(Child.Listener listener) throws IOException {
     List<String> options =
         new ArrayList<>(
-            List.of("-Xmx384m", "-XX:MaxNewSize=64m", "-Dbarnabas.lib=" + jars.getParent()));
+            List.of(
+                "-Xmx320m",
+                "-XX:NewSize=64m",
+                "-XX:MaxNewSize=64m",
+                "-XX:+UseCompactObjectHeaders",
+                "-XX:TrimNativeHeapInterval=5000",
+                "-Dbarnabas.lib=" + jars.getParent()));
     options.addAll(settings.keys().words(TableSettings.JVM_OPTIONS));
     List<String> command =
         JavaCommands.command(

@@ -15,10 +15,12 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.StructLike;
 import org.apache.iceberg.data.parquet.InternalReader;
 import org.apache.iceberg.exceptions.ValidationException;
-import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.FileIO;
-import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.parquet.ParquetReader;
 import org.apache.iceberg.util.ContentFileUtil;
+import org.apache.parquet.ParquetReadOptions;
+import org.apache.parquet.conf.PlainParquetConfiguration;
 
 /// A data file of a snapshot, with the delete files that apply to it.
 record StoredFile(FileIO io, DataFile data, List<DeleteFile> deletes) {
@@ -82,17 +84,25 @@ record StoredFile(FileIO io, DataFile data, List<DeleteFile> deletes) {
   /// Verifies the pages, since a rewrite would give damaged rows new checksums.
   private void read(ContentFile<?> file, Schema projection, ObjIntConsumer<StructLike> visitor) {
     int position = 0;
-    try (CloseableIterable<StructLike> rows =
-        Parquet.read(io.newInputFile(file.location(), file.fileSizeInBytes()))
-            .project(projection)
-            .set("parquet.page.verify-checksum.enabled", "true")
-            .createReaderFunc(stored -> InternalReader.create(projection, stored))
-            .build()) {
+    var options =
+        ParquetReadOptions.builder(new PlainParquetConfiguration())
+            .usePageChecksumVerification()
+            .build();
+    try (var rows =
+        new ParquetReader<StructLike>(
+            io.newInputFile(file.location(), file.fileSizeInBytes()),
+            projection,
+            options,
+            stored -> InternalReader.create(projection, stored),
+            null,
+            Expressions.alwaysTrue(),
+            false,
+            true)) {
       for (StructLike row : rows) {
         visitor.accept(row, position++);
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    } catch (IOException | RuntimeException e) {
+      throw new UncheckedIOException(new IOException("failed while reading " + file.location(), e));
     }
     ValidationException.check(position == file.recordCount(), "%s has lost rows", file.location());
   }

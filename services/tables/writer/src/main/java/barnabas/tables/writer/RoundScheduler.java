@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// depends on the threads, and not on the number of tables. Thread-safe.
 final class RoundScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(RoundScheduler.class);
-  private static final long THREAD_HEAP_BYTES = 180 << 20;
+  private static final long THREAD_HEAP_BYTES = 150 << 20;
   private static final long STOP_MS_MAX = 6_000;
 
   private final WriterContext context;

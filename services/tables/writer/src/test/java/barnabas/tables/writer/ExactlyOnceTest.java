@@ -9,6 +9,7 @@ import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.Warehouse;
 import barnabas.tables.files.Cleanup;
 import barnabas.tables.files.PinnedTable;
+import barnabas.tables.files.Rewrites;
 import barnabas.tables.files.TableCatalog;
 import barnabas.tables.files.WarehouseIo;
 import barnabas.world.ObjectStore;
@@ -178,6 +179,29 @@ class ExactlyOnceTest {
     assertThat(List.of(old, recent, foreign))
         .filteredOn(Files::exists)
         .containsExactly(recent, foreign);
+  }
+
+  @Test
+  void aDamagedFileIsNotMerged() throws IOException {
+    var topic = rig.topic("iceberg.maintenance.enable=false");
+    byte[] noise = new byte[20_000];
+    new Random(1).nextBytes(noise);
+    for (int i = 0; i < 6; i++) {
+      topic.sendBytes(null, noise);
+      topic.write();
+    }
+    Path file;
+    try (var files =
+        Files.list(Path.of(URI.create(topic.table().table().location())).resolve("data"))) {
+      file = files.findFirst().orElseThrow();
+    }
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[10_000] ^= 1;
+    Files.write(file, bytes);
+
+    assertThatThrownBy(() -> new Rewrites(topic.table(), null).run(() -> true))
+        .hasMessageContaining(file.toString())
+        .hasStackTraceContaining("checksum");
   }
 
   private static void resume(TableRig.Topic topic, String reason) {
