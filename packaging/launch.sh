@@ -225,6 +225,7 @@ USAGE
   usage_of 'schemas ...' 'register, check and copy Avro, Protobuf and JSON schemas'
   usage_of 'connect ...' 'move data between topics and databases, with Kafka Connect'
   usage_of 'sql ...' 'query and transform topics with SQL'
+  usage_of 'tables ...' 'write topics to Iceberg tables'
   usage_of 'import --from HOST:PORT' 'copy a running Kafka, with the same offsets'
   usage_of 'backup|restore ...' 'copy the cluster to a folder or a bucket, and back'
   usage_of doctor 'check limits, disks, clocks and settings, and write a support bundle'

@@ -55,6 +55,7 @@ tests_for() {
       core/replica) tests_of core/broker | grep -E "$replication_tests" ;;
       services/schemas/registry) tests_of "$(folder_of testkit-schemas)" ;;
       runtime/node) tests_of host ;;
+      services/tables/catalog) tests_of services/tables/writer ;;
       services/admin) tests_of tools console ;;
     esac
   done | sort -u

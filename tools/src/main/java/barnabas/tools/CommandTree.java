@@ -55,6 +55,9 @@ import barnabas.tools.storage.DumpCommand;
 import barnabas.tools.storage.LogCommand;
 import barnabas.tools.storage.RecoverCommand;
 import barnabas.tools.storage.RejoinCommand;
+import barnabas.tools.tables.CreateTableCommand;
+import barnabas.tools.tables.DeleteTableCommand;
+import barnabas.tools.tables.TablesCommand;
 import barnabas.tools.transfer.FinishCommand;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -84,6 +87,7 @@ final class CommandTree {
           "schemas",
           "connect",
           "sql",
+          "tables",
           "import",
           "backup",
           "restore",
@@ -170,6 +174,11 @@ final class CommandTree {
       case "users" -> List.of(new UsersCommand(terminal));
       case "acls" -> List.of(new AclsCommand(terminal));
       case "sql" -> List.of(new SqlCommand(terminal));
+      case "tables" ->
+          List.of(
+              new TablesCommand(terminal),
+              new CreateTableCommand(terminal),
+              new DeleteTableCommand(terminal));
       case "secure" -> List.of(new SecureCommand(terminal));
       case "completion" -> List.of(new CompletionCommand(terminal));
       case "start" -> List.of(new StartCommand());

@@ -97,6 +97,7 @@ final class CompatibleSyntax {
           Map.entry("txn", "transactions"),
           Map.entry("ls", "list"),
           Map.entry("rm", "delete"),
+          Map.entry("table", "tables"),
           Map.entry("queue", "queues"),
           Map.entry("profile", "profiles"),
           Map.entry("transaction", "transactions"),

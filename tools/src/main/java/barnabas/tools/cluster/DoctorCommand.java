@@ -8,10 +8,12 @@ import barnabas.admin.facts.ClusterSnapshot;
 import barnabas.admin.facts.DiskSnapshot;
 import barnabas.admin.facts.QuorumSnapshot;
 import barnabas.admin.text.ToolFailure;
+import barnabas.metadata.command.TopicSettings;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
+import barnabas.tools.tables.TablesClient;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicDefinition;
@@ -36,7 +38,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "doctor",
     description = {
-      "Checks a cluster's health, releases, limits, disks, clocks, settings and remote store.",
+      "Checks a cluster's health, releases, limits, disks, clocks, settings, remote store and tables.",
       "Exit code 1 if there is a warning."
     },
     footer = {"  ./barnabas doctor", "  ./barnabas doctor --bundle support.json"})
@@ -86,6 +88,10 @@ public final class DoctorCommand implements Callable<Integer> {
       if (brokers.stream().anyMatch(StoreDiagnosis::hasStore)
           || topics.stream().anyMatch(TopicDefinition::isTiered)) {
         warnings.put("store", StoreDiagnosis.warnings(admin, cluster, brokers));
+      }
+      if (topics.stream()
+          .anyMatch(each -> Boolean.parseBoolean(each.configs().get(TopicSettings.TABLE)))) {
+        warnings.put("tables", TablesClient.warnings(connecting));
       }
       Table table =
           table(

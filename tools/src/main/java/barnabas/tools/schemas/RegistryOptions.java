@@ -50,9 +50,13 @@ public final class RegistryOptions {
     return TimeLimit.call(timeoutMs, () -> connect(connecting).subjects("", false));
   }
 
+  /// The registry's port, which also has the catalog of tables.
+  public RestEndpoint endpoint(ConnectionOptions connecting) {
+    return url == null ? reported(connecting) : at(RestEndpoint.checkedUrl(URL, url), connecting);
+  }
+
   Registry connect(ConnectionOptions connecting) {
-    RestEndpoint rest =
-        url == null ? reported(connecting) : at(RestEndpoint.checkedUrl(URL, url), connecting);
+    RestEndpoint rest = endpoint(connecting);
     return new Registry(rest, rest.unauthorized());
   }
 

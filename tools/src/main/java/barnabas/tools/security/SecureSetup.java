@@ -99,6 +99,7 @@ record SecureSetup(AuthorityFolder authority) {
     settings.put("ssl.keystore.location", authority.nodeFile(NODE).toString());
     settings.put("connect.client.config", adminFile().toString());
     settings.put("sql.client.config", adminFile().toString());
+    settings.put("iceberg.client.config", adminFile().toString());
     settings.put("initial.users.file", initialUsersFile().toString());
     KeyFiles.writeSecret(serverFile(), PropertiesFile.lines(settings) + RULES);
   }

@@ -78,6 +78,16 @@ record SqlServers(BlockingAdmin admin, ConnectionOptions connecting, Terminal te
     }
   }
 
+  /// As [#find], but changes no config.
+  static SqlRest findStarted(ConnectionOptions connecting, Terminal terminal) {
+    try (var admin = connecting.admin()) {
+      if (!new SqlServers(admin, connecting, terminal).describeAll(false).getFirst().isChosen()) {
+        throw new ToolFailure("no SQL server runs; './barnabas sql --status' says why");
+      }
+    }
+    return find(connecting, terminal, null);
+  }
+
   /// Prints the server's status, and changes nothing.
   ///
   /// @return whether it runs

@@ -1,6 +1,9 @@
 package barnabas.tables.catalog;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The answer to `GET /iceberg/status`: the tables of the topics that the user may describe.
 ///
@@ -8,6 +11,30 @@ import java.util.List;
 /// @param externalCatalog whether another catalog than the built-in one has the tables
 public record TablesReport(
     String problem, boolean externalCatalog, String namespace, List<TableRow> tables) {
+  public @Nullable TableRow table(String topic) {
+    return tables.stream().filter(row -> row.status.topic().equals(topic)).findFirst().orElse(null);
+  }
+
+  /// The line with which each program reads a topic's table. That of Polars follows PyIceberg's.
+  public Map<String, String> readers(String builtInUrl, String topic) {
+    String url = externalCatalog ? "CATALOG_URL" : builtInUrl;
+    String conf = " --conf spark.sql.catalog.barnabas";
+    Map<String, String> lines = new LinkedHashMap<>();
+    lines.put(
+        "PyIceberg",
+        "from pyiceberg.catalog import load_catalog; table = load_catalog(\"barnabas\", uri=\"%s\").load_table(\"%s\")"
+            .formatted(url, new TableNames(namespace).rows(topic)));
+    lines.put("Polars", "import polars; polars.scan_iceberg(table).head().collect()");
+    lines.put(
+        "Spark",
+        "spark-sql --packages org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0"
+            + "%s=org.apache.iceberg.spark.SparkCatalog%1$s.type=rest%1$s.uri=%s"
+                .formatted(conf, url)
+            + " -e 'SELECT * FROM barnabas.%s.`%s` LIMIT 5'"
+                .formatted(namespace, TableNames.table(topic)));
+    return lines;
+  }
+
   /// One topic's table.
   ///
   /// @param name as `NAMESPACE.TABLE`

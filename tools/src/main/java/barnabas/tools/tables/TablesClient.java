@@ -1,0 +1,125 @@
+package barnabas.tools.tables;
+
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.ToolFailure;
+import barnabas.connect.PrintableText;
+import barnabas.host.node.CatalogProvider;
+import barnabas.tables.catalog.TableStatus.State;
+import barnabas.tables.catalog.TablesReport;
+import barnabas.tables.catalog.TablesReport.TableRow;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.RestEndpoint;
+import barnabas.tools.schemas.RegistryOptions;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// Client for the status of tables, on the schema registry's port.
+public record TablesClient(RestEndpoint rest) {
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+  private static final int REQUEST_MS_MAX = 30_000;
+  private static final long POLL_MS = 250;
+  private static final long WAIT_MS_MAX = 20_000;
+
+  /// A first round can fail while the brokers' writers divide the tables.
+  private static final long FAILURE_MS_MIN = 3_000;
+
+  /// The check of `doctor`.
+  public static List<String> warnings(ConnectionOptions connecting) {
+    List<String> lines = new ArrayList<>();
+    try {
+      TablesReport report = new TablesClient(new RegistryOptions().endpoint(connecting)).report();
+      if (!report.problem().isEmpty()) {
+        lines.add("A broker can't write tables: " + report.problem());
+      }
+      for (TableRow row : report.tables()) {
+        if (isStuck(row)) {
+          // A reason can quote a record, which a support bundle must not have.
+          lines.add(
+              "The table of %s %s; './barnabas tables describe %1$s' says why."
+                  .formatted(row.status().topic(), predicate(row)));
+        }
+      }
+    } catch (ToolFailure failure) {
+      lines.add("The tables can't be checked: " + failure.getMessage());
+    }
+    return lines;
+  }
+
+  static boolean isStuck(TableRow row) {
+    return row.status().state() == State.FAILED || row.status().state() == State.BLOCKED;
+  }
+
+  static String state(TableRow row) {
+    return row.status().state().name().toLowerCase(Locale.ROOT);
+  }
+
+  /// The state with its reason.
+  static String summary(TableRow row) {
+    String reason = PrintableText.line(row.status().reason());
+    return "the table of %s %s%s"
+        .formatted(row.status().topic(), predicate(row), reason.isEmpty() ? "" : ": " + reason);
+  }
+
+  String catalogUrl() {
+    return rest.url() + CatalogProvider.PATH;
+  }
+
+  TablesReport report() {
+    try {
+      var response =
+          rest.client(Map.of()).send("GET", catalogUrl() + "/status", "", REQUEST_MS_MAX);
+      try (InputStream body = response.body()) {
+        return switch (response.status()) {
+          case 200 -> JSON.readValue(body, TablesReport.class);
+          case 401 -> throw new ToolFailure(rest.unauthorized());
+          default ->
+              throw new ToolFailure(
+                  "%s does not report tables (HTTP %d)".formatted(rest.url(), response.status()));
+        };
+      }
+    } catch (IOException e) {
+      throw new ToolFailure(
+          "cannot read the status of tables at " + rest.url() + ": " + e.getMessage());
+    }
+  }
+
+  /// Waits for a round of the writer.
+  ///
+  /// @param isNew otherwise a reported failure may be from before the change
+  /// @return false if the table is still starting
+  /// @throws ToolFailure with the writer's reason
+  boolean awaitRunning(BlockingAdmin admin, String topic, boolean isNew) {
+    String failure = "";
+    long failedMs = 0;
+    long beganNanos = System.nanoTime();
+    while (System.nanoTime() - beganNanos < WAIT_MS_MAX * 1_000_000 && failedMs < FAILURE_MS_MIN) {
+      admin.pause(POLL_MS);
+      TablesReport report = report();
+      failure = report.problem();
+      if (failure.isEmpty() && report.table(topic) instanceof TableRow row) {
+        if (row.status().state() == State.RUNNING) {
+          return true;
+        }
+        failure = isStuck(row) ? summary(row) : "";
+      }
+      failedMs += isNew && !failure.isEmpty() ? POLL_MS : 0;
+    }
+    if (!failure.isEmpty()) {
+      throw new ToolFailure(
+          "%s; the writer keeps trying until './barnabas tables delete %s'"
+              .formatted(failure, topic));
+    }
+    return false;
+  }
+
+  private static String predicate(TableRow row) {
+    return (row.status().state() == State.FAILED ? "has " : "is ") + state(row);
+  }
+}

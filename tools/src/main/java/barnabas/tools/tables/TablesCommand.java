@@ -1,0 +1,208 @@
+package barnabas.tools.tables;
+
+import barnabas.admin.facts.Activity;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.ConfigAdmin;
+import barnabas.client.Topology;
+import barnabas.tables.catalog.TableNames;
+import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.catalog.TablesReport;
+import barnabas.tables.catalog.TablesReport.TableRow;
+import barnabas.tools.connection.ChangeOptions;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.schemas.RegistryOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows and resumes the Iceberg tables of topics.
+@Command(
+    name = "tables",
+    addMethodSubcommands = false,
+    description = "Writes topics to Iceberg tables, and shows their status.",
+    footer = {
+      "  ./barnabas tables create orders",
+      "  ./barnabas tables list",
+      "  ./barnabas tables describe orders"
+    })
+public record TablesCommand(Terminal terminal) {
+  @Command(description = "Lists the tables.", footer = "  ./barnabas tables list --json")
+  void list(
+      @Mixin ConnectionOptions here,
+      @Mixin RegistryOptions registry,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    TablesReport report = new TablesClient(registry.endpoint(here)).report();
+    table(report.tables(), json)
+        .print(
+            terminal.out(),
+            json,
+            "there are no tables; './barnabas tables create TOPIC' makes one");
+    warn(warnings(here, report.problem(), report.tables()));
+  }
+
+  @Command(
+      description = "Shows a table's status, and how to read it.",
+      footer = "  ./barnabas tables describe orders")
+  void describe(
+      @Mixin ConnectionOptions here,
+      @Mixin RegistryOptions registry,
+      @Parameters(paramLabel = "TOPIC") String topic,
+      @Option(names = "--json", description = "As a JSON object.") boolean json) {
+    var client = new TablesClient(registry.endpoint(here));
+    TablesReport report = client.report();
+    if (!(report.table(topic) instanceof TableRow row)) {
+      throw missing(topic);
+    }
+    Table table = table(List.of(row), json);
+    TableStatus status = row.status();
+    String errors = new TableNames(report.namespace()).errors(topic);
+    Map<String, String> readers = report.readers(client.catalogUrl(), topic);
+    List<String> warnings = warnings(here, report.problem(), List.of(row));
+    if (json) {
+      Map<String, @Nullable Object> object = table.objects().getFirst();
+      object.put("reason", Table.orNull(status.reason()));
+      object.put("location", Table.orNull(status.contents().location()));
+      object.put("errorTable", errors);
+      object.put("readers", readers);
+      object.put("warnings", warnings);
+      terminal.println(Json.of(object));
+      return;
+    }
+    table.print(terminal.out());
+    if (!status.contents().location().isEmpty()) {
+      terminal.println("\nits files are in " + status.contents().location());
+    }
+    if (status.contents().errors() > 0) {
+      terminal.println("the records that do not fit are in " + errors + ", with their reasons");
+    }
+    printReaders(terminal, readers);
+    warn(warnings);
+  }
+
+  @Command(
+      description = "Continues a blocked table, and accepts that it differs from its topic.",
+      footer = "  ./barnabas tables resume orders --dry-run")
+  void resume(
+      @Mixin ChangeOptions here,
+      @Mixin RegistryOptions registry,
+      @Parameters(paramLabel = "TOPIC") String topic) {
+    var client = new TablesClient(registry.endpoint(here));
+    if (!(client.report().table(topic) instanceof TableRow row)) {
+      throw missing(topic);
+    }
+    TableStatus status = row.status();
+    if (status.resumeToken().isEmpty()) {
+      throw new ToolFailure(
+          TablesClient.summary(row)
+              + switch (status.state()) {
+                case BLOCKED -> "; resuming it needs READ on the topic";
+                case STOPPED -> "; './barnabas tables create " + topic + "' continues it";
+                case STARTING, RUNNING, FAILED -> "; only a blocked table needs to be resumed";
+              });
+    }
+    try (var admin = here.admin()) {
+      terminal.println(TablesClient.summary(row));
+      admin.alterConfigs(
+          ConfigAdmin.Resource.topic(topic),
+          new TreeMap<>(Map.of("iceberg.resume", status.resumeToken())));
+      if (!here.dryRun) {
+        client.awaitRunning(admin, topic, false);
+      }
+      terminal.result(
+          "resumed " + row.name(),
+          Map.of("topic", topic, "table", row.name(), "reason", status.reason()));
+    }
+  }
+
+  static ToolFailure missing(String topic) {
+    return new ToolFailure(topic + " has no table; './barnabas tables list' shows the tables");
+  }
+
+  static void printReaders(Terminal terminal, Map<String, String> readers) {
+    terminal.out().println();
+    readers.forEach((name, line) -> terminal.println("%-10s %s".formatted(name, line)));
+  }
+
+  private void warn(List<String> warnings) {
+    terminal.out().flush();
+    warnings.forEach(line -> terminal.message("warning: " + line));
+  }
+
+  private static Table table(List<TableRow> rows, boolean json) {
+    var table =
+        new Table(
+            "TOPIC",
+            "TABLE",
+            "STATE",
+            "MODE",
+            "ROWS",
+            "LAG",
+            "ERRORS",
+            "FILES",
+            "SIZE",
+            "NODE",
+            "COMMITTED");
+    for (TableRow row : rows) {
+      TableStatus status = row.status();
+      TableStatus.Contents has = status.contents();
+      table.add(
+          status.topic(),
+          row.name(),
+          TablesClient.state(row),
+          Table.orNull(has.mode()),
+          has.rows(),
+          row.lag() < 0 ? null : row.lag(),
+          has.errors(),
+          has.files(),
+          Table.size(has.bytes(), json),
+          status.node() < 0 ? null : status.node(),
+          Table.time(has.committedMs(), json));
+    }
+    return table;
+  }
+
+  private static List<String> warnings(
+      ConnectionOptions here, String problem, List<TableRow> rows) {
+    List<String> lines = new ArrayList<>();
+    if (!problem.isEmpty()) {
+      lines.add("the broker can't write tables: " + problem);
+    }
+    List<String> endangered = List.of();
+    try (var admin = here.admin()) {
+      Topology cluster = admin.ask((one, reply) -> one.brokers().list(reply));
+      endangered =
+          new Activity(admin, cluster.brokers().keySet())
+              .groups().groups().stream()
+                  .filter(Activity.GroupSummary::endangered)
+                  .map(Activity.GroupSummary::id)
+                  .toList();
+    } catch (ToolFailure failure) {
+      lines.add("retention can't be checked: " + failure.getMessage());
+    }
+    for (TableRow row : rows) {
+      String topic = row.status().topic();
+      if (TablesClient.isStuck(row)) {
+        lines.add(
+            TablesClient.summary(row)
+                + (row.status().resumeToken().isEmpty()
+                    ? ""
+                    : "; './barnabas tables resume " + topic + "' accepts that"));
+      }
+      if (endangered.contains(TableNames.group(topic))) {
+        lines.add(
+            "retention will soon delete records of %s that its table lacks; raise the topic's retention"
+                .formatted(topic));
+      }
+    }
+    return lines;
+  }
+}

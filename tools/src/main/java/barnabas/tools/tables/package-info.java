@@ -1,0 +1,3 @@
+/// The commands for Iceberg tables. Start with [TablesCommand].
+@org.jspecify.annotations.NullMarked
+package barnabas.tools.tables;
