@@ -150,6 +150,19 @@ groups:
           severity: warning
         annotations:
           description: 'A SQL query has skipped records'
+      - alert: BarnabasTableStopped
+        expr: 'barnabas_table_writer_up == 0 or barnabas_table_state{state=~"failed|blocked"} == 1'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          description: 'An Iceberg table is not being written. `barnabas tables list` or the broker''s log says why'
+      - alert: BarnabasTableRejectedRecords
+        expr: 'delta(barnabas_table_error_rows[10m]) > 0'
+        labels:
+          severity: warning
+        annotations:
+          description: 'Records did not fit an Iceberg table. Its error table has the reasons'
       - alert: BarnabasBrokerBug
         expr: 'increase(barnabas_broker_bugs_total[1h]) > 0'
         labels:

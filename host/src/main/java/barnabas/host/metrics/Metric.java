@@ -292,6 +292,14 @@ enum Metric {
       "Records that produced no row in a persistent query: unreadable, failed or dropped."),
   SQL_PUSH_QUERIES(METER_GAUGE, "Running push queries."),
   SQL_VIEW_BYTES(METER_GAUGE, "Memory used by the SQL server's table views."),
+  TABLE_WRITER_UP(
+      METER_GAUGE, "Whether the writer of Iceberg tables runs: 1 or 0; only where it should."),
+  TABLE_WRITER_RESTARTS(METER_COUNTER, "Unexpected exits of the writer of tables."),
+  TABLE_STATE(METER_GAUGE, "topic state", "A table that this broker writes, in that state: 1."),
+  TABLE_ROWS(METER_GAUGE, "topic", "Rows in a topic's table."),
+  TABLE_ERROR_ROWS(METER_GAUGE, "topic", "Records that did not fit a topic's table."),
+  TABLE_FILES(METER_GAUGE, "topic", "Data and delete files in a table's current snapshot."),
+  TABLE_SIZE_BYTES(METER_GAUGE, "topic", "Size of the files in a table's current snapshot."),
   CLIENT(
       INFO,
       "user client_id client_instance_id software_name software_version host",
