@@ -25,6 +25,7 @@
 
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>admin</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>tables-catalog</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>http</artifactId></dependency>

@@ -60,6 +60,20 @@ describe("the console of three nodes", () => {
     assert.equal(await tab.page.$("#injected, img[src=x]"), null);
   });
 
+  test("a table is created, gets the topic's records, and is stopped", async () => {
+    await tab.go("topics/flights/table");
+    await tab.click("Create table");
+    await tab.fill("Columns", "origin STRING, delay INT");
+    await tab.click("Create table");
+    await tab.sees("kafka.flights", "Running", /Rows\s*20,000/i, "load_catalog");
+    await tab.inspect("table");
+
+    await tab.click("Stop writing");
+    await tab.sees("The table stays readable");
+    await tab.click("Stop writing");
+    await tab.sees("Stopped", "Continue writing");
+  });
+
   test("a live view shows new records, with large numbers intact", async () => {
     await tab.go("topics/notes?order=LIVE");
     await tab.sees("Waiting for records");

@@ -20,7 +20,7 @@ export function Badge(props: { tone?: Tone; icon?: IconName; children: Component
 
 const STATE_TONES: [RegExp, Tone][] = [
   [/^(up|stable|running)$/i, "good"],
-  [/^(down|failed|error|dead|offline)$/i, "danger"],
+  [/^(down|failed|blocked|error|dead|offline)$/i, "danger"],
   [/^(unreachable|unassigned|ongoing|prepar|completing|reconciling|assigning|restarting|starting)/i, "warning"],
 ];
 

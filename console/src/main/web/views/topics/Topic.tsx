@@ -14,9 +14,16 @@ import { SendRecord } from "../records/SendRecord";
 import { TopicSettings } from "../Settings";
 import { Consumers } from "./Consumers";
 import { AddPartitions, DeleteTopic, TrimTopic } from "./dialogs";
+import { IcebergTable } from "./IcebergTable";
 import { Partitions } from "./Partitions";
 
-const TABS = { records: "Records", partitions: "Partitions", consumers: "Consumers", settings: "Settings" };
+const TABS = {
+  records: "Records",
+  partitions: "Partitions",
+  consumers: "Consumers",
+  table: "Table",
+  settings: "Settings",
+};
 
 export function Topic({ name, tab = "records" }: { name: string; tab?: string }) {
   const loaded = useApi("GET /topics/{topic}", { topic: name, minutes: useMinutes() }, { keep: true });
@@ -59,6 +66,8 @@ export function Topic({ name, tab = "records" }: { name: string; tab?: string })
               <Partitions topic={topic} />
             ) : tab === "consumers" ? (
               <Consumers lags={topic.activity.lags} />
+            ) : tab === "table" ? (
+              <IcebergTable topic={topic} />
             ) : tab === "settings" ? (
               <TopicSettings topic={topic} />
             ) : (

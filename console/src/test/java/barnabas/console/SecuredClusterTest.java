@@ -136,6 +136,7 @@ class SecuredClusterTest {
             "GET topics/secret",
             "GET topics/absent",
             "GET topics/secret/records",
+            "GET topics/secret/table",
             "GET topics/secret/records.csv",
             "GET topics/open/settings",
             "GET schemas/secret-value/versions/1",

@@ -65,6 +65,7 @@ public final class Api {
     new OverviewRoutes().addTo(routes);
     TopicRoutes.addTo(routes);
     SettingRoutes.addTo(routes);
+    new TableRoutes(context).addTo(routes);
     var schemas = (SchemaAccess) context.registry();
     var memory = new RecordMemory(settings.heap());
     new RecordRoutes(schemas, memory).addTo(routes);

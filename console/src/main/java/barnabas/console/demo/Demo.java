@@ -123,11 +123,18 @@ public final class Demo implements Callable<Integer> {
             : 0;
     Map<String, String> settings =
         Map.of(
-            "schema.registry.listener", "127.0.0.1:" + console,
-            "sql.node", "1",
-            "offsets.topic.num.partitions", "3",
-            "transaction.state.log.num.partitions", "3",
-            "group.initial.rebalance.delay.ms", "0");
+            "schema.registry.listener",
+            "127.0.0.1:" + console,
+            "iceberg.jvm.options",
+            "-XX:TieredStopAtLevel=1",
+            "sql.node",
+            "1",
+            "offsets.topic.num.partitions",
+            "3",
+            "transaction.state.log.num.partitions",
+            "3",
+            "group.initial.rebalance.delay.ms",
+            "0");
     return Server.start(addresses, folder, settings, Demo::failed);
   }
 

@@ -8,6 +8,7 @@ import barnabas.application.QueueConsumer;
 import barnabas.application.Refused;
 import barnabas.console.http.ApiHandler;
 import barnabas.console.http.Binding;
+import barnabas.host.node.CatalogProvider;
 import barnabas.schemas.Schemas;
 import barnabas.schemas.format.SchemaSource;
 import barnabas.schemas.format.SchemaType;
@@ -19,6 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
@@ -29,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The topics, schemas, producers, groups, queue and query of the demo. Its threads run until the
-/// process ends.
+/// The topics, schemas, producers, groups, queue, table and query of the demo. Its threads run
+/// until the process ends.
 final class SampleShop {
   private static final Logger LOG = LoggerFactory.getLogger(SampleShop.class);
   private static final long TICK_MS = 100;
@@ -60,8 +62,12 @@ final class SampleShop {
   void open() throws IOException, InterruptedException {
     try (Admin admin = cluster.admin()) {
       Map<String, String> hour = Map.of("retention.ms", "3600000", "segment.ms", "300000");
+      Map<String, String> withTable = new TreeMap<>(hour);
+      if (call(CatalogProvider.PATH + "/status", null).path("problem").asText().isEmpty()) {
+        withTable.putAll(Map.of("iceberg.enable", "true", "iceberg.commit.interval.ms", "10000"));
+      }
       CompletableFuture.allOf(
-              admin.createTopic("orders", 6, hour),
+              admin.createTopic("orders", 6, withTable),
               admin.createTopic("payments", 3, hour),
               admin.createTopic(
                   "dlq.shipping",
