@@ -7,7 +7,7 @@
 #   docker run --name barnabas -p 9092:9092 -v barnabas:/var/lib/barnabas barnabas
 #   docker exec barnabas barnabas topics list
 #
-# With --build-arg EDITION=broker, the image has no SQL, no Kafka Connect and none of Apache Kafka's tools.
+# With --build-arg EDITION=broker, the image has no SQL, no Kafka Connect, no tables and none of Apache Kafka's tools.
 FROM eclipse-temurin:25-jdk AS build
 RUN apt-get update && apt-get install -y --no-install-recommends maven && rm -rf /var/lib/apt/lists/*
 COPY . /source

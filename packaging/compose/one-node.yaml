@@ -35,6 +35,7 @@ services:
       - ${BARNABAS_BIND:-127.0.0.1}:8083:8083 # Kafka Connect
     volumes:
       - data:/var/lib/barnabas
+      - tables:/var/lib/barnabas-tables
     healthcheck:
       test: [CMD, /opt/barnabas/image/ready]
       interval: 5s
@@ -43,3 +44,4 @@ services:
 
 volumes:
   data:
+  tables:

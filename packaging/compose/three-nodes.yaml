@@ -53,6 +53,7 @@ services:
       - ${BARNABAS_BIND:-127.0.0.1}:8083:8083 # Kafka Connect
     volumes:
       - data-1:/var/lib/barnabas
+      - tables:/var/lib/barnabas-tables
 
   kafka-2:
     <<: *node
@@ -74,6 +75,7 @@ services:
       - ${BARNABAS_BIND:-127.0.0.1}:8084:8084 # Kafka Connect
     volumes:
       - data-2:/var/lib/barnabas
+      - tables:/var/lib/barnabas-tables
 
   kafka-3:
     <<: *node
@@ -95,8 +97,10 @@ services:
       - ${BARNABAS_BIND:-127.0.0.1}:8085:8085 # Kafka Connect
     volumes:
       - data-3:/var/lib/barnabas
+      - tables:/var/lib/barnabas-tables
 
 volumes:
   data-1:
   data-2:
   data-3:
+  tables:

@@ -61,7 +61,7 @@ backup:
   volumes: []
   volumeMounts: []
 
-# The container's memory request and limit are computed from these sizes, and from those of connect and sql.
+# The container's memory request and limit are computed from these sizes, and from those of connect, sql and tables.
 memory:
   heapMiB: 512
   directMiB: 512
@@ -127,6 +127,13 @@ sql:
   enabled: false
   serverHeapMiB: 512
   flinkHeapMiB: 1024
+
+# Topics as Iceberg tables.
+tables:
+  enabled: false
+  # A bucket, with the credentials of tieredStorage, or a shared folder. Default: iceberg below tieredStorage.url.
+  warehouse: ""
+  heapMiB: 384
 
 networkPolicy:
   enabled: true

@@ -48,7 +48,7 @@ postgres: 5488
 
 {{/*
 The memory of all processes in a pod, in MiB. The broker's part follows docs/deploy/sizing.md, with 128 for the JVM and
-the kernel. A child process has 384 beside its heap; each of SQL's two also has 128 for RocksDB.
+the kernel. A child process has 384 beside its heap; those of SQL and tables also have 128 for RocksDB.
 */}}
 {{- define "barnabas.memoryMiB" -}}
 {{- $memory := .Values.memory -}}
@@ -58,6 +58,9 @@ the kernel. A child process has 384 beside its heap; each of SQL's two also has 
 {{- end -}}
 {{- if .Values.sql.enabled -}}
 {{- $sum = add $sum .Values.sql.serverHeapMiB 384 128 .Values.sql.flinkHeapMiB 384 128 -}}
+{{- end -}}
+{{- if (.Values.tables).enabled -}}
+{{- $sum = add $sum (.Values.tables.heapMiB | default 384) 384 128 -}}
 {{- end -}}
 {{- $sum -}}
 {{- end -}}

@@ -31,6 +31,15 @@ sql.enable={{ .Values.sql.enabled }}
 {{- end }}
 remote.log.storage.url={{ . }}
 {{- end }}
+{{- if (.Values.tables).enabled }}
+{{- if not (include "barnabas.isStore" (dict "url" (.Values.tables.warehouse | default (.Values.tieredStorage).url | default "") "volumeMounts" .Values.volumeMounts)) }}
+{{- fail "tables.warehouse: give a bucket, or a folder that all pods share below a writable mountPath of volumeMounts" }}
+{{- end }}
+iceberg.warehouse={{ .Values.tables.warehouse }}
+iceberg.jvm.options=-Xmx{{ int (.Values.tables.heapMiB | default 384) }}m
+{{- else }}
+iceberg.warehouse=off
+{{- end }}
 {{- if .Values.connect.enabled }}
 connect.listener={{ $scheme }}0.0.0.0:8083
 connect.jvm.options=-Xmx{{ int .Values.connect.heapMiB }}m
@@ -65,6 +74,7 @@ super.users=User:admin{{ range .Values.security.superUsers }};User:{{ trimPrefix
 initial.users.file=/run/barnabas/users
 connect.client.config=/run/barnabas/admin.properties
 sql.client.config=/run/barnabas/admin.properties
+iceberg.client.config=/run/barnabas/admin.properties
 {{- end }}
 {{- end -}}
 

@@ -10,7 +10,9 @@ import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.disk.DataDirectory;
 import barnabas.host.node.LazyRegistry;
+import barnabas.host.tables.TableSettings;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.image.TierConfigs;
 import barnabas.process.SqlStartup;
 import barnabas.security.options.Options;
 import java.io.IOException;
@@ -130,6 +132,12 @@ record LocalClusterPlan(
     SortedMap<String, String> keys = new TreeMap<>(shared);
     keys.putAll(nodes.keys(nodeId));
     keys.put("log.dirs", data(nodeId).toString());
+    if (keys.getOrDefault(TierConfigs.URL, "").isBlank()) {
+      // By default, each node would have its own.
+      keys.putIfAbsent(
+          TableSettings.WAREHOUSE,
+          folder.toAbsolutePath().resolve(TableSettings.USUAL_FOLDER).toString());
+    }
     if (metrics != null && metrics.bind().port() != 0) {
       keys.put("metrics.listener", HttpSetting.text(metrics, metrics.bind().port() + nodeId - 1));
     }

@@ -9,6 +9,8 @@ import barnabas.process.Parent;
 import barnabas.tables.catalog.TableNames;
 import barnabas.tables.catalog.WriterOptions;
 import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Map;
 /// Reads the broker's `iceberg.` keys, and the files that they name.
 public record TableSettings(ChildSettings keys) {
   public static final String WAREHOUSE = "iceberg.warehouse";
+  public static final String USUAL_FOLDER = "barnabas-tables";
   static final String CLIENT_CONFIG = "iceberg.client.config";
   static final String CATALOG_CONFIG = "iceberg.catalog.config";
   static final String JVM_OPTIONS = "iceberg.jvm.options";
@@ -40,7 +43,7 @@ public record TableSettings(ChildSettings keys) {
       String remote = keys.text(TierConfigs.URL);
       text =
           remote.isEmpty()
-              ? logs.getFirst().resolveSibling("barnabas-tables").toString()
+              ? usualFolder(logs.getFirst()).toString()
               : remote.replaceFirst("/*(\\?|$)", "/iceberg$1");
     }
     if (!(StoreUrl.parse(text) instanceof StoreUrl.InFolder(Path given))) {
@@ -91,6 +94,27 @@ public record TableSettings(ChildSettings keys) {
     }
     add(orders, Message.Kind.SETTING, WriterOptions.CATALOG, catalog);
     return orders;
+  }
+
+  /// The catalog is in the log directory, and must not outlive the tables' files.
+  private static Path usualFolder(Path log) throws IOException {
+    Path folder = log.resolveSibling(USUAL_FOLDER);
+    Path existing = Files.exists(folder) ? folder : folder.resolve("..").normalize();
+    if (Boolean.parseBoolean(System.getenv("BARNABAS_IN_CONTAINER"))) {
+      FileStore container = Files.getFileStore(Path.of("/"));
+      if (Files.getFileStore(existing).equals(container)
+          && !Files.getFileStore(log).equals(container)) {
+        throw new IOException(
+            folder
+                + " would be lost with the container; mount a volume there, or set "
+                + WAREHOUSE);
+      }
+    }
+    if (!Files.isWritable(existing)) {
+      throw new IOException(
+          "cannot write to " + folder + "; create it for the broker's user, or set " + WAREHOUSE);
+    }
+    return folder;
   }
 
   private static void add(
