@@ -17,7 +17,9 @@ import barnabas.http.jetty.JettyExchange;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.RecoveredImage;
 import barnabas.process.ServiceState;
+import barnabas.tables.catalog.WriterOptions;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,6 +57,7 @@ final class TablesService extends Service<String> implements CatalogProvider {
         all.putIfAbsent("cleanup.policy", configs.getOrDefault("log.cleanup.policy", ""));
         all.putIfAbsent(
             "delete.retention.ms", configs.getOrDefault("log.cleaner.delete.retention.ms", ""));
+        all.put(WriterOptions.RECOVERIES, "" + RecoveredImage.recoveries(image));
         found.put(each.getKey().name(), all);
       }
     }

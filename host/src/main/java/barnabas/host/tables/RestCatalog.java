@@ -15,6 +15,7 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.process.Causes;
 import barnabas.tables.catalog.CatalogLog;
+import barnabas.tables.catalog.TableNames;
 import barnabas.tables.catalog.Warehouse;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The reading routes of Iceberg's REST catalog, and the tables' status. A user sees the tables of
@@ -187,6 +189,12 @@ public final class RestCatalog implements Endpoint<JettyExchange> {
     }
     Warehouse warehouse = reader.warehouse();
     String name = warehouse.name(entry.location());
+    if (!name.matches(
+        "\\w+/"
+            + Pattern.quote(TableNames.folderPrefix(entry.topic()))
+            + "[^/]{36}/metadata/[^/]+\\.json")) {
+      throw new IOException("the entry of " + entry.name() + " names another topic's file");
+    }
     byte[] piece = warehouse.store().get(name, 0, PIECE_BYTES);
     OutputStream out = call.exchange.output();
     out.write(

@@ -109,6 +109,12 @@ final class ProtobufMapper {
     return struct(type, members).checked(options, ProtobufMapper::noteUnknown);
   }
 
+  private static void noteReplaced(FieldDescriptor field, Object text) {
+    if (!field.needsUtf8Check() && text.toString().indexOf(0xFFFD) >= 0) {
+      ReadReport.noteLoss("the text of " + field.getName() + " is not UTF-8");
+    }
+  }
+
   private static void noteUnknown(Object message) {
     if (!((MessageOrBuilder) message).getUnknownFields().isEmpty()) {
       ReadReport.noteLoss("the message has a field that its schema lacks");
@@ -205,7 +211,8 @@ final class ProtobufMapper {
           case FLOAT -> Mapping.primitive(Type.FLOAT32);
           case DOUBLE -> Mapping.primitive(Type.FLOAT64);
           case BOOL -> Mapping.primitive(Type.BOOLEAN);
-          case STRING -> Mapping.primitive(Type.STRING);
+          case STRING ->
+              Mapping.primitive(Type.STRING).checked(options, text -> noteReplaced(field, text));
           case BYTES ->
               Mapping.primitive(Type.BYTES)
                   .encoded(

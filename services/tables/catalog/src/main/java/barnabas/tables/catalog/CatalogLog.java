@@ -35,11 +35,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,6 +95,10 @@ public final class CatalogLog implements AutoCloseable {
   /// @param topic whose ACLs apply
   /// @param location empty if the table was removed
   public record Entry(String key, String name, long version, String topic, String location) {
+    public Entry {
+      Stream.of(key, name, topic, location).forEach(Objects::requireNonNull);
+    }
+
     public Entry next(String ofTopic, String at) {
       return new Entry("entry/" + UUID.randomUUID(), name, version + 1, ofTopic, at);
     }
@@ -169,6 +175,11 @@ public final class CatalogLog implements AutoCloseable {
         .toList();
   }
 
+  /// The topic's id, which no restored cluster has.
+  public synchronized String id() {
+    return position.topicId().toString();
+  }
+
   /// By topic, as last read.
   public synchronized Map<String, TableStatus> statuses() {
     return new TreeMap<>(statuses);
@@ -182,7 +193,7 @@ public final class CatalogLog implements AutoCloseable {
       return Outcome.REFUSED;
     }
 
-    append(next.key, new Stored(FORMAT, position.topicId().toString(), next, null));
+    append(next.key, new Stored(FORMAT, id(), next, null));
     Entry counting = catchUp().entry(next.name);
     return counting.equals(next)
         ? Outcome.REPLACED
@@ -190,8 +201,7 @@ public final class CatalogLog implements AutoCloseable {
   }
 
   public synchronized void report(TableStatus status) {
-    append(
-        STATUS + status.topic(), new Stored(FORMAT, position.topicId().toString(), null, status));
+    append(STATUS + status.topic(), new Stored(FORMAT, id(), null, status));
   }
 
   /// Removes a topic's tables from the catalog, but not their files. After the last, the writers
@@ -199,7 +209,7 @@ public final class CatalogLog implements AutoCloseable {
   public synchronized void forget(String topic) {
     catchUp().tables().stream().filter(each -> each.topic.equals(topic)).forEach(this::remove);
     // Not a tombstone, which an idle reader could miss.
-    append(STATUS + topic, new Stored(FORMAT, position.topicId().toString(), null, null));
+    append(STATUS + topic, new Stored(FORMAT, id(), null, null));
     if (catchUp().statuses.isEmpty() && tables().isEmpty()) {
       remove(entry(Warehouse.MARKER));
     }

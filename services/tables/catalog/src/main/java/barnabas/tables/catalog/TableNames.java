@@ -7,6 +7,11 @@ public record TableNames(String namespace) {
     return topic.replace('.', '_');
   }
 
+  /// The start of the name of a table's folder.
+  public static String folderPrefix(String topic) {
+    return "%.200s-".formatted(table(topic));
+  }
+
   public static String group(String topic) {
     return CatalogLog.TOPIC + "_" + topic;
   }

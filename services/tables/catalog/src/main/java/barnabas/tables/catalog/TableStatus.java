@@ -23,7 +23,7 @@ public record TableStatus(
   /// A table at its last commit.
   ///
   /// @param mode `append`, `upsert` or `changes`; empty before the first record
-  /// @param errors the rows of the second table
+  /// @param errors the rows of the error table
   /// @param files with those of deletes
   /// @param committedMs -1 before the first commit
   /// @param offsetSum of the next offsets of all partitions

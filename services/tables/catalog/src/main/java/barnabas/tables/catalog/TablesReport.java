@@ -24,7 +24,9 @@ public record TablesReport(
         "PyIceberg",
         "from pyiceberg.catalog import load_catalog; table = load_catalog(\"barnabas\", uri=\"%s\").load_table(\"%s\")"
             .formatted(url, new TableNames(namespace).rows(topic)));
-    lines.put("Polars", "import polars; polars.scan_iceberg(table).head().collect()");
+    lines.put(
+        "Polars",
+        "import polars; polars.scan_iceberg(table, storage_options=table.config).head().collect()");
     lines.put(
         "Spark",
         "spark-sql --packages org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0"

@@ -15,5 +15,8 @@ public final class WriterOptions {
   /// The prefix of another REST catalog's properties.
   public static final String CATALOG = "catalog.";
 
+  /// Among each table's configs: how often the cluster has been recovered.
+  public static final String RECOVERIES = "barnabas.recoveries";
+
   private WriterOptions() {}
 }

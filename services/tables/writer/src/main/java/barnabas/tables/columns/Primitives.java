@@ -88,15 +88,18 @@ final class Primitives {
     return cast == null ? null : new Column(to, it -> cast.apply(source.converter().apply(it)));
   }
 
-  /// Nothing is lost if the double gives these digits again.
+  /// Nothing is lost if the double gives these digits again. A whole number may be an id, and must
+  /// be exact.
   static double nearestDouble(String digits) {
     double nearest = Double.parseDouble(digits);
     var given = new BigDecimal(digits);
     if (Double.isInfinite(nearest)) {
       throw new DataException(digits + " is too large for a double");
-    } else if (BigDecimal.valueOf(nearest).compareTo(given) != 0
-        && new BigDecimal(nearest).round(new MathContext(given.precision())).compareTo(given)
-            != 0) {
+    } else if (given.scale() == 0
+        ? new BigDecimal(nearest).compareTo(given) != 0
+        : BigDecimal.valueOf(nearest).compareTo(given) != 0
+            && new BigDecimal(nearest).round(new MathContext(given.precision())).compareTo(given)
+                != 0) {
       ReadReport.noteLoss(digits + " has more digits than a double");
     }
     return nearest;

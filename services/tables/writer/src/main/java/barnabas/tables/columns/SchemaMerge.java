@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.avro.AvroSchemaUtil;
@@ -106,12 +108,14 @@ public final class SchemaMerge {
       }
     }
     List<Part> parts = new ArrayList<>();
+    Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    existing.forEach(each -> taken.add(inFile(each.name())));
     for (Field field : source.fields()) {
       int position = positions.getOrDefault(field.name(), fields.size());
       NestedField before = position < fields.size() ? fields.get(position) : null;
       Column column = column(field.schema(), before == null ? null : before.type(), depth + 1);
       if (before == null) {
-        String name = freeName(field.name(), fields);
+        String name = takeName(field.name(), taken);
         fields.add(
             NestedField.optional(
                 ++lastId,
@@ -196,7 +200,7 @@ public final class SchemaMerge {
   }
 
   /// Engines ignore letter case, and split names at dots.
-  private static String freeName(String field, List<NestedField> taken) {
+  private static String takeName(String field, Set<String> taken) {
     if (field.length() > NAME_LENGTH_MAX || !UTF_8.newEncoder().canEncode(field)) {
       throw new DataException(
           "a field's name is not a text of at most " + NAME_LENGTH_MAX + " characters");
@@ -204,9 +208,8 @@ public final class SchemaMerge {
     String plain = field.replaceAll("[^\\p{L}\\p{N}_]|^$", "_");
     for (int count = 1; ; count++) {
       String name = count == 1 ? plain : plain + "_" + count;
-      String inFile = inFile(name);
-      if (!isReserved(name)
-          && taken.stream().noneMatch(each -> inFile(each.name()).equalsIgnoreCase(inFile))) {
+
+      if (!isReserved(name) && taken.add(inFile(name))) {
         return name;
       }
     }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
@@ -22,11 +23,24 @@ import org.slf4j.LoggerFactory;
 public record Cleanup(PinnedTable table) {
   private static final Logger LOG = LoggerFactory.getLogger(Cleanup.class);
 
+  /// Each round reads and writes all snapshots, each with its position.
+  private static final int SNAPSHOTS_BYTES_MAX = 8 << 20;
+
+  private static final int SNAPSHOT_BYTES = 800;
+
   /// An expiry reads the manifests of all snapshots, so it waits for a fifth more. It keeps tagged
   /// snapshots.
-  public void expireSnapshots(int kept) {
+  public void expireSnapshots(int wanted) {
+    int kept =
+        Math.clamp(SNAPSHOTS_BYTES_MAX / (SNAPSHOT_BYTES + table.position().length()), 2, wanted);
     if (isAllowed() && table.metadata().snapshots().size() > kept + kept / 5) {
-      table.table().expireSnapshots().retainLast(kept).expireOlderThan(Long.MAX_VALUE).commit();
+      table
+          .table()
+          .expireSnapshots()
+          .retainLast(kept)
+          .cleanExpiredMetadata(table.isBuiltIn())
+          .expireOlderThan(Long.MAX_VALUE)
+          .commit();
     }
   }
 
@@ -43,8 +57,10 @@ public record Cleanup(PinnedTable table) {
       return;
     }
     forEachReachable(location -> orphans.remove(FileNames.of(location)));
-    orphans.forEach((name, folder) -> table.io().deleteFile(folder + name));
     if (!orphans.isEmpty()) {
+      // Only a commit proves that no newer snapshot has these files.
+      table.table().updateProperties().set("barnabas.swept", UUID.randomUUID().toString()).commit();
+      orphans.forEach((name, folder) -> table.io().deleteFile(folder + name));
       LOG.info("deleted the orphan files of {}: {}", table.table().name(), orphans.size());
     }
   }

@@ -40,7 +40,10 @@ record PinnedOperations(TableOperations catalog, FileIO io, long loadedMs)
     try {
       catalog.commit(base, metadata);
     } catch (CommitFailedException e) {
-      throw new ValidationException(e, "the table was changed meanwhile");
+      // A REST catalog also refuses the repetition of a request that it has applied.
+      throw isBuiltIn()
+          ? new ValidationException(e, "the table was changed meanwhile")
+          : new CommitStateUnknownException(e);
     }
     // A REST catalog applies a change without a snapshot to any version.
     if (snapshotId(current()) != snapshotId(metadata)) {
@@ -56,6 +59,10 @@ record PinnedOperations(TableOperations catalog, FileIO io, long loadedMs)
   @Override
   public LocationProvider locationProvider() {
     return catalog.locationProvider();
+  }
+
+  boolean isBuiltIn() {
+    return catalog instanceof LogOperations;
   }
 
   /// -1 without one.

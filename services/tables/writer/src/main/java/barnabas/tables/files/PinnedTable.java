@@ -31,6 +31,7 @@ public final class PinnedTable implements AutoCloseable {
   private final PinnedOperations operations;
   private final Table table;
   private final WarehouseIo io;
+  private final List<WarehouseIo.Output> outputs = new ArrayList<>();
   private final List<String> uncommitted = new ArrayList<>();
 
   PinnedTable(String name, TableOperations catalog, WarehouseIo io) {
@@ -41,6 +42,11 @@ public final class PinnedTable implements AutoCloseable {
 
   public Table table() {
     return table;
+  }
+
+  /// Whether it is in the built-in catalog, where no other program changes it.
+  public boolean isBuiltIn() {
+    return operations.isBuiltIn();
   }
 
   public TableMetadata metadata() {
@@ -100,6 +106,7 @@ public final class PinnedTable implements AutoCloseable {
 
   @Override
   public void close() {
+    outputs.forEach(WarehouseIo.Output::abort);
     uncommitted.forEach(io::deleteFile);
   }
 
@@ -119,7 +126,8 @@ public final class PinnedTable implements AutoCloseable {
   OutputFile newFile(String suffix) {
     uncommitted.add(
         table.location() + "/data/" + FileNames.dated(UUID.randomUUID() + suffix + ".parquet"));
-    return io.newOutputFile(uncommitted.getLast());
+    outputs.add(io.newOutputFile(uncommitted.getLast()));
+    return outputs.getLast();
   }
 
   /// The current data files that match, with their deletes.
@@ -129,7 +137,7 @@ public final class PinnedTable implements AutoCloseable {
           List<StoredFile> files = new ArrayList<>();
           try (var tasks = table.newScan().planFiles()) {
             for (FileScanTask task : tasks) {
-              var file = new StoredFile(io, task.file(), task.deletes());
+              var file = new StoredFile(table, task.file(), task.deletes());
               if (wanted.test(file)) {
                 files.add(file);
               }

@@ -1,11 +1,14 @@
 package barnabas.tables.files;
 
+import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.apache.iceberg.DataFile;
 import org.apache.iceberg.RewriteFiles;
 import org.apache.iceberg.util.BinPacking;
 import org.apache.iceberg.util.PartitionMap;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param index null for a table without upserts
 public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
   private static final int FAN_IN = 6;
+  private static final int CANDIDATES_MAX = 20_000;
   private static final int GROUP_FILES_MAX = 200;
   private static final long TINY_BYTES = 128 << 10;
   private static final long SMALL_BYTES = RowFiles.FILE_BYTES_MAX / 4;
@@ -51,8 +55,13 @@ public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
 
   private List<List<StoredFile>> groups() {
     PartitionMap<List<StoredFile>> partitions = PartitionMap.create(table.table().specs());
+    var count = new AtomicInteger();
     for (StoredFile file :
-        table.files(each -> each.isReadable() && (isSparse(each) || size(each) < SMALL_BYTES))) {
+        table.files(
+            each ->
+                each.isReadable()
+                    && (isSparse(each) || size(each) < SMALL_BYTES)
+                    && count.incrementAndGet() <= CANDIDATES_MAX)) {
       partitions
           .computeIfAbsent(file.data().specId(), file.data().partition(), ArrayList::new)
           .add(file);
@@ -84,23 +93,30 @@ public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
 
   private void copy(List<StoredFile> group, RewriteFiles rewrite) {
     try (var out = new RowFiles(table)) {
+      long rowCount = 0;
       for (StoredFile file :
           group.stream()
               .sorted(Comparator.comparing(each -> each.data().dataSequenceNumber()))
               .toList()) {
-        file.forEachRow(
-            out.schema(),
-            (row, _) ->
-                out.write(
-                    row,
-                    ROW_HEAP_BYTES,
-                    index instanceof KeyIndex keys
-                        ? (id, position) -> keys.put(row, id, position)
-                        : RowFiles.Placement.NONE));
+        rowCount +=
+            file.forEachRow(
+                out.schema(),
+                (row, _) ->
+                    out.write(
+                        row,
+                        ROW_HEAP_BYTES,
+                        index instanceof KeyIndex keys
+                            ? (id, position) -> keys.put(row, id, position)
+                            : RowFiles.Placement.NONE));
         rewrite.deleteFile(file.data());
         file.ownDeletes().forEach(rewrite::deleteFile);
       }
-      out.flush().forEach(rewrite::addFile);
+      List<DataFile> files = out.flush();
+      Invariant.check(
+          files.stream().mapToLong(DataFile::recordCount).sum() == rowCount,
+          "a rewrite keeps all rows",
+          table.table().name());
+      files.forEach(rewrite::addFile);
     }
   }
 

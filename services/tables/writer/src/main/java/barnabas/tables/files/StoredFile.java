@@ -13,17 +13,19 @@ import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.StructLike;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.data.parquet.InternalReader;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.expressions.Expressions;
-import org.apache.iceberg.io.FileIO;
+import org.apache.iceberg.mapping.NameMappingParser;
 import org.apache.iceberg.parquet.ParquetReader;
 import org.apache.iceberg.util.ContentFileUtil;
 import org.apache.parquet.ParquetReadOptions;
 import org.apache.parquet.conf.PlainParquetConfiguration;
 
 /// A data file of a snapshot, with the delete files that apply to it.
-record StoredFile(FileIO io, DataFile data, List<DeleteFile> deletes) {
+record StoredFile(Table table, DataFile data, List<DeleteFile> deletes) {
   long id() {
     return FileNames.id(data.location());
   }
@@ -68,8 +70,8 @@ record StoredFile(FileIO io, DataFile data, List<DeleteFile> deletes) {
     return rows;
   }
 
-  /// Visits the rows that are not deleted, with their positions.
-  void forEachRow(Schema projection, ObjIntConsumer<StructLike> visitor) {
+  /// Visits the rows that are not deleted, with their positions, and returns their number.
+  long forEachRow(Schema projection, ObjIntConsumer<StructLike> visitor) {
     BitSet deleted = deletedBy(deletes);
     read(
         data,
@@ -79,6 +81,7 @@ record StoredFile(FileIO io, DataFile data, List<DeleteFile> deletes) {
             visitor.accept(row, position);
           }
         });
+    return data.recordCount() - deleted.cardinality();
   }
 
   /// Verifies the pages, since a rewrite would give damaged rows new checksums.
@@ -90,11 +93,13 @@ record StoredFile(FileIO io, DataFile data, List<DeleteFile> deletes) {
             .build();
     try (var rows =
         new ParquetReader<StructLike>(
-            io.newInputFile(file.location(), file.fileSizeInBytes()),
+            table.io().newInputFile(file.location(), file.fileSizeInBytes()),
             projection,
             options,
             stored -> InternalReader.create(projection, stored),
-            null,
+            table.properties().get(TableProperties.DEFAULT_NAME_MAPPING) instanceof String mapping
+                ? NameMappingParser.fromJson(mapping)
+                : null,
             Expressions.alwaysTrue(),
             false,
             true)) {

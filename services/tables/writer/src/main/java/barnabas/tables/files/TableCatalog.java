@@ -2,6 +2,7 @@ package barnabas.tables.files;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.tables.catalog.CatalogLog;
+import barnabas.tables.catalog.TableNames;
 import barnabas.tables.columns.KafkaColumns;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Loads and creates tables, in the built-in catalog or in another REST catalog. Thread-safe.
 public final class TableCatalog {
   private static final String TOPIC = "barnabas.topic";
+  private static final String OWNER = "barnabas.catalog";
 
   private final CatalogLog log;
   private final WarehouseIo io;
@@ -76,9 +78,12 @@ public final class TableCatalog {
     TableMetadata metadata = operations.current();
     if (metadata == null) {
       return null;
-    } else if (!topic.equals(metadata.properties().get(TOPIC))) {
+    } else if (!topic.equals(metadata.properties().get(TOPIC))
+        || (external != null && !log.id().equals(metadata.properties().get(OWNER)))) {
       throw new ToolFailure(
-          "the catalog has a table " + name + " that was not made for this topic");
+          "the catalog has a table "
+              + name
+              + " that was not made by this cluster for this topic; drop it, or set another iceberg.namespace");
     } else if (metadata.formatVersion() != 2 || !KafkaColumns.areIn(metadata.schema())) {
       throw new ToolFailure(
           "another program has changed the format version of " + name + ", or its first column");
@@ -91,11 +96,13 @@ public final class TableCatalog {
     TableIdentifier id = TableIdentifier.parse(name);
     String location =
         io.warehouse()
-            .location("%s/%.200s-%s".formatted(id.namespace(), id.name(), UUID.randomUUID()));
+            .location(id.namespace() + "/" + TableNames.folderPrefix(topic) + UUID.randomUUID());
     Map<String, String> properties =
         Map.of(
             TOPIC,
             topic,
+            OWNER,
+            log.id(),
             TableProperties.FORMAT_VERSION,
             "2",
             TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED,

@@ -2,7 +2,7 @@ package barnabas.tables.files;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.world.Invariant;
+import barnabas.admin.text.ToolFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -91,11 +91,14 @@ public final class Upserts {
     Predicate<StoredFile> touched = file -> deleted.containsKey(file.id());
     List<StoredFile> files = deleted.isEmpty() ? new ArrayList<>() : table.files(touched);
     added.stream()
-        .map(each -> new StoredFile(table.io(), each, List.of()))
+        .map(each -> new StoredFile(table.table(), each, List.of()))
         .filter(touched)
         .forEach(files::add);
-    Invariant.check(
-        files.size() == deleted.size(), "the index names the table's files", table.table().name());
+    if (files.size() != deleted.size()) {
+      index.delete();
+      throw new ToolFailure(
+          "the index of keys names a file that the table lacks, and will be rebuilt");
+    }
     table.commit(
         position,
         transaction -> {

@@ -21,6 +21,7 @@ import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.io.PositionOutputStream;
 import org.apache.iceberg.io.SeekableInputStream;
+import org.jspecify.annotations.Nullable;
 
 /// Iceberg's files in the [Warehouse]. A file is durable once it is closed. Thread-safe.
 ///
@@ -41,7 +42,7 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
   }
 
   @Override
-  public OutputFile newOutputFile(String location) {
+  public Output newOutputFile(String location) {
     return new Output(location);
   }
 
@@ -148,7 +149,9 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
     }
   }
 
-  private final class Output implements OutputFile {
+  /// A file that is uploaded when it is closed.
+  public final class Output implements OutputFile {
+    private @Nullable Upload unfinished;
     private final String location;
     private long length;
 
@@ -174,7 +177,20 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
 
     @Override
     public PositionOutputStream createOrOverwrite() {
-      return call(() -> new Upload(warehouse.name(location)));
+      unfinished = call(() -> new Upload(warehouse.name(location)));
+      return unfinished;
+    }
+
+    /// After a failure, Parquet does not close its stream.
+    void abort() {
+      if (unfinished instanceof Upload upload) {
+        call(
+            () -> {
+              try (var _ = upload.out) {
+                return Files.deleteIfExists(upload.file);
+              }
+            });
+      }
     }
 
     private final class Upload extends PositionOutputStream implements ObjectStore.Content {
@@ -229,6 +245,7 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
           }
           stored = true;
         } finally {
+          unfinished = null;
           Files.deleteIfExists(file);
         }
       }

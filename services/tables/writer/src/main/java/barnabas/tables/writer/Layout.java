@@ -1,5 +1,6 @@
 package barnabas.tables.writer;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Record;
 import barnabas.schemas.data.ReadReport;
@@ -54,6 +55,9 @@ record Layout(Mode mode, boolean decodes) {
     var sample = new Sample(config.format().equals("bytes") ? null : reader);
     topic.readInto(sample, hasTime);
     topic.requireNoFailure();
+    if (sample.values + sample.tombstones == 0 && !topic.isAtEnd()) {
+      throw new ToolFailure("the first committed record did not arrive in time");
+    }
     if (sample.values == 0 && sample.tombstones < SAMPLE_RECORDS) {
       return null;
     }

@@ -16,7 +16,7 @@ import java.util.UUID;
 /// @param offsets the next one of each partition
 /// @param epochs the leader epoch of each partition's last record; -1 if unknown
 /// @param completeMs the tables lack no tombstone from before this time
-/// @param errorFiles the sizes of the files that this commit adds to the second table, by location
+/// @param errorFiles the sizes of the files that this commit adds to the error table, by location
 record Position(
     int format,
     String topicId,

@@ -18,6 +18,7 @@ import barnabas.tables.files.KeyIndex;
 import barnabas.tables.files.PinnedTable;
 import barnabas.tables.files.RowFiles;
 import barnabas.tables.files.Upserts;
+import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -29,11 +30,15 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
-/// Writes each record of one commit to the table, or with a reason to the second table. Owned by
-/// one thread.
+/// Writes each record of one commit to the table, or with a reason to the error table. Owned by one
+/// thread.
 final class RowSink implements TopicReader.Sink, AutoCloseable {
   private static final int DECODED_BYTES_MAX = 2 << 20;
   private static final int SCHEMAS_MAX = 50;
+
+  /// Each adds a whole schema to the metadata, until the next expiry.
+  private static final int SCHEMA_CHANGES_MAX = 3;
+
   private static final int ROW_HEAP_BYTES = 300;
 
   private final PinnedTable table;
@@ -41,10 +46,11 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
   private final TableConfig config;
   private final Layout layout;
   private final RecordReader reader;
-  private final Consumer<String> consent;
+  private final Consumer<String> blocker;
   private final RowFiles rows;
   private final @Nullable Upserts upserts;
   private final Map<Schema, Function<Object, Row>> converters = new IdentityHashMap<>();
+  private int schemaChanges;
 
   /// A record in the making.
   private static final class Change {
@@ -59,7 +65,7 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
     private boolean truncates;
   }
 
-  /// @param consent throws unless a difference between table and source is accepted
+  /// @param blocker throws unless a difference between table and source is accepted
   RowSink(
       PinnedTable table,
       ErrorTable errors,
@@ -67,13 +73,13 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
       TableConfig config,
       Layout layout,
       RecordReader reader,
-      Consumer<String> consent) {
+      Consumer<String> blocker) {
     this.table = table;
     this.errors = errors;
     this.config = config;
     this.layout = layout;
     this.reader = reader;
-    this.consent = consent;
+    this.blocker = blocker;
     rows = new RowFiles(table);
     upserts = layout.mode() == Layout.Mode.APPEND ? null : new Upserts(table, index);
   }
@@ -92,7 +98,11 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
       report.during(decoding);
       return null;
     } catch (RegistryException e) {
-      throw e;
+      // A wrong URL gives a plain 404.
+      if (!e.concernsSchema() || e.errorCode() == e.status()) {
+        throw e;
+      }
+      return e.getMessage();
     } catch (RuntimeException | StackOverflowError e) {
       return Limits.abbreviate(e.getMessage() == null ? e : e.getMessage());
     }
@@ -102,12 +112,22 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
   public void add(int partition, Record record) {
     var report = new ReadReport();
     var change = new Change();
-    String reason = attempt(record, report, () -> decode(record, change));
-    if (reason == null && report.loss() != null && !config.keepsInexact()) {
+    String reason;
+    try {
+      reason = attempt(record, report, () -> decode(record, change));
+    } catch (RegistryException e) {
+      if (e.status() != HttpURLConnection.HTTP_FORBIDDEN) {
+        throw e;
+      }
+      reason = "the user of iceberg.client.config may not read a record's schema";
+      blocker.accept(reason);
+    }
+    boolean deletes = upserts != null && change.row == null;
+    if (reason == null && report.loss() != null && !deletes && !config.keepsInexact()) {
       reason = report.loss() + "; iceberg.inexact.records=keep accepts such records";
     }
     if (change.truncates) {
-      consent.accept("the source table was truncated, but this table keeps its rows");
+      blocker.accept("the source table was truncated, but this table keeps its rows");
     }
     if (reason != null) {
       errors.add(
@@ -117,6 +137,7 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
     }
     if (change.wider != null) {
       rows.changeSchema(change.wider);
+      schemaChanges++;
       converters.clear();
     }
     RowFiles.Placement placement =
@@ -135,7 +156,10 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
 
   @Override
   public boolean isFull() {
-    return rows.isFull() || errors.isFull() || (upserts != null && upserts.isFull());
+    return schemaChanges >= SCHEMA_CHANGES_MAX
+        || rows.isFull()
+        || errors.isFull()
+        || (upserts != null && upserts.isFull());
   }
 
   void commit(Position position) {
@@ -188,8 +212,17 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
     } else if (converters.size() >= SCHEMAS_MAX) {
       converters.clear();
     }
-    SchemaMerge.Result merged =
-        SchemaMerge.of(rows.schema(), table.metadata().lastColumnId(), values);
+    SchemaMerge.Result merged;
+    try {
+      merged = SchemaMerge.of(rows.schema(), table.metadata().lastColumnId(), values);
+    } catch (DataException e) {
+      converters.put(
+          values,
+          _ -> {
+            throw e;
+          });
+      throw e;
+    }
     if (merged.schema().asStruct().equals(rows.schema().asStruct())) {
       converters.put(values, merged.converter());
     } else {

@@ -1,6 +1,7 @@
 package barnabas.tables.writer;
 
 import barnabas.client.FormerIds;
+import barnabas.tables.catalog.WriterOptions;
 import java.util.Locale;
 import java.util.Map;
 
@@ -44,6 +45,10 @@ record TableConfig(String topic, Map<String, String> values) {
 
   long tombstoneMs() {
     return Long.parseLong(text("delete.retention.ms", "86400000"));
+  }
+
+  String recoveries() {
+    return text(WriterOptions.RECOVERIES, "0");
   }
 
   FormerIds formerIds() {

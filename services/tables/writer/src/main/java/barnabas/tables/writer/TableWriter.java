@@ -1,7 +1,5 @@
 package barnabas.tables.writer;
 
-import static java.util.Objects.requireNonNullElseGet;
-
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
@@ -9,12 +7,14 @@ import barnabas.process.Backoff;
 import barnabas.process.Causes;
 import barnabas.tables.catalog.TableNames;
 import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.catalog.WriterOptions;
 import barnabas.tables.columns.KafkaColumns;
 import barnabas.tables.columns.RecordReader;
 import barnabas.tables.files.Cleanup;
 import barnabas.tables.files.KeyIndex;
 import barnabas.tables.files.PinnedTable;
 import barnabas.tables.files.Rewrites;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,6 +39,8 @@ final class TableWriter implements AutoCloseable {
 
   private static final long SWEEP_MS = 24 * IDLE_MS_MAX;
   private static final int ROUNDS_PER_REWRITE = 3;
+  private static final long MAINTENANCE_BACKOFF_MS = 60_000;
+  private static final int SAMPLE_TURNS = 15;
 
   private final WriterContext context;
   private final String topic;
@@ -50,6 +52,12 @@ final class TableWriter implements AutoCloseable {
   /// The bounds that the last round has reached; null if it has left work.
   private @Nullable TopicBounds reached;
 
+  private @Nullable TableConfig lastConfig;
+
+  /// Why the last maintenance has failed; empty if it has not. Records are written meanwhile.
+  private String maintenanceFailure = "";
+
+  private long maintainedMs;
   private long roundMs;
   private long completeMs;
   private long sweptMs;
@@ -75,20 +83,29 @@ final class TableWriter implements AutoCloseable {
     long beganMs = System.currentTimeMillis();
     try {
       TopicBounds bounds = TopicBounds.read(context.log().admin(), topic);
-      if (!bounds.equals(reached) || beganMs - roundMs > IDLE_MS_MAX) {
+      if (!bounds.equals(reached)
+          || !config.equals(lastConfig)
+          || !maintenanceFailure.isEmpty()
+          || beganMs - roundMs > IDLE_MS_MAX) {
         reached = null;
         roundMs = beganMs;
+        lastConfig = config;
         reached = round(config, bounds) ? bounds : null;
+      } else {
+        index.close();
       }
       completeMs = reached == null ? completeMs : beganMs;
-      report(TableStatus.State.RUNNING, "", "");
+      report(
+          maintenanceFailure.isEmpty() ? TableStatus.State.RUNNING : TableStatus.State.FAILED,
+          maintenanceFailure,
+          "");
       backoff.reset();
       return reached == null
           ? 0
           : Math.max(0, config.intervalMs() - Math.max(0, System.currentTimeMillis() - beganMs));
     } catch (Blocked e) {
       report(TableStatus.State.BLOCKED, String.valueOf(e.getMessage()), e.token());
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.debug("a round of {} has failed", topic, e);
       report(
           TableStatus.State.FAILED,
@@ -113,22 +130,37 @@ final class TableWriter implements AutoCloseable {
 
   /// @return whether no work is left
   private boolean round(TableConfig config, TopicBounds bounds) {
-    String name = context.names().rows(topic);
+
     try (var errors = new ErrorTable(context.catalog(), context.names().errors(topic), topic);
-        PinnedTable table =
-            requireNonNullElseGet(
-                context.catalog().load(name, topic),
-                () -> context.catalog().create(name, topic, KafkaColumns.ROWS))) {
+        PinnedTable table = open(config)) {
       errors.follow(table);
       measure(table, errors);
       TopicReader read = write(config, bounds, table, errors);
       measure(table, errors);
       commitGroup(read.position(0, Map.of()));
-      boolean maintained = !config.isMaintained() || maintain(config, table, errors);
+      boolean maintained = maintainIfDue(config, table, errors);
       measure(table, errors);
       read.requireNoFailure();
       return maintained && (read.isAtEnd() || contents.mode().isEmpty());
     }
+  }
+
+  /// A recovery may be a rehearsal on copies, whose maintenance would delete the original's files.
+  private PinnedTable open(TableConfig config) {
+    String name = context.names().rows(topic);
+    PinnedTable existing = context.catalog().load(name, topic);
+    PinnedTable table =
+        existing != null ? existing : context.catalog().create(name, topic, KafkaColumns.ROWS);
+    if (!table.metadata().property(WriterOptions.RECOVERIES, "0").equals(config.recoveries())) {
+      String token = "recovery-" + config.recoveries();
+      if (existing != null && !config.resumeToken().equals(token)) {
+        throw new Blocked(
+            "the cluster was recovered; resume only if this is no rehearsal, and the original no longer runs",
+            token);
+      }
+      table.table().updateProperties().set(WriterOptions.RECOVERIES, config.recoveries()).commit();
+    }
+    return table;
   }
 
   private TopicReader write(
@@ -141,10 +173,16 @@ final class TableWriter implements AutoCloseable {
     Layout layout = Layout.stored(table, config);
     if (layout == null) {
       commitGroup(read.position(0, Map.of()));
-      layout = Layout.choose(table, config, topics.get(), reader, turn());
+      layout = Layout.choose(table, config, topics.get(), reader, turns(SAMPLE_TURNS));
     }
     if (layout == null) {
       return read;
+    }
+    if (layout.mode() == Layout.Mode.CHANGES
+        && !from.offsets().isEmpty()
+        && from.offsets().size() != bounds.partitionCount()) {
+      read.blockUnlessResumed(
+          "the topic has new partitions, so a key that moves would get a second row");
     }
     long knownMs =
         config.resumeToken().equals(from.token())
@@ -156,8 +194,8 @@ final class TableWriter implements AutoCloseable {
       read.refuseGaps();
     }
     try (var sink =
-        new RowSink(table, errors, index, config, layout, reader, read::requireConsent)) {
-      read.readInto(sink, turn());
+        new RowSink(table, errors, index, config, layout, reader, read::blockUnlessResumed)) {
+      read.readInto(sink, turns(1));
       Position next = read.position(read.isAtEnd() ? roundMs : knownMs, errors.flush());
       if (!next.offsets().equals(from.offsets())
           || !next.epochs().equals(from.epochs())
@@ -170,24 +208,41 @@ final class TableWriter implements AutoCloseable {
   }
 
   /// @return whether no work is left
-  private boolean maintain(TableConfig config, PinnedTable table, ErrorTable errors) {
-    if (--roundsUntilRewrite > 0) {
+  private boolean maintainIfDue(TableConfig config, PinnedTable table, ErrorTable errors) {
+    if (maintenanceFailure.isEmpty()
+        ? --roundsUntilRewrite > 0
+        : roundMs - maintainedMs < MAINTENANCE_BACKOFF_MS) {
       return true;
     }
-    roundsUntilRewrite = ROUNDS_PER_REWRITE;
+    maintainedMs = roundMs;
+    maintenanceFailure = "";
+    try {
+      return maintain(config, table, errors);
+    } catch (UncheckedIOException e) {
+      maintenanceFailure = "records are written, but maintenance fails: " + Causes.of(e);
+      return true;
+    }
+  }
+
+  private boolean maintain(TableConfig config, PinnedTable table, ErrorTable errors) {
     boolean sweeps = roundMs - sweptMs > SWEEP_MS;
     boolean more = false;
     for (PinnedTable each :
         errors.table() instanceof PinnedTable second ? List.of(table, second) : List.of(table)) {
       var cleanup = new Cleanup(each);
-      cleanup.expireSnapshots(config.snapshots());
+      if (config.isMaintained() || each.isBuiltIn()) {
+        cleanup.expireSnapshots(config.snapshots());
+      }
+      if (!config.isMaintained()) {
+        continue;
+      }
       if (sweeps) {
         cleanup.deleteOrphans(roundMs);
       }
       boolean upserts =
           Layout.stored(each, config) instanceof Layout layout
               && layout.mode() != Layout.Mode.APPEND;
-      more |= new Rewrites(each, upserts ? index : null).run(turn());
+      more |= new Rewrites(each, upserts ? index : null).run(turns(1));
     }
     sweptMs = sweeps ? roundMs : sweptMs;
     roundsUntilRewrite = more ? 0 : ROUNDS_PER_REWRITE;
@@ -200,11 +255,15 @@ final class TableWriter implements AutoCloseable {
     for (int i = 0; i < position.offsets().size(); i++) {
       offsets.put(new TopicPartition(topic, i), CommittedOffset.of(position.offsets().get(i)));
     }
-    context
-        .log()
-        .admin()
-        .<String>apply(
-            (one, reply) -> one.groups().commit(TableNames.group(topic), offsets, reply));
+    try {
+      context
+          .log()
+          .admin()
+          .<String>apply(
+              (one, reply) -> one.groups().commit(TableNames.group(topic), offsets, reply));
+    } catch (ToolFailure e) {
+      LOG.warn("no warning of retention will come for the table of {}: {}", topic, e.getMessage());
+    }
   }
 
   private void measure(PinnedTable table, ErrorTable errors) {
@@ -241,8 +300,8 @@ final class TableWriter implements AutoCloseable {
     }
   }
 
-  private static BooleanSupplier turn() {
+  private static BooleanSupplier turns(int count) {
     long beganNanos = System.nanoTime();
-    return () -> System.nanoTime() - beganNanos < TURN_NANOS;
+    return () -> System.nanoTime() - beganNanos < count * TURN_NANOS;
   }
 }

@@ -39,7 +39,7 @@ final class TopicReader {
   private final TableConfig config;
   private final TopicBounds bounds;
   private final Position from;
-  private final FetchBuffer buffer = new FetchBuffer(Runtime.getRuntime().maxMemory() / 3);
+  private final FetchBuffer buffer = new FetchBuffer(Runtime.getRuntime().maxMemory() / 5);
   private final long[] offsets;
   private final int[] epochs;
   private final Deque<TopicPartition> unfinished = new ArrayDeque<>();
@@ -71,7 +71,7 @@ final class TopicReader {
       long next = from.offsets().get(i);
       long shared = same ? next : config.formerIds().stableEnd(from.topicId(), i).orElse(0);
       if (shared < next) {
-        requireConsent("the topic was created again, or restored to an earlier point");
+        blockUnlessResumed("the topic was created again, or restored to an earlier point");
       }
       if (i < offsets.length) {
         offsets[i] = Math.min(shared, next);
@@ -100,7 +100,7 @@ final class TopicReader {
         first = false) {
       TopicPartition partition = unfinished.removeFirst();
       try {
-        fetch(partition, sink);
+        fetch(partition, sink, hasTime);
         if (offsets[partition.partition()] < end(partition)) {
           unfinished.addLast(partition);
         }
@@ -131,11 +131,9 @@ final class TopicReader {
         errorFiles);
   }
 
-  /// @throws Blocked unless the table is new, or the operator has accepted the loss
-  void requireConsent(String loss) {
-    if (from.topicId().isEmpty()) {
-      return;
-    } else if (!config.resumeToken().equals(from.token())) {
+  /// @throws Blocked unless the operator has accepted the loss
+  void blockUnlessResumed(String loss) {
+    if (!config.resumeToken().equals(from.token())) {
       throw new Blocked(loss, from.token());
     } else if (!hasWarned) {
       hasWarned = true;
@@ -146,8 +144,8 @@ final class TopicReader {
   private void begin(TopicPartition partition) {
     int index = partition.partition();
     long start = requireNonNull(bounds.starts().get(partition));
-    if (offsets[index] < start) {
-      requireConsent(
+    if (offsets[index] < start && !from.topicId().isEmpty()) {
+      blockUnlessResumed(
           "the offsets %d to %d of %s were deleted before the table had them"
               .formatted(offsets[index], start - 1, partition));
     }
@@ -159,7 +157,7 @@ final class TopicReader {
     }
   }
 
-  private void fetch(TopicPartition partition, Sink sink) {
+  private void fetch(TopicPartition partition, Sink sink, BooleanSupplier hasTime) {
     int index = partition.partition();
     var position = new CopyAdmin.Position(bounds.id(), offsets[index], epochs[index]);
     SortedMap<TopicPartition, CopyAdmin.Fetched> all =
@@ -174,7 +172,7 @@ final class TopicReader {
                         reply));
     CopyAdmin.Fetched fetched = requireNonNull(all.get(partition));
     if (fetched.hasDiverged() || (fetched.isOutOfRange() && offsets[index] > end(partition))) {
-      requireConsent(
+      blockUnlessResumed(
           partition + " has lost records that the table has, as after an unclean election");
       seek(
           index,
@@ -188,11 +186,11 @@ final class TopicReader {
     }
     var batches = CheckedBatches.of(partition, offsets[index], fetched);
     if (refusesGaps && batches.hasGap()) {
-      requireConsent(
+      blockUnlessResumed(
           "the table was behind for longer than delete.retention.ms, so it may keep rows whose tombstones are gone");
     }
     for (RecordBatch batch : batches.visible()) {
-      if (!read(index, batch, sink)) {
+      if (!read(index, batch, sink, hasTime)) {
         return;
       }
     }
@@ -201,15 +199,15 @@ final class TopicReader {
     }
   }
 
-  /// @return false if the sink is full
-  private boolean read(int index, RecordBatch batch, Sink sink) {
+  /// @return false if the sink is full, or the time is over
+  private boolean read(int index, RecordBatch batch, Sink sink, BooleanSupplier hasTime) {
     try (var records = new BoundedRecords(batch, RECORD_BYTES_MAX)) {
       while (records.hasNext()) {
         Record record = records.next();
         if (record.offset() >= offsets[index]) {
           sink.add(index, record);
           seek(index, record.offset() + 1, batch.partitionLeaderEpoch());
-          if (sink.isFull()) {
+          if (sink.isFull() || !hasTime.getAsBoolean()) {
             return false;
           }
         }

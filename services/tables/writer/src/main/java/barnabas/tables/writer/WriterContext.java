@@ -16,10 +16,12 @@ import barnabas.tables.files.WarehouseIo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// What the writers of one process share.
 ///
@@ -48,6 +50,11 @@ record WriterContext(
     var log = new CatalogLog(Options.below(WriterOptions.CLIENT, settings));
     log.createTopic();
     requireShared(log, io.warehouse());
+    if (io.warehouse().url() instanceof StoreUrl.InFolder(Path root)
+        && Files.getPosixFilePermissions(root).contains(PosixFilePermission.OTHERS_EXECUTE)) {
+      LoggerFactory.getLogger(WriterContext.class)
+          .warn("all users who reach {} can read the tables; chmod o-rwx prevents that", root);
+    }
     Map<String, String> registry = Options.below(WriterOptions.REGISTRY, settings);
     return new WriterContext(
         given.number(WriterOptions.NODE, 0),

@@ -18,6 +18,8 @@ import java.util.UUID;
 /// hashing picks one for each table. Two may believe that they have a table; only one's commit
 /// counts. Owned by the main thread.
 final class WriterGroup implements AutoCloseable {
+  private static final String CLIENT_PREFIX = "table-writer-";
+
   private final BlockingAdmin admin;
   private final String own;
   private final Cluster cluster;
@@ -26,7 +28,7 @@ final class WriterGroup implements AutoCloseable {
 
   WriterGroup(WriterContext context, Map<String, String> client) {
     admin = context.log().admin();
-    own = "table-writer-" + context.node();
+    own = CLIENT_PREFIX + context.node();
     cluster = Cluster.of(client);
     member =
         cluster.consumer(
@@ -58,7 +60,11 @@ final class WriterGroup implements AutoCloseable {
             List.of(ErrorCode.GROUP_ID_NOT_FOUND),
             DescribeGroupsResponse.DescribedGroup.DEFAULT,
             (one, reply) -> one.groups().describe(CatalogLog.TOPIC, reply));
-    members = group.members().stream().map(each -> each.clientId()).toList();
+    members =
+        group.members().stream()
+            .map(each -> each.clientId())
+            .filter(id -> id.startsWith(CLIENT_PREFIX))
+            .toList();
   }
 
   boolean isMember() {

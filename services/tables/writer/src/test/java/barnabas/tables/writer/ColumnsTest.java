@@ -109,7 +109,7 @@ class ColumnsTest {
           SchemaType.JSON,
           "{'properties':{'a.b':{'type':'number'}}}",
           "{'a.b':0.1}",
-          "{'a.b':9007199254740993}",
+          "{'a.b':1152921504606847000}",
           "{'other':1}");
       topic.write();
     }
@@ -142,7 +142,7 @@ class ColumnsTest {
   }
 
   @Test
-  void hugeDeepAndWideRecordsEndInTheSecondTable() {
+  void hugeDeepAndWideRecordsEndInTheErrorTable() {
     var topic = rig.topic();
     IntFunction<String> wide =
         count ->
@@ -197,6 +197,28 @@ class ColumnsTest {
     assertThat(topic.reasons()).singleElement().asString().contains("REPLICA IDENTITY FULL");
     change(topic, "int64", 0, "t", null);
     assertThat(topic.run(topic.writer).reason()).contains("truncated");
+  }
+
+  @Test
+  void aTruncationInTheFirstRoundAndNewPartitionsBlockATableOfChanges() {
+    var truncated = rig.topic();
+    var grown = rig.topic();
+    change(truncated, "int32", 1, "c", "a");
+    change(truncated, "int32", 0, "t", null);
+    change(grown, "int32", 1, "c", "a");
+    rig.cluster.admin().growTopic(grown.write().name, 3).join();
+
+    assertThat(truncated.run(truncated.writer).reason()).contains("truncated");
+    assertThat(grown.run(grown.writer).reason()).contains("new partitions");
+  }
+
+  @Test
+  void aWrongConfigFailsAnIdleTable() {
+    var topic = rig.topic().write();
+
+    topic.configs.put("iceberg.json.columns", "nonsense");
+
+    assertThat(topic.run(topic.writer).reason()).contains("iceberg.json.columns");
   }
 
   private static void change(

@@ -204,6 +204,17 @@ class ExactlyOnceTest {
         .hasStackTraceContaining("checksum");
   }
 
+  @Test
+  void aRecoveryBlocksTheTable() {
+    var topic = rig.topic().write();
+    topic.send(null, "a");
+    topic.configs.put("barnabas.recoveries", "1");
+
+    resume(topic, "was recovered");
+
+    assertThat(topic.rows()).containsExactly("a");
+  }
+
   private static void resume(TableRig.Topic topic, String reason) {
     TableStatus status = topic.run(topic.writer);
     assertThat(status.state()).isEqualTo(TableStatus.State.BLOCKED);

@@ -135,7 +135,7 @@ final class TableRig implements AutoCloseable {
     TableStatus run(TableWriter by) {
       long delayMs = 0;
       while (delayMs == 0) {
-        delayMs = by.run(new TableConfig(name, configs));
+        delayMs = by.run(new TableConfig(name, Map.copyOf(configs)));
       }
       return by.status();
     }
