@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.config.InternalTopic;
+import barnabas.tables.catalog.CatalogLog;
 import barnabas.tools.output.Progress;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.KeptGroups;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /// Restores topics from a backup, with their groups' offsets and perhaps the cluster's settings.
 /// Owned by the command's thread.
@@ -153,7 +155,7 @@ final class RestoreRun {
         wanted.values().stream().map(Manifest.StoredTopic::definition).toList(),
         replay.groups(),
         ends);
-    rememberIdsForSql(ends);
+    rememberIdsForServices(ends);
     SqlTopics.noteStoppedQueries(replay.groups(), wanted.keySet(), notes);
     return new GroupRestore(target, replay, ends, true, notes)
         .run(manifest.settings(), kept, isWhole);
@@ -177,12 +179,13 @@ final class RestoreRun {
     names.subList(last, names.size()).forEach(topics::finish);
   }
 
-  /// Lets SQL's queries find their positions in the restored topics.
-  private void rememberIdsForSql(Map<TopicPartition, Long> ends) {
-    boolean hasSql =
-        manifest.topic(SqlTopics.PROGRESS) != null
-            || target.describe().topic(SqlTopics.PROGRESS) != null;
-    if (!hasSql || !SqlTopics.canResumeIn(target)) {
+  /// Lets SQL's queries and Iceberg tables find their positions in the restored topics.
+  private void rememberIdsForServices(Map<TopicPartition, Long> ends) {
+    boolean hasPositions =
+        Stream.of(SqlTopics.PROGRESS, CatalogLog.TOPIC)
+            .anyMatch(
+                each -> manifest.topic(each) != null || target.describe().topic(each) != null);
+    if (!hasPositions || !SqlTopics.canResumeIn(target)) {
       return;
     }
     for (Manifest.StoredTopic topic : wanted.values()) {
