@@ -48,6 +48,12 @@ public record Warehouse(StoreUrl url, ObjectStore store) implements AutoCloseabl
       if (bucket.options().get("endpoint") instanceof String endpoint) {
         properties.put("s3.endpoint", endpoint);
         properties.put("s3.path-style-access", bucket.options().getOrDefault("path-style", "true"));
+        // Without a region, PyIceberg would ask AWS about another server's bucket.
+        properties.put(
+            "client.region",
+            System.getenv()
+                .getOrDefault(
+                    "AWS_REGION", System.getenv().getOrDefault("AWS_DEFAULT_REGION", "us-east-1")));
       }
       if (bucket.options().get("region") instanceof String region) {
         properties.put("client.region", region);
