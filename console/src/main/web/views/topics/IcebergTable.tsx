@@ -64,6 +64,9 @@ function Details({ topic, found, table }: { topic: TopicDetails; found: TopicTab
           )}
         </Notice>
       )}
+      {lag.lostRecords > 0 && !reason && (
+        <Notice tone="danger">Retention has deleted records that the table lacks.</Notice>
+      )}
       {lag.endangered && (
         <Notice tone="warning">
           Retention deletes records that the table lacks {lag.deletedAtMs ? until(lag.deletedAtMs) : "soon"}. Raise the
@@ -91,15 +94,17 @@ function Details({ topic, found, table }: { topic: TopicDetails; found: TopicTab
           />
         }
       >
-        <Facts
-          facts={[
-            ["State", <State key="state" state={state} />],
-            ["Mode", contents.mode],
-            ["Last commit", contents.committedMs < 0 ? null : ago(contents.committedMs)],
-            ["Writer", node < 0 || stopped ? null : `Node ${node}`],
-            ["Location", contents.location],
-          ]}
-        />
+        <div class="padded">
+          <Facts
+            facts={[
+              ["State", <State key="state" state={state} />],
+              ["Mode", contents.mode],
+              ["Last commit", contents.committedMs < 0 ? null : ago(contents.committedMs)],
+              ["Writer", node < 0 || stopped ? null : `Node ${node}`],
+              ["Location", contents.location],
+            ]}
+          />
+        </div>
       </Card>
       {Object.entries(found.readers).map(([name, line]) => (
         <Card key={name} title={name} actions={<CopyButton text={line} label={`Copy the line for ${name}`} />}>

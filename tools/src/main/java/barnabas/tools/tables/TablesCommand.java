@@ -79,7 +79,8 @@ public record TablesCommand(Terminal terminal) {
     }
     table.print(terminal.out());
     if (!status.contents().location().isEmpty()) {
-      terminal.println("\nits files are in " + status.contents().location());
+      terminal.out().println();
+      terminal.println("its files are in " + status.contents().location());
     }
     if (status.contents().errors() > 0) {
       terminal.println("the records that do not fit are in " + errors + ", with their reasons");
@@ -176,15 +177,10 @@ public record TablesCommand(Terminal terminal) {
     if (!problem.isEmpty()) {
       lines.add("the broker can't write tables: " + problem);
     }
-    List<String> endangered = List.of();
+    List<Activity.GroupSummary> groups = List.of();
     try (var admin = here.admin()) {
       Topology cluster = admin.ask((one, reply) -> one.brokers().list(reply));
-      endangered =
-          new Activity(admin, cluster.brokers().keySet())
-              .groups().groups().stream()
-                  .filter(Activity.GroupSummary::endangered)
-                  .map(Activity.GroupSummary::id)
-                  .toList();
+      groups = new Activity(admin, cluster.brokers().keySet()).groups().groups();
     } catch (ToolFailure failure) {
       lines.add("retention can't be checked: " + failure.getMessage());
     }
@@ -197,10 +193,13 @@ public record TablesCommand(Terminal terminal) {
                     ? ""
                     : "; './barnabas tables resume " + topic + "' accepts that"));
       }
-      if (endangered.contains(TableNames.group(topic))) {
-        lines.add(
-            "retention will soon delete records of %s that its table lacks; raise the topic's retention"
-                .formatted(topic));
+      String id = TableNames.group(topic);
+      for (Activity.GroupSummary group : groups) {
+        if (group.id().equals(id) && (group.endangered() || group.lostRecords() > 0)) {
+          lines.add(
+              "retention %s records of %s that its table lacks; raise the topic's retention"
+                  .formatted(group.lostRecords() > 0 ? "has deleted" : "will soon delete", topic));
+        }
       }
     }
     return lines;
