@@ -133,7 +133,7 @@ tables:
   enabled: false
   # A bucket, with the credentials of tieredStorage, or a shared folder. Default: iceberg below tieredStorage.url.
   warehouse: ""
-  heapMiB: 384
+  heapMiB: 320
 
 networkPolicy:
   enabled: true

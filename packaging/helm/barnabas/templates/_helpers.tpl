@@ -60,7 +60,7 @@ the kernel. A child process has 384 beside its heap; those of SQL and tables als
 {{- $sum = add $sum .Values.sql.serverHeapMiB 384 128 .Values.sql.flinkHeapMiB 384 128 -}}
 {{- end -}}
 {{- if (.Values.tables).enabled -}}
-{{- $sum = add $sum (.Values.tables.heapMiB | default 384) 384 128 -}}
+{{- $sum = add $sum (.Values.tables.heapMiB | default 320) 384 128 -}}
 {{- end -}}
 {{- $sum -}}
 {{- end -}}

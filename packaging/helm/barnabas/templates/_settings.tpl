@@ -36,7 +36,7 @@ remote.log.storage.url={{ . }}
 {{- fail "tables.warehouse: give a bucket, or a folder that all pods share below a writable mountPath of volumeMounts" }}
 {{- end }}
 iceberg.warehouse={{ .Values.tables.warehouse }}
-iceberg.jvm.options=-Xmx{{ int (.Values.tables.heapMiB | default 384) }}m
+iceberg.jvm.options=-Xmx{{ int (.Values.tables.heapMiB | default 320) }}m
 {{- else }}
 iceberg.warehouse=off
 {{- end }}
