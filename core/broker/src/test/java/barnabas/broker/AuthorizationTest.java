@@ -9,6 +9,7 @@ import static barnabas.wire.ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.acl.Operation;
+import barnabas.wire.AlterConfigsRequest;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ConsumerGroupDescribeRequest;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
@@ -294,6 +295,40 @@ class AuthorizationTest {
         CreateTopicsRequest.DEFAULT.withTopics(List.of(copy)),
         "CREATE TOPIC copy",
         "DESCRIBE_CONFIGS TOPIC copy");
+  }
+
+  @Test
+  void onlyATopicsReaderSetsTheConfigsOfItsTable() {
+    String key = "iceberg.enable";
+    var topic =
+        CreateTopicsRequest.CreatableTopic.DEFAULT
+            .withName("new")
+            .withNumPartitions(1)
+            .withReplicationFactor((short) 1)
+            .withConfigs(
+                List.of(
+                    CreateTopicsRequest.CreatableTopicConfig.DEFAULT
+                        .withName(key)
+                        .withValue("true")));
+    var replaced =
+        AlterConfigsRequest.AlterConfigsResource.DEFAULT
+            .withResourceType((byte) 2)
+            .withResourceName(NAME)
+            .withConfigs(
+                List.of(
+                    AlterConfigsRequest.AlterableConfig.DEFAULT.withName(key).withValue("true")));
+
+    for (RequestMessage request :
+        List.<RequestMessage>of(
+            CreateTopicsRequest.DEFAULT.withTopics(List.of(topic)),
+            AlterConfigsRequest.DEFAULT.withResources(List.of(replaced)),
+            Requests.alterConfig(2, NAME, "iceberg.mode", "append"))) {
+      guarded.grant("CREATE TOPIC", "ALTER_CONFIGS TOPIC", "DESCRIBE_CONFIGS TOPIC");
+      assertThat(errors(guarded.call(request))).containsExactly(TOPIC_AUTHORIZATION_FAILED);
+
+      guarded.grant("CREATE TOPIC", "ALTER_CONFIGS TOPIC", "DESCRIBE_CONFIGS TOPIC", "READ TOPIC");
+      assertThat(errors(guarded.call(request))).isEmpty();
+    }
   }
 
   private void showsOnlyWith(String right, String shown, RequestMessage request, String... others) {

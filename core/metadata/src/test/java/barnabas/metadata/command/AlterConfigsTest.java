@@ -46,6 +46,17 @@ class AlterConfigsTest {
   }
 
   @Test
+  void aTableNeedsAFinalizedUpgrade() {
+    rulings.level((short) (Features.TABLES_LEVEL - 1));
+    assertThat(rulings.alter(TOPIC, TopicSettings.TABLE, SET, "true").message())
+        .contains(TopicSettings.TABLE, "cluster finalize");
+    assertThat(configs()).isEmpty();
+
+    rulings.level(Features.TABLES_LEVEL);
+    assertThat(alter(TOPIC, TopicSettings.TABLE, SET, "true")).isEqualTo(NONE);
+  }
+
+  @Test
   void aKeyIsSetAndTakenAway() {
     assertThat(alter(TOPIC, "retention.ms", SET, "5")).isEqualTo(NONE);
     assertThat(configs()).containsEntry("retention.ms", "5");
