@@ -96,7 +96,7 @@ class Kills(unittest.TestCase):
             else:
                 self.cluster.kill(node)
                 self.restart(node)
-            time.sleep(GAP_S if pause_s else 2 * GAP_S)
+            time.sleep(chance.uniform(0.5, 1.5) * GAP_S)
         for each in pauses.values():
             each.result()
 
@@ -105,6 +105,9 @@ class Kills(unittest.TestCase):
         self.assertIsNone(broker.poll(), f"broker {node} has stopped")
         if kind == "broker":
             return [broker.pid]
+        # A fault of a writer that is still starting would prove little.
+        if "writing the table" not in self.cluster.log(node).rpartition("started the table writer")[2]:
+            return []
         return map(int, subprocess.run(["pgrep", "-P", str(broker.pid), "java"], capture_output=True).stdout.split())
 
     @staticmethod
