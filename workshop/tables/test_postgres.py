@@ -11,7 +11,6 @@ import tempfile
 import time
 import unittest
 from datetime import date, datetime
-from datetime import time as time_of_day
 from decimal import Decimal
 
 from tables import PORTS, ROOT, WAIT_S, TableCluster, values
@@ -36,10 +35,10 @@ ALTER TABLE kinds ALTER a TYPE bigint, ADD added date;
 UPDATE kinds SET added = '2030-01-01' WHERE a % 2 = 0;
 DELETE FROM kinds WHERE a % 3 = 1;
 """
-TYPES = ("long; string; long; %s; double; decimal(38, 4); string; boolean; date; time; timestamp; timestamptz; "
+TYPES = ("long; string; long; %s; double; decimal(38, 4); string; boolean; date; string; timestamp; timestamptz; "
          "string; string; string; binary; list<int>; int; string; date")
 # From PostgreSQL's text, by the column's type in the table.
-PARSERS = {"string": str, "decimal": Decimal, "date": date.fromisoformat, "time": time_of_day.fromisoformat,
+PARSERS = {"string": str, "decimal": Decimal, "date": date.fromisoformat,
            "timestamp": datetime.fromisoformat, "timestamptz": datetime.fromisoformat,
            "binary": lambda text: bytes.fromhex(text[2:])}
 

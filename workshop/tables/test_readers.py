@@ -76,7 +76,7 @@ class InFolder(unittest.TestCase):
         second = first | {"id": 2**40, "share": 0.1, "lines": [{"count": 2**41, "note": "ü"}], "note": "new"}
         sent = {"ID": "x", "tags": {"a": 1}, "either": 7, "chain": {"next": {"next": None}}}
         shown = {"ID_2": "x", "tags": [("a", 1)], "either": {"int": 7, "string": None},
-                 "chain": {"next": '{"next":null}'}}
+                 "chain": {"next": '{"next":null}'}, "clock": "03:04:05.678901"}
         self.cluster.create("avro", {"iceberg.maintenance.enable": "false"})
 
         for version, value in ((schema("int", "float"), first),

@@ -8,6 +8,8 @@ import unittest
 
 from tables import COMPACTED, PORTS, ROOT, TableCluster, class_path, record
 
+NOTE = record("Note", a="string", clock={"type": "long", "logicalType": "time-micros"})
+
 
 def spark(cluster, statements):
     settings = {"master": "local[1]", "ui.enabled": "false", "driver.host": "127.0.0.1", "driver.port": next(PORTS),
@@ -20,7 +22,7 @@ def spark(cluster, statements):
          *(f"-Dspark.{key}={value}" for key, value in settings.items()), "-cp", class_path("spark"),
          ROOT / "workshop/tables/spark/Statements.java", *statements],
         cwd=cluster.root, env=os.environ | {"SPARK_LOCAL_IP": "127.0.0.1"}, capture_output=True, text=True, timeout=300)
-    assert done.returncode == 0, done.stdout + done.stderr[-12000:]
+    assert done.returncode == 0, done.stdout + done.stderr
     return [json.loads(line) for line in done.stdout.splitlines()]
 
 
@@ -32,8 +34,8 @@ class Spark(unittest.TestCase):
                 cluster.create(topic, configs, partitions=2)
                 cluster.send_numbers(topic, range(100))
                 cluster.await_table(topic)
-                serialize = cluster.avro(topic, record("Number", n="long", note=["null", record("Note", a="string")]))
-                cluster.send(topic, [{"key": "0", "value": serialize({"n": 100, "note": {"a": "new"}})},
+                serialize = cluster.avro(topic, record("Number", n="long", note=["null", NOTE]))
+                cluster.send(topic, [{"key": "0", "value": serialize({"n": 100, "note": {"a": "new", "clock": 5}})},
                                      {"key": "1", "value": None}, {"key": "2", "value": "bad"}])
                 cluster.await_table(topic)
             self.assertEqual(cluster.table("newest").current_snapshot().summary["total-position-deletes"], "2")
@@ -42,7 +44,7 @@ class Spark(unittest.TestCase):
                 "SELECT n FROM kafka.events WHERE _kafka.timestamp > '2020-01-01' ORDER BY n":
                     [{}, *({"n": n} for n in range(101))],
                 "SELECT n FROM kafka.newest ORDER BY n": [{"n": n} for n in range(2, 101)],
-                "SELECT note.a FROM kafka.newest WHERE n = 100": [{"a": "new"}],
+                "SELECT note.* FROM kafka.newest WHERE n = 100": [{"a": "new", "clock": "00:00:00.000005"}],
                 "SELECT string(_kafka.value) AS bytes FROM kafka_errors.events": [{"bytes": "bad"}],
                 "SHOW TABLES IN kafka LIKE 'e*'": [{"namespace": "kafka", "tableName": "events", "isTemporary": False}]}
             self.assertEqual(spark(cluster, answers), list(answers.values()))

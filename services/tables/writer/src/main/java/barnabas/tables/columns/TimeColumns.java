@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// version 2 has only microseconds.
 final class TimeColumns {
   private static final long DAY_MICROS = 86_400_000_000L;
+  private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSSSSS");
 
   private TimeColumns() {}
 
@@ -47,9 +48,10 @@ final class TimeColumns {
         });
   }
 
+  /// Text of a fixed width, since Spark refuses a whole table that has Iceberg's `time`.
   private static Column time(long unitMicros) {
     return new Column(
-        Types.TimeType.get(),
+        Types.StringType.get(),
         value -> {
           long micros =
               value instanceof String text
@@ -60,7 +62,7 @@ final class TimeColumns {
           if (micros < 0 || micros >= DAY_MICROS) {
             throw new DataException(value + " is not a time of day");
           }
-          return micros;
+          return TIME.format(LocalTime.ofNanoOfDay(micros * 1_000));
         });
   }
 

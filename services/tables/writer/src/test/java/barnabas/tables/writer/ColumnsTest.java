@@ -45,6 +45,19 @@ class ColumnsTest {
   }
 
   @Test
+  void aTimeOfDayIsATextSoThatSparkReadsItsTable() {
+    var topic = rig.topic();
+
+    topic.send(
+        SchemaType.AVRO,
+        record("t", "{'type':'long','logicalType':'time-micros'}"),
+        "{'t':60000010}");
+
+    assertThat(topic.write().columns()).containsExactly("t string");
+    assertThat(topic.rows()).containsExactly("00:01:00.000010");
+  }
+
+  @Test
   void unionsRecursionEmptyStructsAndSimilarNamesHaveColumns() {
     var topic = rig.topic();
     String schema =
