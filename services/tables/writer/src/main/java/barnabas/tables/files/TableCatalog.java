@@ -4,12 +4,15 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.tables.catalog.CatalogLog;
 import barnabas.tables.catalog.TableNames;
 import barnabas.tables.columns.KafkaColumns;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
+import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.TableProperties;
@@ -20,6 +23,7 @@ import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
 import org.apache.iceberg.exceptions.NoSuchNamespaceException;
 import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.rest.HTTPClient;
 import org.apache.iceberg.rest.RESTSessionCatalog;
 import org.apache.iceberg.rest.RESTUtil;
@@ -88,7 +92,27 @@ public final class TableCatalog {
       throw new ToolFailure(
           "another program has changed the format version of " + name + ", or its first column");
     }
+    if (external == null && metadata.currentSnapshot() instanceof Snapshot snapshot) {
+      requireAllManifests(snapshot);
+    }
     return new PinnedTable(name, operations, io);
+  }
+
+  /// Avro reads a truncated file without an error, so the next commit would drop the earlier rows.
+  /// The totals of other engines may be wrong.
+  private void requireAllManifests(Snapshot snapshot) {
+    try {
+      long listed =
+          snapshot.dataManifests(io).stream()
+              .mapToLong(each -> (long) each.addedFilesCount() + each.existingFilesCount())
+              .sum();
+      String total = snapshot.summary().get("total-data-files");
+      ValidationException.check(
+          Long.toString(listed).equals(total), "it has %s of %s data files", listed, total);
+    } catch (RuntimeException e) {
+      throw new UncheckedIOException(
+          new IOException("failed while reading " + snapshot.manifestListLocation(), e));
+    }
   }
 
   /// Each table has a new folder, so none can delete the files of an earlier one with its name.
