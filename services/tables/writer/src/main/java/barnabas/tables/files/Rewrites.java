@@ -93,6 +93,9 @@ public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
 
   private void copy(List<StoredFile> group, RewriteFiles rewrite) {
     try (var out = new RowFiles(table)) {
+      if (group.stream().anyMatch(LongValues::areIn)) {
+        out.expectLongValues();
+      }
       long rowCount = 0;
       for (StoredFile file :
           group.stream()

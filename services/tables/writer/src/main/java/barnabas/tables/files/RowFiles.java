@@ -46,6 +46,9 @@ public final class RowFiles implements AutoCloseable {
   private static final long WAITING_BYTES_MAX = 24 << 20;
   private static final int SIZE_CHECK_BYTES = 1 << 20;
 
+  /// A value is long if one in each column would exceed this.
+  private static final int BOUNDS_BYTES_MAX = 4 << 20;
+
   private final PinnedTable target;
   private final Map<PartitionKey, OpenFile> open = new HashMap<>();
   private final Map<PartitionKey, List<Waiting>> waiting = new HashMap<>();
@@ -56,6 +59,7 @@ public final class RowFiles implements AutoCloseable {
   private long waitingBytes;
   private long uncheckedBytes;
   private boolean hasFullFile;
+  private boolean hasLongValues;
 
   /// Learns where a row is, at the latest in [#flush].
   public interface Placement {
@@ -87,6 +91,10 @@ public final class RowFiles implements AutoCloseable {
   }
 
   public void write(StructLike row, long heapBytes, Placement placement) {
+    int lengthMax = BOUNDS_BYTES_MAX / schema.highestFieldId();
+    if (!hasLongValues && heapBytes > lengthMax && LongValues.areIn(row, lengthMax)) {
+      expectLongValues();
+    }
     partition.partition(row);
     OpenFile file = open.get(partition);
     if (file == null
@@ -148,8 +156,14 @@ public final class RowFiles implements AutoCloseable {
                         })));
   }
 
+  /// Writes the following rows to files for [LongValues].
+  void expectLongValues() {
+    flush();
+    hasLongValues = true;
+  }
+
   private OpenFile open(PartitionKey key) {
-    OutputFile out = target.newFile("");
+    OutputFile out = target.newFile(hasLongValues ? LongValues.SUFFIX : "");
     var file =
         new OpenFile(
             FileNames.id(out.location()),
@@ -160,6 +174,7 @@ public final class RowFiles implements AutoCloseable {
                         .withSpec(spec)
                         .withPartition(key)
                         .setAll(PARQUET)
+                        .setAll(hasLongValues ? LongValues.properties(schema) : Map.of())
                         .metricsConfig(MetricsConfig.forTable(target.table()))
                         .createWriterFunc(InternalWriter::createWriter)
                         .build()));

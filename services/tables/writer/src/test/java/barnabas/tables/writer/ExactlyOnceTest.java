@@ -18,11 +18,14 @@ import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.expressions.Expressions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -179,6 +182,43 @@ class ExactlyOnceTest {
     assertThat(List.of(old, recent, foreign))
         .filteredOn(Files::exists)
         .containsExactly(recent, foreign);
+  }
+
+  @Test
+  void longValuesGetNoBoundsAlsoInAMerge() throws IOException {
+    var topic = rig.topic("iceberg.maintenance.enable=false");
+    for (int i = 0; i < 3; i++) {
+      topic.send(null, "short");
+      topic.send(null, "x".repeat(1 << 20));
+      topic.write();
+    }
+    new Rewrites(topic.table(), null).run(() -> true);
+
+    var table = topic.table().table();
+    try (var files = table.newScan().includeColumnStats().planFiles();
+        var rows =
+            IcebergGenerics.read(table)
+                .where(Expressions.equal("value", UTF_8.encode("short")))
+                .build()) {
+      assertThat(files.iterator().next().file().lowerBounds())
+          .containsKey(table.schema().findField("_kafka.offset").fieldId())
+          .doesNotContainKey(table.schema().findField("value").fieldId());
+      assertThat(rows).hasSize(3);
+    }
+  }
+
+  @Test
+  void noCommitBuildsOnATruncatedManifestList() throws IOException {
+    var topic = rig.topic();
+    topic.send(null, "a");
+    topic.write().send(null, "b");
+    Path file = Path.of(URI.create(topic.table().table().currentSnapshot().manifestListLocation()));
+    byte[] bytes = Files.readAllBytes(file);
+    Files.write(file, Arrays.copyOf(bytes, bytes.length - 20));
+
+    assertThat(topic.run(topic.writer).reason()).contains(file.toString());
+    Files.write(file, bytes);
+    assertThat(topic.write().rows()).containsExactly("a", "b");
   }
 
   @Test
