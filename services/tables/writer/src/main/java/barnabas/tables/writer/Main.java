@@ -9,6 +9,7 @@ import barnabas.process.Message;
 import barnabas.process.Parent;
 import barnabas.security.options.Options;
 import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.catalog.Warehouse;
 import barnabas.tables.catalog.WriterOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ public final class Main {
     var group = new WriterGroup(context, Options.below(WriterOptions.CLIENT, settings));
     var scheduler = new RoundScheduler(context);
     for (group.refresh(); !group.isMember(); group.refresh()) {
-      Thread.sleep(JOIN_POLL_MS);
+      context.log().admin().pause(JOIN_POLL_MS);
     }
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> stop(scheduler, group)));
@@ -65,7 +66,11 @@ public final class Main {
     deleteIndexesExcept(context, tables.keySet());
     var garbage = GarbageWatch.ofThisProcess();
     while (!garbage.isThrashing()) {
-      scheduler.assign(tables, group::owns);
+      if (!tables.isEmpty() && context.log().entry(Warehouse.MARKER).location().isEmpty()) {
+        throw new ToolFailure(
+            "it has to check the warehouse again, since all tables were forgotten");
+      }
+      scheduler.assign(tables, group.ownedAmong(tables.keySet())::contains);
       scheduler.statuses().forEach(status -> sample(parent, status));
       parent.send(Message.Kind.HEARTBEAT);
       tables =

@@ -176,16 +176,21 @@ final class TableWriter implements AutoCloseable {
       layout = Layout.choose(table, config, topics.get(), reader, turns(SAMPLE_TURNS));
     }
     if (layout == null) {
+      if (from.topicId().isEmpty()) {
+        // From now on, retention that passes the table blocks it.
+        table.append(read.position(roundMs, Map.of()).text(), List.of());
+      }
       return read;
     }
+    boolean hasRows = table.total("total-records") > 0;
     if (layout.mode() == Layout.Mode.CHANGES
-        && !from.offsets().isEmpty()
+        && hasRows
         && from.offsets().size() != bounds.partitionCount()) {
       read.blockUnlessResumed(
           "the topic has new partitions, so a key that moves would get a second row");
     }
     long knownMs =
-        config.resumeToken().equals(from.token())
+        !hasRows || config.resumeToken().equals(from.token())
             ? roundMs
             : Math.max(completeMs, from.completeMs());
     if (layout.mode() != Layout.Mode.APPEND

@@ -10,8 +10,12 @@ import barnabas.wire.DescribeGroupsResponse;
 import barnabas.wire.ErrorCode;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /// Tells which tables are this writer's. A consumer group lists the live writers, and rendezvous
@@ -71,13 +75,23 @@ final class WriterGroup implements AutoCloseable {
     return members.contains(own);
   }
 
-  boolean owns(String topic) {
-    return members.stream()
-        .max(
-            Comparator.comparing(
-                each -> UUID.nameUUIDFromBytes((each + " " + topic).getBytes(UTF_8))))
-        .filter(own::equals)
-        .isPresent();
+  Set<String> ownedAmong(Set<String> topics) {
+    return owned(own, members, topics);
+  }
+
+  /// No writer gets more than its share, rounded up.
+  static Set<String> owned(String writer, List<String> writers, Set<String> topics) {
+    Map<String, Set<String>> shares = new HashMap<>();
+    writers.forEach(each -> shares.put(each, new HashSet<>()));
+    for (String topic : new TreeSet<>(topics)) {
+      shares.entrySet().stream()
+          .filter(each -> each.getValue().size() * shares.size() < topics.size())
+          .max(
+              Comparator.comparing(
+                  each -> UUID.nameUUIDFromBytes((each.getKey() + " " + topic).getBytes(UTF_8))))
+          .ifPresent(each -> each.getValue().add(topic));
+    }
+    return shares.getOrDefault(writer, Set.of());
   }
 
   @Override

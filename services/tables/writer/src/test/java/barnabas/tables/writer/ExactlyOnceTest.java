@@ -255,6 +255,16 @@ class ExactlyOnceTest {
     assertThat(topic.rows()).containsExactly("a");
   }
 
+  @Test
+  void deletedRecordsAlsoBlockATableThatHasNoRowYet() {
+    var topic = rig.topic().write();
+    topic.send(null, "lost");
+
+    rig.cluster.admin().deleteRecords(Map.of(new TopicPartition(topic.name, 0), 1L)).join();
+
+    resume(topic, "were deleted before");
+  }
+
   private static void resume(TableRig.Topic topic, String reason) {
     TableStatus status = topic.run(topic.writer);
     assertThat(status.state()).isEqualTo(TableStatus.State.BLOCKED);
