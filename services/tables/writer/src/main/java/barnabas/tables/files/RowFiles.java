@@ -21,6 +21,10 @@ import org.apache.iceberg.util.Tasks;
 /// further partitions wait in the heap. Owned by one thread.
 public final class RowFiles implements AutoCloseable {
   static final long FILE_BYTES_MAX = 128 << 20;
+  private static final int DICTIONARY_BYTES_MAX = 128 << 10;
+
+  /// Of all columns of a file. A short entry takes over ten times its bytes in the heap.
+  private static final int DICTIONARIES_BYTES_MAX = 3 << 19;
 
   /// Small pages and frequent checks bound the heap, also when large rows follow small ones.
   static final Map<String, String> PARQUET =
@@ -34,7 +38,7 @@ public final class RowFiles implements AutoCloseable {
           TableProperties.PARQUET_PAGE_SIZE_BYTES,
           "262144",
           TableProperties.PARQUET_DICT_SIZE_BYTES,
-          "131072",
+          Integer.toString(DICTIONARY_BYTES_MAX),
           TableProperties.PARQUET_ROW_GROUP_CHECK_MIN_RECORD_COUNT,
           "1",
           TableProperties.PARQUET_ROW_GROUP_CHECK_MAX_RECORD_COUNT,
@@ -174,6 +178,12 @@ public final class RowFiles implements AutoCloseable {
                         .withSpec(spec)
                         .withPartition(key)
                         .setAll(PARQUET)
+                        .set(
+                            TableProperties.PARQUET_DICT_SIZE_BYTES,
+                            Integer.toString(
+                                Math.min(
+                                    DICTIONARY_BYTES_MAX,
+                                    DICTIONARIES_BYTES_MAX / schema.highestFieldId())))
                         .setAll(hasLongValues ? LongValues.properties(schema) : Map.of())
                         .metricsConfig(MetricsConfig.forTable(target.table()))
                         .createWriterFunc(InternalWriter::createWriter)
