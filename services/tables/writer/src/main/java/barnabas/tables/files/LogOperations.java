@@ -1,5 +1,6 @@
 package barnabas.tables.files;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.ToolFailure;
@@ -7,6 +8,7 @@ import barnabas.tables.catalog.CatalogLog;
 import java.io.IOException;
 import java.util.Map;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.apache.iceberg.CatalogUtil;
 import org.apache.iceberg.LocationProviders;
 import org.apache.iceberg.TableMetadata;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A table in the built-in catalog. Owned by one thread.
 final class LogOperations implements TableOperations {
+  private static final String CHECKSUM = "-crc";
+
   private final CatalogLog log;
   private final FileIO io;
   private final String topic;
@@ -36,7 +40,7 @@ final class LogOperations implements TableOperations {
   @Override
   public @Nullable TableMetadata current() {
     if (current == null && !entry.location().isEmpty()) {
-      current = TableMetadataParser.read(io, entry.location());
+      current = WarehouseIo.call(() -> read(entry.location()));
     }
     return current;
   }
@@ -49,9 +53,7 @@ final class LogOperations implements TableOperations {
 
   @Override
   public void commit(@Nullable TableMetadata base, TableMetadata metadata) {
-    String file =
-        metadata.location() + "/metadata/" + FileNames.dated(UUID.randomUUID() + ".metadata.json");
-    TableMetadataParser.write(metadata, io.newOutputFile(file));
+    String file = WarehouseIo.call(() -> write(metadata));
     CatalogLog.Entry next = entry.next(topic, file);
     CatalogLog.Outcome outcome;
     try {
@@ -83,5 +85,32 @@ final class LogOperations implements TableOperations {
   @Override
   public LocationProvider locationProvider() {
     return LocationProviders.locationsFor(requireNonNull(current()).location(), Map.of());
+  }
+
+  private TableMetadata read(String file) throws IOException {
+    try (var in = io.newInputFile(file).newStream()) {
+      byte[] json = in.readAllBytes();
+      if (FileNames.of(file).contains(CHECKSUM) && !file.endsWith(suffix(json))) {
+        throw new IOException(file + " does not match the checksum in its name");
+      }
+      return TableMetadataParser.fromJson(file, new String(json, UTF_8));
+    }
+  }
+
+  private String write(TableMetadata metadata) throws IOException {
+    byte[] json = TableMetadataParser.toJson(metadata).getBytes(UTF_8);
+    String file =
+        metadata.location() + "/metadata/" + FileNames.dated(UUID.randomUUID() + suffix(json));
+    try (var out = io.newOutputFile(file).create()) {
+      out.write(json);
+    }
+    return file;
+  }
+
+  /// One changed digit of a position would skip or double records.
+  private static String suffix(byte[] json) {
+    var checksum = new CRC32C();
+    checksum.update(json);
+    return "%s%08x.metadata.json".formatted(CHECKSUM, checksum.getValue());
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.tables.files;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -142,6 +143,8 @@ public final class PinnedTable implements AutoCloseable {
                 files.add(file);
               }
             }
+          } catch (RuntimeException e) {
+            throw new IOException("failed while reading the manifests in " + table.location(), e);
           }
           return files;
         });

@@ -222,6 +222,17 @@ class ExactlyOnceTest {
   }
 
   @Test
+  void aDamagedPositionSkipsNoRecords() throws IOException {
+    var topic = rig.topic();
+    topic.send(null, "a");
+    topic.write().send(null, "b");
+    Path file = Path.of(URI.create(topic.table().metadata().metadataFileLocation()));
+    Files.writeString(file, Files.readString(file).replace("[1,0]", "[2,0]"));
+
+    assertThat(topic.run(topic.writer).reason()).contains(file.toString(), "checksum");
+  }
+
+  @Test
   void aDamagedFileIsNotMerged() throws IOException {
     var topic = rig.topic("iceberg.maintenance.enable=false");
     byte[] noise = new byte[20_000];
