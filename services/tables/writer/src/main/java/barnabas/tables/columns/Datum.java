@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
@@ -22,6 +24,8 @@ public record Datum(Schema schema, @Nullable Object value) {
   private static final String UNAVAILABLE = "__debezium_unavailable_value";
 
   private static final byte[] UNAVAILABLE_BYTES = UNAVAILABLE.getBytes(UTF_8);
+  private static final String UNAVAILABLE_UUID =
+      UUID.nameUUIDFromBytes(UNAVAILABLE_BYTES).toString();
 
   /// Whether it is the envelope of a change by Debezium.
   public boolean isChange() {
@@ -44,7 +48,7 @@ public record Datum(Schema schema, @Nullable Object value) {
       throw new DataException("the change with op=" + operation + " has no row");
     } else if (operation.equals("u") && row.schema.type() == Schema.Type.STRUCT) {
       for (Field each : row.schema.fields()) {
-        if (isUnavailable(get(row.value, each))) {
+        if (isUnavailable(each.schema(), get(row.value, each))) {
           throw new DataException(
               "the update lacks the unchanged value of "
                   + each.name()
@@ -87,15 +91,28 @@ public record Datum(Schema schema, @Nullable Object value) {
     return nodes.pojoNode(plain instanceof BigDecimal number ? number.stripTrailingZeros() : plain);
   }
 
-  private static boolean isUnavailable(@Nullable Object value) {
+  /// A decimal with a variable scale is a struct.
+  private boolean isNumber(int wanted) {
+    return value instanceof Number number
+        ? number.doubleValue() == wanted
+        : schema.type() == Schema.Type.STRUCT
+            && Primitives.of(schema) instanceof Column column
+            && Integer.toString(wanted).equals(column.convert(value));
+  }
+
+  private static boolean isUnavailable(Schema schema, @Nullable Object value) {
     return switch (value) {
-      case String text -> text.contains(UNAVAILABLE);
+      case String text -> text.contains(UNAVAILABLE) || text.equals(UNAVAILABLE_UUID);
       case byte[] bytes -> Arrays.equals(bytes, UNAVAILABLE_BYTES);
       case Map<?, ?> map -> map.containsKey(UNAVAILABLE);
       case List<?> list ->
-          (list.size() == 1 && isUnavailable(list.getFirst()))
+          (list.size() == 1 && isUnavailable(schema.valueSchema(), list.getFirst()))
               || (list.size() == UNAVAILABLE_BYTES.length
-                  && list.toString().equals(Arrays.toString(UNAVAILABLE_BYTES)));
+                  && IntStream.range(0, list.size())
+                      .allMatch(
+                          i ->
+                              new Datum(schema.valueSchema(), list.get(i))
+                                  .isNumber(UNAVAILABLE_BYTES[i])));
       case null, default -> false;
     };
   }

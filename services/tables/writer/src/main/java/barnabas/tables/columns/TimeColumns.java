@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// version 2 has only microseconds.
 final class TimeColumns {
   private static final long DAY_MICROS = 86_400_000_000L;
-  private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSSSSS");
+  private static final DateTimeFormatter AFTER_HOURS = DateTimeFormatter.ofPattern(":mm:ss.SSSSSS");
 
   private TimeColumns() {}
 
@@ -28,8 +28,10 @@ final class TimeColumns {
     return switch (name.replace("io.debezium.time.", "debezium ")) {
       case Date.LOGICAL_NAME, "debezium Date", "debezium IsoDate" ->
           new Column(Types.DateType.get(), TimeColumns::days);
-      case Time.LOGICAL_NAME, "debezium Time", "debezium IsoTime" -> time(1_000);
-      case "time-micros", "debezium MicroTime" -> time(1);
+      case Time.LOGICAL_NAME, "debezium IsoTime" -> time(1_000, true);
+      case "debezium Time" -> time(1_000, false);
+      case "time-micros" -> time(1, true);
+      case "debezium MicroTime" -> time(1, false);
       case Timestamp.LOGICAL_NAME, "debezium ZonedTimestamp" -> timestamp(true, 1_000);
       case "timestamp-micros" -> timestamp(true, 1);
       case "local-timestamp-millis", "debezium Timestamp", "debezium IsoTimestamp" ->
@@ -48,8 +50,10 @@ final class TimeColumns {
         });
   }
 
-  /// Text of a fixed width, since Spark refuses a whole table that has Iceberg's `time`.
-  private static Column time(long unitMicros) {
+  /// Text, since Spark refuses a whole table that has Iceberg's `time`.
+  ///
+  /// @param withinDay false for a database's: PostgreSQL has 24:00:00, and MySQL -838:59:59
+  private static Column time(long unitMicros, boolean withinDay) {
     return new Column(
         Types.StringType.get(),
         value -> {
@@ -59,10 +63,14 @@ final class TimeColumns {
                       Instant.EPOCH.plusNanos(
                           LocalTime.parse(text.replaceFirst("Z$", "")).toNanoOfDay()))
                   : Math.multiplyExact(count(value), unitMicros);
-          if (micros < 0 || micros >= DAY_MICROS) {
+          if (withinDay && (micros < 0 || micros >= DAY_MICROS)) {
             throw new DataException(value + " is not a time of day");
           }
-          return TIME.format(LocalTime.ofNanoOfDay(micros * 1_000));
+          long hours = Math.absExact(micros) / (DAY_MICROS / 24);
+          return (micros < 0 ? "-" : "")
+              + (hours < 10 ? "0" : "")
+              + hours
+              + AFTER_HOURS.format(LocalTime.ofNanoOfDay(Math.abs(micros % DAY_MICROS) * 1_000));
         });
   }
 

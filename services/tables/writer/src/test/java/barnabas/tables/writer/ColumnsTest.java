@@ -1,12 +1,16 @@
 package barnabas.tables.writer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.schemas.format.SchemaType;
 import barnabas.tables.catalog.TableStatus;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -213,6 +217,51 @@ class ColumnsTest {
   }
 
   @Test
+  void noPlaceholderOfAnUnchangedArrayReplacesARow() {
+    var topic = rig.topic();
+    byte[] placeholder = "__debezium_unavailable_value".getBytes(UTF_8);
+    String array = "'type':'array','items':{'type':%s}";
+    String decimal =
+        "'struct','name':'io.debezium.data.VariableScaleDecimal','fields':[{'field':'scale','type':'int32'},{'field':'value','type':'bytes'}]";
+
+    update(
+        topic, "1", array.formatted("'string'"), "['" + UUID.nameUUIDFromBytes(placeholder) + "']");
+    update(topic, "1", array.formatted("'int32'"), Arrays.toString(placeholder));
+    update(topic, "1", array.formatted("'double'"), Arrays.toString(placeholder));
+    update(
+        topic,
+        "1",
+        array.formatted(decimal),
+        IntStream.range(0, placeholder.length)
+            .mapToObj(i -> Base64.getEncoder().encodeToString(new byte[] {placeholder[i]}))
+            .map(each -> "{'scale':0,'value':'" + each + "'}")
+            .toList()
+            .toString());
+    update(
+        topic,
+        "1",
+        array.formatted("'double'"),
+        "[" + "95,".repeat(placeholder.length - 1) + "null]");
+
+    assertThat(topic.write().reasons())
+        .hasSize(4)
+        .allMatch(each -> each.contains("REPLICA IDENTITY"));
+    assertThat(topic.rows()).hasSize(1);
+  }
+
+  @Test
+  void aTimeOfADatabaseMayBeOutsideOfADay() {
+    var topic = rig.topic();
+
+    for (String micros : List.of("86400000000", "-3020399000000", "-1")) {
+      update(topic, micros, "'type':'int64','name':'io.debezium.time.MicroTime'", micros);
+    }
+
+    assertThat(topic.write().rows())
+        .containsExactly("24:00:00.000000", "-838:59:59.000000", "-00:00:00.000001");
+  }
+
+  @Test
   void aTruncationInTheFirstRoundAndNewPartitionsBlockATableOfChanges() {
     var truncated = rig.topic();
     var grown = rig.topic();
@@ -242,6 +291,13 @@ class ColumnsTest {
             .replace('\'', '"'),
         "{'schema':{'type':'struct','fields':[{'field':'op','type':'string'},{'field':'source','type':'string'},{'field':'after','type':'struct','fields':[{'field':'s','type':'string'}]}]},'payload':{'op':'%s','after':%s}}"
             .formatted(operation, text == null ? null : "{'s':'" + text + "'}"));
+  }
+
+  private static void update(TableRig.Topic topic, String key, String type, String value) {
+    topic.send(
+        key,
+        "{'schema':{'type':'struct','fields':[{'field':'op','type':'string'},{'field':'source','type':'string'},{'field':'after','type':'struct','fields':[{'field':'v',%s}]}]},'payload':{'op':'u','after':{'v':%s}}}"
+            .formatted(type, value));
   }
 
   private static String record(String... namesAndTypes) {
