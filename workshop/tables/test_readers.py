@@ -87,6 +87,21 @@ class InFolder(unittest.TestCase):
         self.assertEqual(values(self.read("avro")),
                          [first | shown | {"lines": [{"count": 2, "note": None}], "note": None}, second | shown])
 
+    def test_filters_find_negative_decimals_and_nan(self):
+        self.cluster.create("bounds")
+        money = logical("bytes", "decimal", precision=10, scale=2)
+        serialize = self.cluster.avro("bounds", record("Sale", gain=money, price=money, share="double"))
+
+        self.cluster.send("bounds", ({"value": serialize({"gain": Decimal(gain), "price": Decimal(1), "share": share})}
+                                     for gain, share in (("-10.50", float("nan")), ("3.00", 1.0))))
+
+        table = self.cluster.table("bounds")
+        frame = polars.scan_iceberg(table, storage_options=self.cluster.reader or None, use_metadata_statistics=False)
+        for condition in (polars.col("gain") < Decimal("0.00"), polars.col("gain") == Decimal("3.00"),
+                          polars.col("share") > 5):
+            self.assertEqual(len(frame.filter(condition).collect()), 1, condition)
+        self.assertEqual(table.scan("price > 2.00").plan_files(), [])
+
     def test_protobuf_gets_a_nested_column(self):
         same = {"big": 2**64 - 1, "small": 2**32 - 1, "state": "PAID"}
         line = {"item": "tea", "count": -2}
