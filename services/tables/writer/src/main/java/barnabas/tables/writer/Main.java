@@ -68,7 +68,7 @@ public final class Main {
     while (!garbage.isThrashing()) {
       if (!tables.isEmpty() && context.log().entry(Warehouse.MARKER).location().isEmpty()) {
         throw new ToolFailure(
-            "it has to check the warehouse again, since all tables were forgotten");
+            "it has to check the warehouse again, since all tables were forgotten or the topic _barnabas_tables was deleted");
       }
       scheduler.assign(tables, group.ownedAmong(tables.keySet())::contains);
       scheduler.statuses().forEach(status -> sample(parent, status));
