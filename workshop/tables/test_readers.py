@@ -96,7 +96,8 @@ class InFolder(unittest.TestCase):
                                      for gain, share in (("-10.50", float("nan")), ("3.00", 1.0))))
 
         table = self.cluster.table("bounds")
-        frame = polars.scan_iceberg(table, storage_options=self.cluster.reader or None, use_metadata_statistics=False)
+        frame = polars.scan_iceberg(table, storage_options=self.cluster.reader or None,
+                                    use_metadata_statistics=False)
         for condition in (polars.col("gain") < Decimal("0.00"), polars.col("gain") == Decimal("3.00"),
                           polars.col("share") > 5):
             self.assertEqual(len(frame.filter(condition).collect()), 1, condition)

@@ -26,7 +26,7 @@ public record TablesReport(
             .formatted(url, new TableNames(namespace).rows(topic)));
     lines.put(
         "Polars",
-        "import polars; polars.scan_iceberg(table, storage_options=table.config).head().collect()");
+        "import polars; polars.scan_iceberg(table, storage_options=table.config, use_metadata_statistics=False).head().collect()");
     lines.put(
         "Spark",
         "spark-sql --packages org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0"
