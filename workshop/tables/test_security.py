@@ -7,7 +7,7 @@ from unittest.mock import patch
 import requests
 from confluent_kafka.admin import AclBinding, AdminClient
 from lost_quorum import eventually, secure
-from pyiceberg.exceptions import ForbiddenError, NoSuchTableError, UnauthorizedError
+from pyiceberg.exceptions import ForbiddenError, NoSuchTableError, OAuthError, UnauthorizedError
 from tables import TableCluster
 
 WRITER = [("topic", "_barnabas_tables", "literal", "create read write describe_configs"),
@@ -33,6 +33,7 @@ class Security(unittest.TestCase):
 
             self.assertRaises(UnauthorizedError, cluster.catalog, auth={"type": "noop"})
             self.assertRaises(UnauthorizedError, cluster.catalog, auth=login("ann", "wrong"))
+            self.assertRaisesRegex(OAuthError, "HTTP Basic", cluster.catalog, auth=None, credential="ann:ann-secret")
             self.assertRaises(requests.exceptions.SSLError, requests.get, cluster.url(), verify=requests.certs.where())
             ann = cluster.catalog(auth=login("ann"))
             for namespace in ("kafka", "kafka_errors"):

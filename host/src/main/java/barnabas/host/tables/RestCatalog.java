@@ -36,6 +36,7 @@ public final class RestCatalog implements Endpoint<JettyExchange> {
   private static final int PIECE_BYTES = 256 << 10;
   private static final String NAMESPACE = "namespaces/{namespace}";
   private static final String TABLE = NAMESPACE + "/tables/{table}";
+  private static final String TOKENS = CatalogProvider.PATH + "/v1/oauth/tokens";
 
   private final Admission<HttpUser> admission;
   private final CatalogReader reader;
@@ -95,6 +96,11 @@ public final class RestCatalog implements Endpoint<JettyExchange> {
     exchange.setHeader("Content-Type", "application/json");
     exchange.setHeader("Cache-Control", "no-store");
     admission.refuseWebPages(exchange, "application/json");
+    if (exchange.path().equals(TOKENS)) {
+      throw new HttpError(
+          400,
+          "This catalog issues no tokens. Remove the property 'credential'. If the broker has users, log in as one with HTTP Basic: auth.type=basic in PyIceberg, rest.auth.type=basic in Spark.");
+    }
     HttpUser user = admission.authenticate(exchange, "Barnabas", "Log in as a user of the broker.");
     if (!exchange.method().matches("GET|HEAD") && !exchange.path().endsWith("/metrics")) {
       throw new HttpError(403, "This catalog is read-only.");
@@ -119,6 +125,14 @@ public final class RestCatalog implements Endpoint<JettyExchange> {
 
   @Override
   public byte[] errorBody(JettyExchange exchange, HttpError error) {
+    if (exchange.path().equals(TOKENS)) {
+      // Clients expect an error of RFC 6749 here.
+      return JSON.createObjectNode()
+          .put("error", "unsupported_grant_type")
+          .put("error_description", error.getMessage())
+          .toString()
+          .getBytes(UTF_8);
+    }
     String type =
         switch (error.status()) {
           case 401 -> "NotAuthorizedException";
