@@ -27,12 +27,15 @@ public record Datum(Schema schema, @Nullable Object value) {
   private static final String UNAVAILABLE_UUID =
       UUID.nameUUIDFromBytes(UNAVAILABLE_BYTES).toString();
 
+  private static final Set<String> OPERATIONS = Set.of("c", "r", "u", "d", "t");
+
   /// Whether it is the envelope of a change by Debezium.
   public boolean isChange() {
     return schema.type() == Schema.Type.STRUCT
         && schema.field("op") != null
         && schema.field("source") != null
-        && schema.field("after") != null;
+        && schema.field("after") != null
+        && OPERATIONS.contains(String.valueOf(field("op").value));
   }
 
   /// The row after a change; null after a delete.
@@ -44,19 +47,31 @@ public record Datum(Schema schema, @Nullable Object value) {
     Datum row = field("after");
     if (operation.equals("d")) {
       return null;
-    } else if (!Set.of("c", "r", "u").contains(operation) || row.value == null) {
+    } else if (operation.equals("t") || row.value == null) {
       throw new DataException("the change with op=" + operation + " has no row");
-    } else if (operation.equals("u") && row.schema.type() == Schema.Type.STRUCT) {
-      for (Field each : row.schema.fields()) {
-        if (isUnavailable(each.schema(), get(row.value, each))) {
-          throw new DataException(
-              "the update lacks the unchanged value of "
-                  + each.name()
-                  + "; set REPLICA IDENTITY FULL for the source table");
-        }
-      }
+    } else if (operation.equals("u") && row.missingValue() instanceof String reason) {
+      throw new DataException(reason);
     }
     return row;
+  }
+
+  /// Says which value of an updated row is Debezium's placeholder; null if none is. A row that
+  /// ExtractNewRecordState has marked as deleted needs no values.
+  public @Nullable String missingValue() {
+    if (value == null
+        || schema.type() != Schema.Type.STRUCT
+        || (schema.field("__deleted") != null
+            && String.valueOf(field("__deleted").value).equals("true"))) {
+      return null;
+    }
+    for (Field each : schema.fields()) {
+      if (isUnavailable(each.schema(), get(value, each))) {
+        return "the update lacks the unchanged value of "
+            + each.name()
+            + "; set REPLICA IDENTITY FULL for the source table";
+      }
+    }
+    return null;
   }
 
   /// Whether it is Debezium's change for TRUNCATE.

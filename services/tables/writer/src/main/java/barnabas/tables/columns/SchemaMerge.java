@@ -100,9 +100,8 @@ public final class SchemaMerge {
     List<NestedField> fields = new ArrayList<>(existing);
     Map<String, Integer> positions = new HashMap<>();
     for (int i = 0; i < fields.size(); i++) {
-      String doc = fields.get(i).doc();
-      if (doc != null && doc.startsWith(FIELD)) {
-        positions.put(doc.substring(FIELD.length()), i);
+      if (fieldInComment(fields.get(i), source) instanceof String field) {
+        positions.put(field, i);
       } else if (!isReserved(fields.get(i).name())) {
         positions.putIfAbsent(fields.get(i).name(), i);
       }
@@ -205,7 +204,7 @@ public final class SchemaMerge {
       throw new DataException(
           "a field's name is not a text of at most " + NAME_LENGTH_MAX + " characters");
     }
-    String plain = field.replaceAll("[^\\p{L}\\p{N}_]|^$", "_");
+    String plain = plain(field);
     for (int count = 1; ; count++) {
       String name = count == 1 ? plain : plain + "_" + count;
 
@@ -213,6 +212,19 @@ public final class SchemaMerge {
         return name;
       }
     }
+  }
+
+  /// Null also for a user's comment that only begins with the same word.
+  private static @Nullable String fieldInComment(NestedField column, Schema source) {
+    if (column.doc() == null || !column.doc().startsWith(FIELD)) {
+      return null;
+    }
+    String field = column.doc().substring(FIELD.length());
+    return source.field(field) != null || column.name().startsWith(plain(field)) ? field : null;
+  }
+
+  private static String plain(String field) {
+    return field.replaceAll("[^\\p{L}\\p{M}\\p{N}_]|^$", "_");
   }
 
   private static String inFile(String name) {

@@ -191,6 +191,8 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
       if (record.key() != null && reader.read(record, true) instanceof Datum key) {
         change.key = Utf8.bytes(key.keyJson());
       }
+    } else if (upserts != null && value != null && value.missingValue() instanceof String reason) {
+      ReadReport.noteLoss(reason);
     }
     if (upserts != null && change.key == null) {
       throw new DataException("an upsert needs a key");

@@ -250,6 +250,49 @@ class ColumnsTest {
   }
 
   @Test
+  void aNameKeepsItsCombiningMarks() {
+    var topic = rig.topic();
+
+    topic.send(SchemaType.JSON, "{'properties':{'नाम':{'type':'string'}}}", "{'नाम':'a'}");
+
+    assertThat(topic.write().columns()).containsExactly("नाम string");
+  }
+
+  @Test
+  void debeziumsFieldNamesAloneMakeNoChange() {
+    var topic = rig.topic();
+
+    change(topic, "int32", 1, "deposit", "a");
+
+    assertThat(topic.write().rows()).containsExactly("deposit|null|Record(a)");
+  }
+
+  @Test
+  void noPlaceholderInAFlattenedUpdateReplacesARow() {
+    var topic =
+        rig.topic("iceberg.mode=upsert", "iceberg.json.columns=s STRING, `__deleted` STRING");
+
+    topic.send("1", "{'s':'long'}");
+    topic.send("1", "{'s':'__debezium_unavailable_value'}");
+    topic.send("2", "{'s':'__debezium_unavailable_value','__deleted':'true'}");
+
+    assertThat(topic.write().rows())
+        .containsExactly("long|null", "__debezium_unavailable_value|true");
+    assertThat(topic.reasons()).singleElement().asString().contains("REPLICA IDENTITY FULL");
+  }
+
+  @Test
+  void aUsersCommentDoesNotSplitAColumn() {
+    var topic = rig.topic("iceberg.json.columns=n INT");
+    topic.send(null, "{'n':1}");
+    topic.write().table().table().updateSchema().updateColumnDoc("n", "field for counts").commit();
+
+    topic.send(null, "{'n':2}");
+
+    assertThat(topic.write().rows()).containsExactly("1", "2");
+  }
+
+  @Test
   void aTimeOfADatabaseMayBeOutsideOfADay() {
     var topic = rig.topic();
 
