@@ -183,7 +183,7 @@ final class TableWriter implements AutoCloseable {
       return read;
     }
     boolean hasRows = table.total("total-records") > 0;
-    if (layout.mode() == Layout.Mode.CHANGES
+    if (layout.mode() != Layout.Mode.APPEND
         && hasRows
         && from.offsets().size() != bounds.partitionCount()) {
       read.blockUnlessResumed(

@@ -6,13 +6,19 @@ import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.wire.Uuid;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The first offsets and the last stable offsets of a topic's online partitions.
+///
+/// @param epochs of all leaders. A new one may have other records up to the same end.
 record TopicBounds(
-    Uuid id, int partitionCount, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
+    Uuid id,
+    List<Integer> epochs,
+    Map<TopicPartition, Long> starts,
+    Map<TopicPartition, Long> ends) {
   static TopicBounds read(BlockingAdmin admin, String name) {
     Topology.Topic topic = Lookups.existingTopic(admin, name);
     var starts = Lookups.offsets(admin, Lookups.online(topic), Admin.EARLIEST);
@@ -20,6 +26,14 @@ record TopicBounds(
     latest.replaceAll((_, _) -> Admin.LATEST);
     SortedMap<TopicPartition, Long> ends =
         admin.ask((one, reply) -> one.listStableOffsets(latest, reply));
-    return new TopicBounds(topic.id(), topic.partitions().size(), starts, ends);
+    return new TopicBounds(
+        topic.id(),
+        topic.partitions().stream().map(Topology.Partition::leaderEpoch).toList(),
+        starts,
+        ends);
+  }
+
+  int partitionCount() {
+    return epochs.size();
   }
 }

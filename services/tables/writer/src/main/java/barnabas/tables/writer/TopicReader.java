@@ -152,13 +152,16 @@ final class TopicReader {
     if (offsets[index] <= start) {
       seek(index, start, -1);
     }
-    if (offsets[index] != end(partition)) {
+    // Only a fetch tells whether a new leader has the last record.
+    if (offsets[index] != end(partition)
+        || (epochs[index] >= 0 && epochs[index] != bounds.epochs().get(index))) {
       unfinished.add(partition);
     }
   }
 
   private void fetch(TopicPartition partition, Sink sink, BooleanSupplier hasTime) {
     int index = partition.partition();
+    int waitMs = offsets[index] < end(partition) ? FETCH_WAIT_MS : 0;
     var position = new CopyAdmin.Position(bounds.id(), offsets[index], epochs[index]);
     SortedMap<TopicPartition, CopyAdmin.Fetched> all =
         admin.ask(
@@ -167,7 +170,7 @@ final class TopicReader {
                     .fetch(
                         partition,
                         position,
-                        new CopyAdmin.Limits(true, FETCH_WAIT_MS, FETCH_BYTES, 0),
+                        new CopyAdmin.Limits(true, waitMs, FETCH_BYTES, 0),
                         buffer,
                         reply));
     CopyAdmin.Fetched fetched = requireNonNull(all.get(partition));

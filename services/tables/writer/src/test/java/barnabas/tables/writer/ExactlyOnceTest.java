@@ -12,6 +12,7 @@ import barnabas.tables.files.PinnedTable;
 import barnabas.tables.files.Rewrites;
 import barnabas.tables.files.TableCatalog;
 import barnabas.tables.files.WarehouseIo;
+import barnabas.testkit.Barnabas;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -274,6 +275,27 @@ class ExactlyOnceTest {
     rig.cluster.admin().deleteRecords(Map.of(new TopicPartition(topic.name, 0), 1L)).join();
 
     resume(topic, "were deleted before");
+  }
+
+  @Test
+  void anotherLeadersRecordAtTheSameEndBlocksTheTable(@TempDir Path own) throws IOException {
+    try (var three = new TableRig(own, Barnabas.cluster(3))) {
+      var topic = three.topic("iceberg.value.format=bytes");
+      int leader = three.broker.leader(topic.name, 0);
+      topic.send(null, "a");
+      PinnedTable table = topic.write().table();
+      Position first = Position.parse(table.position());
+      // As if it had read a second record, which only the first leader had.
+      table.append(
+          new Position(1, first.topicId(), List.of(2L, 0L), first.epochs(), 0, Map.of()).text(),
+          List.of());
+
+      three.broker.kill(leader);
+      topic.send(null, "b");
+
+      resume(topic, "has lost records");
+      assertThat(topic.rows()).containsExactly("a", "b");
+    }
   }
 
   private static void resume(TableRig.Topic topic, String reason) {

@@ -32,17 +32,24 @@ import org.apache.iceberg.data.Record;
 
 /// A broker in this process, and writers whose rounds the test runs.
 final class TableRig implements AutoCloseable {
-  final Barnabas broker = Barnabas.start();
-  final Cluster cluster = Cluster.at(broker.bootstrapServers());
-  final Producer producer =
-      cluster.producer(
-          Map.of("max.request.size", "30000000", "compression.type", "zstd", "linger.ms", "0"));
+  final Barnabas broker;
+  final Cluster cluster;
+  final Producer producer;
   final Path folder;
   final WriterContext context;
   private final List<WriterContext> contexts = new ArrayList<>();
   private int topics;
 
   TableRig(Path folder) throws IOException {
+    this(folder, Barnabas.start());
+  }
+
+  TableRig(Path folder, Barnabas broker) throws IOException {
+    this.broker = broker;
+    cluster = Cluster.at(broker.bootstrapServers());
+    producer =
+        cluster.producer(
+            Map.of("max.request.size", "30000000", "compression.type", "zstd", "linger.ms", "0"));
     this.folder = folder;
     context = context("warehouse", broker.schemaRegistryUrl());
   }
