@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import org.apache.iceberg.types.Types;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
@@ -58,8 +59,8 @@ enum JsonValues {
     }
     return switch (schema.type()) {
       case BOOLEAN -> expect(json.isBoolean(), "a boolean", json).booleanValue();
-      case INT8, INT16, INT32 -> number(json).intValueExact();
-      case INT64 -> number(json).longValueExact();
+      case INT8, INT16, INT32 -> Primitives.whole(number(json), Types.IntegerType.get());
+      case INT64 -> Primitives.whole(number(json), Types.LongType.get());
       case FLOAT32, FLOAT64 ->
           json.isDouble() || (json.isTextual() && json.asText().matches("NaN|-?Infinity"))
               ? Double.parseDouble(json.asText())

@@ -79,13 +79,24 @@ final class Primitives {
         switch (to) {
           case Types.DecimalType decimal when number -> it -> scaled(exact(it), decimal);
           case Type _ when to.equals(from) -> it -> it;
-          case Types.IntegerType _ when number -> it -> exact(it).intValueExact();
-          case Types.LongType _ when number -> it -> exact(it).longValueExact();
+          case Types.IntegerType _, Types.LongType _ when number -> it -> whole(exact(it), to);
           case Types.DoubleType _ when number ->
               it -> it instanceof Float small ? (double) small : nearestDouble(it.toString());
           default -> null;
         };
     return cast == null ? null : new Column(to, it -> cast.apply(source.converter().apply(it)));
+  }
+
+  /// @param type `int` or `long`
+  static Object whole(BigDecimal number, Type type) {
+    try {
+      if (type instanceof Types.IntegerType) {
+        return number.intValueExact();
+      }
+      return number.longValueExact();
+    } catch (ArithmeticException _) {
+      throw new DataException(number + " does not fit the column of type " + type);
+    }
   }
 
   /// Nothing is lost if the double gives these digits again. A whole number may be an id, and must

@@ -48,7 +48,13 @@ public final class RecordReader {
     try {
       columns = jsonColumns.isEmpty() ? null : JsonValues.columns(jsonColumns);
     } catch (SqlRefusal | DataException e) {
-      throw new ToolFailure("iceberg.json.columns: " + e.getMessage());
+      // A syntax error refers to a statement that the user has not written.
+      throw new ToolFailure(
+          "iceberg.json.columns: "
+              + (e instanceof SqlRefusal refusal && refusal.kind() == SqlRefusal.Kind.SYNTAX
+                  ? "expected names and types such as 'page STRING, `from` INT', with backticks around reserved words, not '%s'"
+                      .formatted(jsonColumns)
+                  : e.getMessage()));
     }
   }
 

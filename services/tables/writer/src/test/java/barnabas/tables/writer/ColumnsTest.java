@@ -146,6 +146,7 @@ class ColumnsTest {
         List.of(
             "{'Id':1,'total':'9.5','sent':'2026-01-01T01:00:00.000001+01:00','more':1}",
             "{'id':1.5}",
+            "{'id':3000000000}",
             "{'total':1.234}",
             "{'total':1000}",
             "not json")) {
@@ -153,7 +154,11 @@ class ColumnsTest {
     }
 
     assertThat(topic.write().rows()).containsExactly("1|9.50|2026-01-01T00:00:00.000001Z");
-    assertThat(topic.reasons()).hasSize(4);
+    assertThat(topic.reasons())
+        .hasSize(5)
+        .contains(
+            "field id: 1.5 does not fit the column of type int",
+            "field id: 3000000000 does not fit the column of type int");
     assertThat(TableRig.shown(TableRig.kafka(topic.errors().getLast(), "value")))
         .isEqualTo("not json");
   }
@@ -321,9 +326,11 @@ class ColumnsTest {
   void aWrongConfigFailsAnIdleTable() {
     var topic = rig.topic().write();
 
-    topic.configs.put("iceberg.json.columns", "nonsense");
+    topic.configs.put("iceberg.json.columns", "a INT b INT");
 
-    assertThat(topic.run(topic.writer).reason()).contains("iceberg.json.columns");
+    assertThat(topic.run(topic.writer).reason())
+        .endsWith(
+            "iceberg.json.columns: expected names and types such as 'page STRING, `from` INT', with backticks around reserved words, not 'a INT b INT'");
   }
 
   private static void change(
