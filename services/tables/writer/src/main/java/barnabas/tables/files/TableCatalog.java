@@ -103,12 +103,13 @@ public final class TableCatalog {
   private void requireAllManifests(Snapshot snapshot) {
     try {
       long listed =
-          snapshot.dataManifests(io).stream()
+          snapshot.allManifests(io).stream()
               .mapToLong(each -> (long) each.addedFilesCount() + each.existingFilesCount())
               .sum();
-      String total = snapshot.summary().get("total-data-files");
-      ValidationException.check(
-          Long.toString(listed).equals(total), "it has %s of %s data files", listed, total);
+      long total =
+          Long.parseLong(snapshot.summary().get("total-data-files"))
+              + Long.parseLong(snapshot.summary().get("total-delete-files"));
+      ValidationException.check(listed == total, "it has %s of %s files", listed, total);
     } catch (RuntimeException e) {
       throw new UncheckedIOException(
           new IOException("failed while reading " + snapshot.manifestListLocation(), e));

@@ -233,6 +233,21 @@ class ExactlyOnceTest {
     assertThat(topic.run(topic.writer).reason()).contains(file.toString(), "checksum");
   }
 
+  /// They come last, so a long list can be truncated before them.
+  @Test
+  void noCommitBuildsOnAManifestListWithoutItsDeletes() throws IOException {
+    var topic = rig.topic("iceberg.mode=upsert", "iceberg.maintenance.enable=false");
+    topic.send("k", "a");
+    topic.send("other", "b");
+    String before = topic.write().table().table().currentSnapshot().manifestListLocation();
+    topic.send("k", null);
+    String after = topic.write().table().table().currentSnapshot().manifestListLocation();
+    Files.write(Path.of(URI.create(after)), Files.readAllBytes(Path.of(URI.create(before))));
+    topic.send("new", "c");
+
+    assertThat(topic.run(topic.writer).reason()).contains(after);
+  }
+
   @Test
   void aDamagedFileIsNotMerged() throws IOException {
     var topic = rig.topic("iceberg.maintenance.enable=false");
