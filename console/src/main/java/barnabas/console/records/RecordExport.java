@@ -29,9 +29,9 @@ public final class RecordExport implements Route.Body {
   private final long limit;
   private final SortedMap<TopicPartition, Long> ends;
 
-  /// What a line is.
+  /// The format of a line.
   public enum Format {
-    /// What `produce` reads. The oldest comes first, so that a copy ends with each key's newest
+    /// The input of `produce`. The oldest comes first, so that a copy ends with each key's newest
     /// value.
     RECORDS,
     /// The same with JSON for the data that has a schema.

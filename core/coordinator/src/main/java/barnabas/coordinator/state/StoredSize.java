@@ -23,12 +23,12 @@ public final class StoredSize {
     return EMPTY_GROUP_BYTES + (long) BYTES_PER_CHAR * groupId.length();
   }
 
-  /// What a group's first offset adds.
+  /// The heap that a group's first offset adds.
   static long ofOffsets(String groupId) {
     return OFFSETS_BYTES + (long) BYTES_PER_CHAR * groupId.length();
   }
 
-  /// What a group's first offset in a topic adds. Topic names are ASCII.
+  /// The heap that a group's first offset in a topic adds. Topic names are ASCII.
   static long ofTopic(String topic) {
     return (long) TOPIC_BYTES + topic.length();
   }

@@ -20,7 +20,7 @@ public record RecordDecoder(Schemas schemas) {
     }
   }
 
-  /// What became of a key or value that seems to name a schema.
+  /// The result for a key or value that seems to name a schema.
   public sealed interface Result {}
 
   /// @param message see [PayloadCodec#recordName]

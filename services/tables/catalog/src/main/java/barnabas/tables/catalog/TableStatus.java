@@ -1,6 +1,6 @@
 package barnabas.tables.catalog;
 
-/// What a table's writer has last reported.
+/// The last report of a table's writer.
 ///
 /// @param reason why it has failed or is blocked; else empty
 /// @param resumeToken the value of `iceberg.resume` with which a blocked table continues; empty if

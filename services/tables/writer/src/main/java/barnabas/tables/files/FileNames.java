@@ -30,7 +30,7 @@ final class FileNames {
     return location.substring(location.lastIndexOf('/') + 1);
   }
 
-  /// What a [KeyIndex] stores for a data file.
+  /// A data file's id in a [KeyIndex].
   static long id(String location) {
     UUID hash = UUID.nameUUIDFromBytes(location.getBytes(UTF_8));
     return hash.getMostSignificantBits() ^ hash.getLeastSignificantBits();

@@ -14,8 +14,8 @@ import org.apache.iceberg.Transaction;
 import org.apache.iceberg.expressions.Expressions;
 import org.jspecify.annotations.Nullable;
 
-/// How a topic's records become rows. It is chosen at the first records, and stored in the table's
-/// properties.
+/// The mapping of a topic's records to rows. It is chosen at the first records, and stored in the
+/// table's properties.
 ///
 /// @param decodes whether values have schemas; else they are bytes
 record Layout(Mode mode, boolean decodes) {
@@ -23,7 +23,7 @@ record Layout(Mode mode, boolean decodes) {
   private static final String DECODES = "barnabas.decodes";
   private static final int SAMPLE_RECORDS = 100;
 
-  /// What a row stands for.
+  /// The meaning of a row.
   enum Mode {
     /// A record.
     APPEND,

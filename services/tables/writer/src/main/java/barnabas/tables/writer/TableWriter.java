@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.iceberg.Snapshot;
@@ -105,6 +106,8 @@ final class TableWriter implements AutoCloseable {
           : Math.max(0, config.intervalMs() - Math.max(0, System.currentTimeMillis() - beganMs));
     } catch (Blocked e) {
       report(TableStatus.State.BLOCKED, String.valueOf(e.getMessage()), e.token());
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the process is stopping, and Iceberg has closed its threads", e);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.debug("a round of {} has failed", topic, e);
       report(

@@ -23,7 +23,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// What the writers of one process share.
+/// The objects that the writers of one process share.
 ///
 /// @param registry null if there is none
 /// @param indexes has a folder for each table with upserts
