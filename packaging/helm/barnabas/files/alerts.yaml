@@ -156,7 +156,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          description: 'An Iceberg table is not being written. `barnabas tables list` or the broker''s log says why'
+          description: 'An Iceberg table has failed or is blocked. `barnabas tables list` or the broker''s log says why'
       - alert: BarnabasTableRejectedRecords
         expr: 'delta(barnabas_table_error_rows[10m]) > 0'
         labels:

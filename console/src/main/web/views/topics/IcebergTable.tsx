@@ -56,7 +56,7 @@ function Details({ topic, found, table }: { topic: TopicDetails; found: TopicTab
     <>
       {reason && (
         <Notice tone="danger">
-          The table is not being written: {reason}
+          The table has a problem: {reason}
           {resumeToken && (
             <p>
               To accept that and continue, run <code>barnabas tables resume {topic.name}</code>.

@@ -181,10 +181,10 @@ final class RestoreRun {
 
   /// Lets SQL's queries and Iceberg tables find their positions in the restored topics.
   private void rememberIdsForServices(Map<TopicPartition, Long> ends) {
+    var existing = target.describe();
     boolean hasPositions =
         Stream.of(SqlTopics.PROGRESS, CatalogLog.TOPIC)
-            .anyMatch(
-                each -> manifest.topic(each) != null || target.describe().topic(each) != null);
+            .anyMatch(each -> manifest.topic(each) != null || existing.topic(each) != null);
     if (!hasPositions || !SqlTopics.canResumeIn(target)) {
       return;
     }

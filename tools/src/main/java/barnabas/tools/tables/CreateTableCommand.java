@@ -126,7 +126,8 @@ public final class CreateTableCommand implements Runnable {
     changes.put("iceberg.value.format", format);
     changes.put(
         "iceberg.inexact.records", keepsInexact == null ? null : keepsInexact ? "keep" : "reject");
-    changes.put("iceberg.json.columns", columns);
+    changes.put(
+        "iceberg.json.columns", columns == null && "bytes".equalsIgnoreCase(format) ? "" : columns);
     changes.values().removeIf(Objects::isNull);
     return changes;
   }

@@ -6,6 +6,7 @@ import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The folder or bucket of all tables. It converts between objects' names and the absolute
 /// locations in Iceberg's files. Thread-safe.
@@ -51,9 +52,11 @@ public record Warehouse(StoreUrl url, ObjectStore store) implements AutoCloseabl
         // Without a region, PyIceberg would ask AWS about another server's bucket.
         properties.put(
             "client.region",
-            System.getenv()
-                .getOrDefault(
-                    "AWS_REGION", System.getenv().getOrDefault("AWS_DEFAULT_REGION", "us-east-1")));
+            Stream.of("AWS_REGION", "AWS_DEFAULT_REGION")
+                .map(System::getenv)
+                .filter(each -> each != null && !each.isBlank())
+                .findFirst()
+                .orElse("us-east-1"));
       }
       if (bucket.options().get("region") instanceof String region) {
         properties.put("client.region", region);

@@ -50,6 +50,8 @@ record Position(
 
   /// Stands for this position, so an operator accepts one loss and no later one.
   String token() {
-    return UUID.nameUUIDFromBytes((topicId + offsets).getBytes(UTF_8)).toString().substring(0, 8);
+    return UUID.nameUUIDFromBytes((topicId + offsets + epochs).getBytes(UTF_8))
+        .toString()
+        .substring(0, 8);
   }
 }

@@ -55,6 +55,9 @@ final class TableWriter implements AutoCloseable {
 
   private @Nullable TableConfig lastConfig;
 
+  /// The leader epochs of the last round that has read all partitions.
+  private List<Integer> checkedEpochs = List.of();
+
   /// Why the last maintenance has failed; empty if it has not. Records are written meanwhile.
   private String maintenanceFailure = "";
 
@@ -144,6 +147,7 @@ final class TableWriter implements AutoCloseable {
       boolean maintained = maintainIfDue(config, table, errors);
       measure(table, errors);
       read.requireNoFailure();
+      checkedEpochs = read.isAtEnd() ? bounds.epochs() : checkedEpochs;
       return maintained && (read.isAtEnd() || contents.mode().isEmpty());
     }
   }
@@ -173,6 +177,9 @@ final class TableWriter implements AutoCloseable {
     Supplier<TopicReader> topics =
         () -> new TopicReader(context.log().admin(), config, bounds, from);
     TopicReader read = topics.get();
+    if (bounds.epochs().equals(checkedEpochs)) {
+      read.skipIdle();
+    }
     Layout layout = Layout.stored(table, config);
     if (layout == null) {
       commitGroup(read.position(0, Map.of()));

@@ -87,6 +87,11 @@ final class TopicReader {
     }
   }
 
+  /// Leaves out the partitions without new records, whose leaders an earlier round has checked.
+  void skipIdle() {
+    unfinished.removeIf(each -> offsets[each.partition()] == end(each));
+  }
+
   /// Blocks at a gap from now on, because compaction may have removed a tombstone there.
   void refuseGaps() {
     refusesGaps = true;

@@ -309,6 +309,8 @@ class ExactlyOnceTest {
       topic.send(null, "b");
 
       resume(topic, "has lost records");
+      assertThat(Position.parse(topic.table().position()).token())
+          .isNotEqualTo(topic.configs.get("iceberg.resume"));
       assertThat(topic.rows()).containsExactly("a", "b");
     }
   }
