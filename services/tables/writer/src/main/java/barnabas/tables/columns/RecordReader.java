@@ -11,7 +11,6 @@ import barnabas.schemas.client.RegistryEndpoint;
 import barnabas.schemas.client.RegistryException;
 import barnabas.schemas.data.DataOption;
 import barnabas.schemas.data.DataReader;
-import barnabas.schemas.data.ReadReport;
 import barnabas.schemas.format.WireFormat;
 import barnabas.sql.format.Envelope;
 import barnabas.sql.format.SchemaCodec;
