@@ -178,7 +178,8 @@ class MemoryTest {
     for (int i = 0; i < 20; i++) {
       Caller caller = member();
       caller.pause();
-      caller.send(configs(50), 4);
+      // Each response takes a buffer of 2 MiB. One above half of the limit would never be sent.
+      caller.send(configs(36), 4);
     }
     node.world.runFor(1_000);
 
