@@ -28,9 +28,9 @@ class ImageSecurityTest {
           KAFKA_SSL_KEYSTORE_FILENAME=a KAFKA_SSL_KEY_CREDENTIALS=b KAFKA_LOG_DIRS=c run \
           | /etc/kafka/secrets/a ${directory:/etc/kafka/secrets:b}
           kafka-acls --add --allow-principal User:a --producer --topic t --resource-pattern-type PREFIXED \
-          | acls add --topic-prefix t --role producer --user a --host * --bootstrap-server none
+          | acls add --topic-prefix t --role producer --user User:a --host * --bootstrap-server none
           kafka-acls --remove --force --deny-principal User:a --cluster --command-config=file \
-          | acls remove --deny --user a --operation all --host * --cluster --bootstrap-server none file
+          | acls remove --deny --user User:a --operation all --host * --cluster --bootstrap-server none file
           kafka-configs --alter --entity-type users --entity-name a --add-config SCRAM-SHA-512=[password=b] \
           | users add a --bootstrap-server none b
           """)
