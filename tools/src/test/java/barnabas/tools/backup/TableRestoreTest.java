@@ -6,7 +6,7 @@ import barnabas.tables.catalog.CatalogLog;
 import barnabas.tools.TwoClusters;
 import org.junit.jupiter.api.Test;
 
-/// What Iceberg tables need of a restore. `./check tables backup` runs real writers.
+/// Restores of topics with Iceberg tables. `./check tables backup` runs real writers.
 class TableRestoreTest extends TwoClusters {
   @Test
   void aTopicKeepsItsFormerIdEvenIfTheBackupIsOlderThanAllTables() {
