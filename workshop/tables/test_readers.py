@@ -87,6 +87,27 @@ class InFolder(unittest.TestCase):
         self.assertEqual(values(self.read("avro")),
                          [first | shown | {"lines": [{"count": 2, "note": None}], "note": None}, second | shown])
 
+    def test_filters_work_on_widened_columns(self):
+        self.cluster.create("wide")
+
+        for n, whole, digits in ((1, "int", 5), (2**40, "long", 20)):
+            schema = record("Sale", n=whole, price=logical("bytes", "decimal", precision=digits, scale=2))
+            self.cluster.send("wide", [{"value": self.cluster.avro("wide", schema)({"n": n, "price": Decimal(n)})}])
+            self.cluster.await_table("wide")
+
+        self.assertEqual([row["price"] for row in self.read("wide")], [1, 2**40])
+        self.assertEqual(len(self.cluster.table("wide").scan("n < 2").to_arrow()), 1)
+
+    def test_wrong_columns_are_refused_and_the_table_continues(self):
+        self.cluster.create("typo", {"iceberg.enable": "false"})
+        create = ["tables", "create", "typo", "-b", self.cluster.kafka["bootstrap.servers"], "--interval", "1s"]
+        self.assertEqual(self.cluster.run(*create, "--mode", "APPEND", "--columns", " n INT ").count("writing typo"), 1)
+
+        self.assertIn("earlier configs", self.cluster.run(*create, "--columns", "n INT,,", code=1))
+
+        self.cluster.send("typo", [{"value": '{"n":1}'}])
+        self.assertEqual(values(self.read("typo")), [{"n": 1}])
+
     def test_filters_find_negative_decimals_and_nan(self):
         self.cluster.create("bounds")
         money = logical("bytes", "decimal", precision=10, scale=2)

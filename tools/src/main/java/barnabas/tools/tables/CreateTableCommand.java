@@ -3,7 +3,6 @@ package barnabas.tools.tables;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.ConfigAdmin;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.tables.catalog.TableNames;
 import barnabas.tables.catalog.TablesReport;
@@ -86,19 +85,19 @@ public final class CreateTableCommand implements Runnable {
 
   @Override
   public void run() {
-    SortedMap<String, @Nullable String> changes = changes();
+    SortedMap<String, String> changes = changes();
     try (var admin = connecting.admin()) {
       Lookups.existingTopic(admin, topic);
       var client = new TablesClient(registry.endpoint(connecting));
       TablesReport before = client.report();
       check(before);
       if (stream != null) {
-        changes.put("iceberg.json.columns", StreamColumns.of(connecting, terminal, stream, topic));
+        changes.put(TablesClient.COLUMNS, StreamColumns.of(connecting, terminal, stream, topic));
       }
-      admin.alterConfigs(ConfigAdmin.Resource.topic(topic), changes);
+      boolean runs = client.change(admin, topic, changes, connecting.dryRun);
       if (connecting.dryRun) {
         changes.forEach((key, value) -> terminal.println(key + " is " + value));
-      } else if (!client.awaitRunning(admin, topic, before.table(topic) == null)) {
+      } else if (!runs) {
         terminal.message("the table is still starting; './barnabas tables list' shows its state");
       }
       String name = new TableNames(before.namespace()).rows(topic);
@@ -112,12 +111,12 @@ public final class CreateTableCommand implements Runnable {
     }
   }
 
-  private SortedMap<String, @Nullable String> changes() {
+  private SortedMap<String, String> changes() {
     if ((columns != null && stream != null)
         || ("bytes".equalsIgnoreCase(format) && (columns != null || stream != null))) {
       throw ToolFailure.usage("--columns, --stream, --value-format bytes: give one of them");
     }
-    var changes = new TreeMap<String, @Nullable String>();
+    var changes = new TreeMap<String, String>();
     changes.put(TopicSettings.TABLE, "true");
     changes.put(
         "iceberg.commit.interval.ms",
@@ -127,7 +126,7 @@ public final class CreateTableCommand implements Runnable {
     changes.put(
         "iceberg.inexact.records", keepsInexact == null ? null : keepsInexact ? "keep" : "reject");
     changes.put(
-        "iceberg.json.columns", columns == null && "bytes".equalsIgnoreCase(format) ? "" : columns);
+        TablesClient.COLUMNS, columns == null && "bytes".equalsIgnoreCase(format) ? "" : columns);
     changes.values().removeIf(Objects::isNull);
     return changes;
   }

@@ -1,9 +1,14 @@
 package barnabas.tools.tables;
 
+import static java.util.Objects.requireNonNullElse;
+
 import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Configs;
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.ConfigAdmin;
 import barnabas.connect.PrintableText;
 import barnabas.host.node.CatalogProvider;
+import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.TableStatus.State;
 import barnabas.tables.catalog.TablesReport;
 import barnabas.tables.catalog.TablesReport.TableRow;
@@ -15,12 +20,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Client for the status of tables, on the schema registry's port.
 public record TablesClient(RestEndpoint rest) {
+  static final String COLUMNS = "iceberg.json.columns";
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
   private static final int REQUEST_MS_MAX = 30_000;
@@ -90,33 +99,71 @@ public record TablesClient(RestEndpoint rest) {
     }
   }
 
-  /// Waits for a round of the writer.
+  /// The summary, with the command that continues a blocked table.
+  static String advice(TableRow row) {
+    return summary(row)
+        + (row.status().resumeToken().isEmpty()
+            ? ""
+            : "; './barnabas tables resume " + row.status().topic() + "' accepts that");
+  }
+
+  /// Changes a topic's configs, and waits for a round of the writer with them. Only the writer can
+  /// parse columns, so the change is undone if it refuses them.
   ///
-  /// @param isNew otherwise a reported failure may be from before the change
   /// @return false if the table is still starting
   /// @throws ToolFailure with the writer's reason
-  boolean awaitRunning(BlockingAdmin admin, String topic, boolean isNew) {
-    String failure = "";
+  boolean change(BlockingAdmin admin, String topic, Map<String, String> changes, boolean dryRun) {
+    var resource = ConfigAdmin.Resource.topic(topic);
+    Map<String, String> configs = new HashMap<>();
+    admin.configs(resource).stream()
+        .filter(Configs::changed)
+        .forEach(each -> configs.put(each.name(), requireNonNullElse(each.value(), "")));
+    var undo = new TreeMap<String, @Nullable String>();
+    changes.forEach((key, value) -> undo.put(key, configs.put(key, value)));
+    admin.alterConfigs(resource, new TreeMap<>(changes));
+    if (dryRun) {
+      return true;
+    }
+    TableRow row = awaitRound(admin, topic, TableStatus.hashOf(configs));
+    if (row == null || !isStuck(row)) {
+      return row != null;
+    } else if (changes.containsKey(COLUMNS) && row.status().reason().startsWith(COLUMNS)) {
+      admin.alterConfigs(resource, undo);
+      throw new ToolFailure(
+          PrintableText.line(row.status().reason()) + "; the topic keeps its earlier configs");
+    }
+    throw row.status().state() == State.BLOCKED
+        ? new ToolFailure(advice(row))
+        : retrying(summary(row), topic);
+  }
+
+  /// Null if no round has ended in time.
+  private @Nullable TableRow awaitRound(BlockingAdmin admin, String topic, int configHash) {
     long failedMs = 0;
     long beganNanos = System.nanoTime();
-    while (System.nanoTime() - beganNanos < WAIT_MS_MAX * 1_000_000 && failedMs < FAILURE_MS_MIN) {
+    while (true) {
       admin.pause(POLL_MS);
       TablesReport report = report();
-      failure = report.problem();
-      if (failure.isEmpty() && report.table(topic) instanceof TableRow row) {
-        if (row.status().state() == State.RUNNING) {
-          return true;
-        }
-        failure = isStuck(row) ? summary(row) : "";
+      TableRow row =
+          report.table(topic) instanceof TableRow any
+                  && any.status().configHash() == configHash
+                  && any.status().state() != State.STOPPED
+              ? any
+              : null;
+      failedMs += !report.problem().isEmpty() || (row != null && isStuck(row)) ? POLL_MS : 0;
+      boolean isLate =
+          failedMs >= FAILURE_MS_MIN || System.nanoTime() - beganNanos > WAIT_MS_MAX * 1_000_000;
+      if (isLate && !report.problem().isEmpty()) {
+        throw retrying(report.problem(), topic);
+      } else if (isLate || (row != null && !isStuck(row))) {
+        return row;
       }
-      failedMs += isNew && !failure.isEmpty() ? POLL_MS : 0;
     }
-    if (!failure.isEmpty()) {
-      throw new ToolFailure(
-          "%s; the writer keeps trying until './barnabas tables delete %s'"
-              .formatted(failure, topic));
-    }
-    return false;
+  }
+
+  private static ToolFailure retrying(String reason, String topic) {
+    return new ToolFailure(
+        "%s; the writer keeps trying until './barnabas tables delete %s'".formatted(reason, topic));
   }
 
   private static String predicate(TableRow row) {

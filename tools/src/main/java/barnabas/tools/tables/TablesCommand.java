@@ -2,7 +2,6 @@ package barnabas.tools.tables;
 
 import barnabas.admin.facts.Activity;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.ConfigAdmin;
 import barnabas.client.Topology;
 import barnabas.tables.catalog.TableNames;
 import barnabas.tables.catalog.TableStatus;
@@ -17,7 +16,6 @@ import barnabas.tools.schemas.RegistryOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -112,12 +110,8 @@ public record TablesCommand(Terminal terminal) {
     }
     try (var admin = here.admin()) {
       terminal.println(TablesClient.summary(row));
-      admin.alterConfigs(
-          ConfigAdmin.Resource.topic(topic),
-          new TreeMap<>(Map.of("iceberg.resume", status.resumeToken())));
-      if (!here.dryRun) {
-        client.awaitRunning(admin, topic, false);
-      }
+      var _ =
+          client.change(admin, topic, Map.of("iceberg.resume", status.resumeToken()), here.dryRun);
       terminal.result(
           "resumed " + row.name(),
           Map.of("topic", topic, "table", row.name(), "reason", status.reason()));
@@ -187,11 +181,7 @@ public record TablesCommand(Terminal terminal) {
     for (TableRow row : rows) {
       String topic = row.status().topic();
       if (TablesClient.isStuck(row)) {
-        lines.add(
-            TablesClient.summary(row)
-                + (row.status().resumeToken().isEmpty()
-                    ? ""
-                    : "; './barnabas tables resume " + topic + "' accepts that"));
+        lines.add(TablesClient.advice(row));
       }
       String id = TableNames.group(topic);
       for (Activity.GroupSummary group : groups) {

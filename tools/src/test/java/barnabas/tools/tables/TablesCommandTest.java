@@ -40,7 +40,8 @@ class TablesCommandTest {
   @Test
   void aBlockedTableShowsItsReasonAndStaysListedWhenStopped() {
     broker.run("topics", "create", "late", "--config", "iceberg.enable=true").done();
-    log.report(new TableStatus("late", State.BLOCKED, "a gap", "t", 1, TableStatus.Contents.NONE));
+    log.report(
+        new TableStatus("late", State.BLOCKED, "a gap", "t", 1, 0, TableStatus.Contents.NONE));
 
     assertThat(broker.run("tables", "list").err()).contains("a gap", "tables resume late");
     assertThat(broker.run("tables", "resume", "late", "--dry-run").out()).contains("a gap");

@@ -1,13 +1,23 @@
 package barnabas.tables.catalog;
 
+import java.util.Map;
+import java.util.TreeMap;
+
 /// The last report of a table's writer.
 ///
 /// @param reason why it has failed or is blocked; else empty
 /// @param resumeToken the value of `iceberg.resume` with which a blocked table continues; empty if
 ///   it can't
 /// @param node the writer's broker; -1 before the first report
+/// @param configHash of the configs that the report is for
 public record TableStatus(
-    String topic, State state, String reason, String resumeToken, int node, Contents contents) {
+    String topic,
+    State state,
+    String reason,
+    String resumeToken,
+    int node,
+    int configHash,
+    Contents contents) {
   /// Whether a table follows its topic.
   public enum State {
     STARTING,
@@ -40,10 +50,19 @@ public record TableStatus(
   }
 
   public static TableStatus starting(String topic) {
-    return new TableStatus(topic, State.STARTING, "", "", -1, Contents.NONE);
+    return new TableStatus(topic, State.STARTING, "", "", -1, 0, Contents.NONE);
   }
 
   public TableStatus in(State other, String why) {
-    return new TableStatus(topic, other, why, "", node, contents);
+    return new TableStatus(topic, other, why, "", node, configHash, contents);
+  }
+
+  /// @param configs those that are set on the topic
+  public static int hashOf(Map<String, String> configs) {
+    var own = new TreeMap<>(configs);
+    own.entrySet()
+        .removeIf(each -> !each.getKey().startsWith("iceberg.") || each.getValue().isBlank());
+    own.replaceAll((_, value) -> value.strip());
+    return own.toString().hashCode();
   }
 }

@@ -26,6 +26,10 @@ final class FileNames {
     return dated.matches() && nowMs - Long.parseLong(dated.group(1)) > ORPHAN_AGE_MS_MIN;
   }
 
+  static boolean isOwn(String location) {
+    return DATED.matcher(of(location)).matches();
+  }
+
   static String of(String location) {
     return location.substring(location.lastIndexOf('/') + 1);
   }

@@ -1,9 +1,13 @@
 package barnabas.tables.files;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.iceberg.AppendFiles;
@@ -20,6 +24,7 @@ import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.io.OutputFile;
+import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.util.SnapshotUtil;
 
 /// A table as it was loaded, with its own commits since. After any failure it must be loaded again.
@@ -28,6 +33,9 @@ public final class PinnedTable implements AutoCloseable {
   /// In each snapshot, so that a rollback takes it back. In the table's properties too, since other
   /// engines expire snapshots.
   private static final String POSITION = "barnabas.position";
+
+  /// The last sequence number whose files may have a narrower type than their column.
+  private static final String WIDENED = "barnabas.widened";
 
   private final PinnedOperations operations;
   private final Table table;
@@ -90,7 +98,18 @@ public final class PinnedTable implements AutoCloseable {
   }
 
   public void changeSchema(Schema schema) {
-    operations.commit(metadata(), metadata().updateSchema(schema));
+    TableMetadata.Builder next =
+        TableMetadata.buildFrom(metadata())
+            .setCurrentSchema(schema, Math.max(metadata().lastColumnId(), schema.highestFieldId()));
+    if (TypeUtil.indexById(metadata().schema().asStruct()).values().stream()
+        .anyMatch(
+            each ->
+                each.type().isPrimitiveType()
+                    && !each.type().equals(schema.findType(each.fieldId())))) {
+      // The next commit has the files that were written so far.
+      next.setProperties(Map.of(WIDENED, "" + metadata().nextSequenceNumber()));
+    }
+    operations.commit(metadata(), next.build());
   }
 
   /// For new files that another table's commit is about to name.
@@ -103,6 +122,18 @@ public final class PinnedTable implements AutoCloseable {
     return table.currentSnapshot() == null
         ? 0
         : Long.parseLong(table.currentSnapshot().summary().getOrDefault(name, "0"));
+  }
+
+  /// The totals also have the deletes of files that another engine has removed.
+  public long rowCount() {
+    long deletes = total("total-position-deletes");
+    if (deletes > 0) {
+      Map<String, Long> applied = new HashMap<>();
+      forEachFile(
+          file -> file.deletes().forEach(each -> applied.put(each.location(), each.recordCount())));
+      deletes = applied.values().stream().mapToLong(each -> each).sum();
+    }
+    return total("total-records") - deletes;
   }
 
   @Override
@@ -120,6 +151,11 @@ public final class PinnedTable implements AutoCloseable {
     return PinnedOperations.snapshotId(metadata());
   }
 
+  /// Whether a column was widened after the file was begun.
+  boolean precedesWidening(DataFile file) {
+    return file.dataSequenceNumber() <= metadata().propertyAsLong(WIDENED, -1);
+  }
+
   WarehouseIo io() {
     return io;
   }
@@ -133,21 +169,25 @@ public final class PinnedTable implements AutoCloseable {
 
   /// The current data files that match, with their deletes.
   List<StoredFile> files(Predicate<StoredFile> wanted) {
-    return WarehouseIo.call(
-        () -> {
-          List<StoredFile> files = new ArrayList<>();
-          try (var tasks = table.newScan().planFiles()) {
-            for (FileScanTask task : tasks) {
-              var file = new StoredFile(table, task.file(), task.deletes());
-              if (wanted.test(file)) {
-                files.add(file);
-              }
-            }
-          } catch (RuntimeException e) {
-            throw new IOException("failed while reading the manifests in " + table.location(), e);
+    List<StoredFile> files = new ArrayList<>();
+    forEachFile(
+        file -> {
+          if (wanted.test(file)) {
+            files.add(file);
           }
-          return files;
         });
+    return files;
+  }
+
+  private void forEachFile(Consumer<StoredFile> visitor) {
+    try (var tasks = table.newScan().planFiles()) {
+      for (FileScanTask task : tasks) {
+        visitor.accept(new StoredFile(table, task.file(), task.deletes()));
+      }
+    } catch (IOException | RuntimeException e) {
+      throw new UncheckedIOException(
+          new IOException("failed while reading the manifests in " + table.location(), e));
+    }
   }
 
   /// Only a refusal proves that the files are not in the table.

@@ -14,8 +14,8 @@ import org.apache.iceberg.util.BinPacking;
 import org.apache.iceberg.util.PartitionMap;
 import org.jspecify.annotations.Nullable;
 
-/// Merges a table's small files, and rewrites those with many deleted rows. Files of similar size
-/// are merged, so a row is copied only a few times.
+/// Merges a table's small files, and rewrites those with many deleted rows or outdated types. Files
+/// of similar size are merged, so a row is copied only a few times.
 ///
 /// @param index null for a table without upserts
 public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
@@ -60,7 +60,7 @@ public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
         table.files(
             each ->
                 each.isReadable()
-                    && (isSparse(each) || size(each) < SMALL_BYTES)
+                    && (isDue(each) || size(each) < SMALL_BYTES)
                     && count.incrementAndGet() <= CANDIDATES_MAX)) {
       partitions
           .computeIfAbsent(file.data().specId(), file.data().partition(), ArrayList::new)
@@ -83,11 +83,11 @@ public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
                 .pack(
                     similar.size() >= (settled ? 2 : FAN_IN)
                         ? similar
-                        : similar.stream().filter(Rewrites::isSparse).toList(),
+                        : similar.stream().filter(this::isDue).toList(),
                     each -> Math.max(size(each), RowFiles.FILE_BYTES_MAX / GROUP_FILES_MAX)));
       }
     }
-    groups.removeIf(group -> group.size() == 1 && !isSparse(group.getFirst()));
+    groups.removeIf(group -> group.size() == 1 && !isDue(group.getFirst()));
     return groups;
   }
 
@@ -123,8 +123,12 @@ public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
     }
   }
 
-  private static boolean isSparse(StoredFile file) {
-    return 2 * file.deletedCount() >= file.data().recordCount();
+  /// Whether a file is rewritten even alone. PyIceberg and Polars fail on a type that is narrower
+  /// than its column. The row groups of another engine's large files may not fit the heap.
+  private boolean isDue(StoredFile file) {
+    return 2 * file.deletedCount() >= file.data().recordCount()
+        || (table.precedesWidening(file.data())
+            && (size(file) < SMALL_BYTES || FileNames.isOwn(file.data().location())));
   }
 
   private static int sizeClass(StoredFile file) {

@@ -115,6 +115,9 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
     String reason;
     try {
       reason = attempt(record, report, () -> decode(record, change));
+      if (reason != null && upserts != null && record.key() != null) {
+        decodeOnlyKey(record, change);
+      }
     } catch (RegistryException e) {
       if (e.status() != HttpURLConnection.HTTP_FORBIDDEN) {
         throw e;
@@ -133,6 +136,10 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
       errors.add(
           new Row(KafkaColumns.of(partition, record, record.key(), true), reason),
           ROW_HEAP_BYTES + bytes(record));
+      if (upserts != null && change.key != null) {
+        // The earlier row is outdated, and a table that starts after compaction would lack it.
+        var _ = upserts.replace(partition, change.key);
+      }
       return;
     }
     if (change.wider != null) {
@@ -184,16 +191,14 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
         throw new DataException("the value names no schema");
       }
     }
-    change.key = record.key();
     if (layout.mode() == Layout.Mode.CHANGES) {
       change.truncates = value != null && value.isTruncation();
       value = value == null ? null : value.changedRow();
-      if (record.key() != null && reader.read(record, true) instanceof Datum key) {
-        change.key = Utf8.bytes(key.keyJson());
-      }
+
     } else if (upserts != null && value != null && value.missingValue() instanceof String reason) {
       ReadReport.noteLoss(reason);
     }
+    change.key = key(record);
     if (upserts != null && change.key == null) {
       throw new DataException("an upsert needs a key");
     } else if (!KafkaColumns.hasValidTime(record)) {
@@ -205,6 +210,26 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
               ? new Row(new Object[1])
               : converter(value.schema(), change).apply(value.value());
     }
+  }
+
+  /// The key of a rejected record. A key that is rejected too has no row.
+  private void decodeOnlyKey(Record record, Change change) {
+    var keyOnly =
+        new Record(
+            record.offset(),
+            record.timestampMs(),
+            record.key(),
+            null,
+            BoundedRecords.skipReason(record.headers()) == null ? record.headers() : List.of());
+    var _ = attempt(keyOnly, new ReadReport(), () -> change.key = key(keyOnly));
+  }
+
+  private @Nullable ByteBuffer key(Record record) {
+    return layout.mode() == Layout.Mode.CHANGES
+            && record.key() != null
+            && reader.read(record, true) instanceof Datum key
+        ? Utf8.bytes(key.keyJson())
+        : record.key();
   }
 
   private Function<Object, Row> converter(Schema values, Change change) {

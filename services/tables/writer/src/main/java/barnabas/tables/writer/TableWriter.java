@@ -61,6 +61,8 @@ final class TableWriter implements AutoCloseable {
   /// Why the last maintenance has failed; empty if it has not. Records are written meanwhile.
   private String maintenanceFailure = "";
 
+  private long measuredSnapshotId = Long.MIN_VALUE;
+  private int maintainedSchemaId;
   private long maintainedMs;
   private long roundMs;
   private long completeMs;
@@ -100,6 +102,7 @@ final class TableWriter implements AutoCloseable {
       }
       completeMs = reached == null ? completeMs : beganMs;
       report(
+          config,
           maintenanceFailure.isEmpty() ? TableStatus.State.RUNNING : TableStatus.State.FAILED,
           maintenanceFailure,
           "");
@@ -108,12 +111,13 @@ final class TableWriter implements AutoCloseable {
           ? 0
           : Math.max(0, config.intervalMs() - Math.max(0, System.currentTimeMillis() - beganMs));
     } catch (Blocked e) {
-      report(TableStatus.State.BLOCKED, String.valueOf(e.getMessage()), e.token());
+      report(config, TableStatus.State.BLOCKED, String.valueOf(e.getMessage()), e.token());
     } catch (RejectedExecutionException e) {
       LOG.debug("the process is stopping, and Iceberg has closed its threads", e);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.debug("a round of {} has failed", topic, e);
       report(
+          config,
           TableStatus.State.FAILED,
           Causes.of(e).replace("barnabas.admin.text.ToolFailure: ", ""),
           "");
@@ -137,11 +141,12 @@ final class TableWriter implements AutoCloseable {
   /// @return whether no work is left
   private boolean round(TableConfig config, TopicBounds bounds) {
 
+    var reader = new RecordReader(topic, context.registry(), config.jsonColumns());
     try (var errors = new ErrorTable(context.catalog(), context.names().errors(topic), topic);
         PinnedTable table = open(config)) {
       errors.follow(table);
       measure(table, errors);
-      TopicReader read = write(config, bounds, table, errors);
+      TopicReader read = write(config, bounds, table, errors, reader);
       measure(table, errors);
       commitGroup(read.position(0, Map.of()));
       boolean maintained = maintainIfDue(config, table, errors);
@@ -171,9 +176,13 @@ final class TableWriter implements AutoCloseable {
   }
 
   private TopicReader write(
-      TableConfig config, TopicBounds bounds, PinnedTable table, ErrorTable errors) {
+      TableConfig config,
+      TopicBounds bounds,
+      PinnedTable table,
+      ErrorTable errors,
+      RecordReader reader) {
     Position from = Position.parse(table.position());
-    var reader = new RecordReader(topic, context.registry(), config.jsonColumns());
+
     Supplier<TopicReader> topics =
         () -> new TopicReader(context.log().admin(), config, bounds, from);
     TopicReader read = topics.get();
@@ -225,11 +234,12 @@ final class TableWriter implements AutoCloseable {
   /// @return whether no work is left
   private boolean maintainIfDue(TableConfig config, PinnedTable table, ErrorTable errors) {
     if (maintenanceFailure.isEmpty()
-        ? --roundsUntilRewrite > 0
+        ? --roundsUntilRewrite > 0 && table.metadata().currentSchemaId() == maintainedSchemaId
         : roundMs - maintainedMs < MAINTENANCE_BACKOFF_MS) {
       return true;
     }
     maintainedMs = roundMs;
+    maintainedSchemaId = table.metadata().currentSchemaId();
     maintenanceFailure = "";
     try {
       return maintain(config, table, errors);
@@ -283,19 +293,21 @@ final class TableWriter implements AutoCloseable {
 
   private void measure(PinnedTable table, ErrorTable errors) {
     Snapshot snapshot = table.table().currentSnapshot();
+    long snapshotId = snapshot == null ? -1 : snapshot.snapshotId();
     contents =
         new TableStatus.Contents(
             table.table().location(),
             table.metadata().property(Layout.MODE, ""),
-            table.total("total-records") - table.total("total-position-deletes"),
+            snapshotId == measuredSnapshotId ? contents.rows() : table.rowCount(),
             errors.table() instanceof PinnedTable second ? second.total("total-records") : 0,
             table.total("total-data-files") + table.total("total-delete-files"),
             table.total("total-files-size"),
             snapshot == null ? -1 : snapshot.timestampMillis(),
             Position.parse(table.position()).offsets().stream().mapToLong(each -> each).sum());
+    measuredSnapshotId = snapshotId;
   }
 
-  private void report(TableStatus.State state, String reason, String token) {
+  private void report(TableConfig config, TableStatus.State state, String reason, String token) {
     if (state == TableStatus.State.RUNNING && state != status.state()) {
       LOG.info("writing the table of {} to {}", topic, contents.location());
     } else if (!reason.equals(status.reason())) {
@@ -305,7 +317,15 @@ final class TableWriter implements AutoCloseable {
           state == TableStatus.State.BLOCKED ? "is blocked" : "has failed, and will be tried again",
           reason);
     }
-    status = new TableStatus(topic, state, reason, token, context.node(), contents);
+    status =
+        new TableStatus(
+            topic,
+            state,
+            reason,
+            token,
+            context.node(),
+            TableStatus.hashOf(config.values()),
+            contents);
     try {
       if (!status.equals(context.log().catchUp().statuses().get(topic))) {
         context.log().report(status);

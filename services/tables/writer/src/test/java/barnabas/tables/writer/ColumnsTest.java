@@ -30,7 +30,7 @@ class ColumnsTest {
   }
 
   @Test
-  void newVersionsAddAndWidenColumns() {
+  void newVersionsAddAndWidenColumns() throws IOException {
     var topic = rig.topic();
     topic.send(SchemaType.AVRO, record("n", "'int'", "f", "'float'"), "{'n':1,'f':0.5}");
     topic.write();
@@ -46,6 +46,17 @@ class ColumnsTest {
     assertThat(topic.rows()).containsExactly("1|0.5|null", "5000000000|0.1|é", "3|null|null");
     assertThat(topic.reasons())
         .containsExactly("field n: a string does not fit the column of type long");
+    var table = topic.table().table();
+    try (var files = table.newScan().includeColumnStats().planFiles()) {
+      assertThat(files)
+          .extracting(
+              each ->
+                  each.file()
+                      .lowerBounds()
+                      .get(table.schema().findField("n").fieldId())
+                      .remaining())
+          .containsOnly(Long.BYTES);
+    }
   }
 
   @Test
@@ -213,7 +224,8 @@ class ColumnsTest {
     topic.write();
     change(topic, "int64", 1, "u", "c");
     change(topic, "int64", 2, "d", null);
-    change(topic, "int64", 1, "u", "__debezium_unavailable_value");
+    change(topic, "int64", 3, "c", "outdated");
+    change(topic, "int64", 3, "u", "__debezium_unavailable_value");
 
     assertThat(topic.write().rows()).containsExactly("c");
     assertThat(topic.reasons()).singleElement().asString().contains("REPLICA IDENTITY FULL");
@@ -222,7 +234,7 @@ class ColumnsTest {
   }
 
   @Test
-  void noPlaceholderOfAnUnchangedArrayReplacesARow() {
+  void anUpdateWithThePlaceholderOfAnArrayIsRejected() {
     var topic = rig.topic();
     byte[] placeholder = "__debezium_unavailable_value".getBytes(UTF_8);
     String array = "'type':'array','items':{'type':%s}";
@@ -273,7 +285,7 @@ class ColumnsTest {
   }
 
   @Test
-  void noPlaceholderInAFlattenedUpdateReplacesARow() {
+  void aFlattenedUpdateWithAPlaceholderIsRejected() {
     var topic =
         rig.topic("iceberg.mode=upsert", "iceberg.json.columns=s STRING, `__deleted` STRING");
 
@@ -281,8 +293,7 @@ class ColumnsTest {
     topic.send("1", "{'s':'__debezium_unavailable_value'}");
     topic.send("2", "{'s':'__debezium_unavailable_value','__deleted':'true'}");
 
-    assertThat(topic.write().rows())
-        .containsExactly("long|null", "__debezium_unavailable_value|true");
+    assertThat(topic.write().rows()).containsExactly("__debezium_unavailable_value|true");
     assertThat(topic.reasons()).singleElement().asString().contains("REPLICA IDENTITY FULL");
   }
 

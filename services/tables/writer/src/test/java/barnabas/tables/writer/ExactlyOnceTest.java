@@ -100,11 +100,10 @@ class ExactlyOnceTest {
                   key,
                   value == null ? null : value.getBytes(UTF_8)))
           .join();
-      if (kind == 0) {
-        bad++;
-      } else if (kind == 1 && mode.equals("upsert")) {
+      bad += kind == 0 ? 1 : 0;
+      if (kind <= 1 && mode.equals("upsert")) {
         expected.remove(key);
-      } else {
+      } else if (kind != 0) {
         expected.put(mode.equals("upsert") ? key : "" + n, kind == 1 ? "null" : "" + n);
       }
       if (n % 15 == 0) {
@@ -313,6 +312,40 @@ class ExactlyOnceTest {
           .isNotEqualTo(topic.configs.get("iceberg.resume"));
       assertThat(topic.rows()).containsExactly("a", "b");
     }
+  }
+
+  @Test
+  void aRejectedUpsertDeletesTheOutdatedRow() {
+    var topic = rig.topic("iceberg.mode=upsert", "iceberg.json.columns=n INT");
+    List.of("bad", "huge", "kept").forEach(key -> topic.send(key, "{'n':1}"));
+    topic.write();
+
+    topic.send("bad", "{'n':1.5}");
+    topic.send("huge", "x".repeat(9 << 20));
+
+    assertThat(topic.write().rows()).hasSize(1);
+    assertThat(topic.errors()).hasSize(2);
+  }
+
+  @Test
+  void deletesOfAFileThatAnotherEngineHasRemovedAreNotCounted() throws IOException {
+    var topic = rig.topic("iceberg.mode=upsert", "iceberg.maintenance.enable=false");
+    topic.send("kept", "a");
+    topic.write().send("k", "b");
+    topic.send("k", "c");
+    var table = topic.write().table().table();
+    try (var files = table.newScan().planFiles()) {
+      for (var each : files) {
+        if (!each.deletes().isEmpty()) {
+          table.newDelete().deleteFile(each.file()).commit();
+        }
+      }
+    }
+
+    topic.send("new", "d");
+
+    assertThat(topic.write().rows()).containsExactly("a", "d");
+    assertThat(topic.writer.status().contents().rows()).isEqualTo(2);
   }
 
   private static void resume(TableRig.Topic topic, String reason) {
