@@ -17,7 +17,7 @@ public final class BoundedRecords implements AutoCloseable {
   /// The header's value is the reason for skipping the record.
   public static final String SKIPPED_HEADER = "__barnabas.skipped";
 
-  private static final int PLACEHOLDER_KEY_BYTES_MAX = 4 << 10;
+  public static final int PLACEHOLDER_KEY_BYTES_MAX = 4 << 10;
 
   private final RecordBatch batch;
   private final RecordInput input;

@@ -57,6 +57,9 @@ public final class CatalogReader {
     } catch (IOException | ToolFailure e) {
       trouble = trouble.isEmpty() ? Causes.of(e) : trouble;
     }
+    statuses
+        .values()
+        .removeIf(each -> !topics.contains(each.topic()) && each.contents().location().isEmpty());
     for (String topic : topics) {
       statuses.putIfAbsent(topic, TableStatus.starting(topic));
     }

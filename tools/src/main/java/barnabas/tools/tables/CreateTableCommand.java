@@ -11,6 +11,7 @@ import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.RegistryOptions;
 import barnabas.tools.sql.StreamColumns;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -121,8 +122,8 @@ public final class CreateTableCommand implements Runnable {
     changes.put(
         "iceberg.commit.interval.ms",
         interval == null ? null : "" + Times.spanMs("--interval: ", interval));
-    changes.put("iceberg.mode", mode);
-    changes.put("iceberg.value.format", format);
+    changes.put("iceberg.mode", mode == null ? null : mode.toLowerCase(Locale.ROOT));
+    changes.put("iceberg.value.format", format == null ? null : format.toLowerCase(Locale.ROOT));
     changes.put(
         "iceberg.inexact.records", keepsInexact == null ? null : keepsInexact ? "keep" : "reject");
     changes.put(

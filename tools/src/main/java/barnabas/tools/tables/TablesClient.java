@@ -147,7 +147,7 @@ public record TablesClient(RestEndpoint rest) {
       TableRow row =
           report.table(topic) instanceof TableRow any
                   && any.status().configHash() == configHash
-                  && any.status().state() != State.STOPPED
+                  && (any.status().state() == State.RUNNING || isStuck(any))
               ? any
               : null;
       failedMs += !report.problem().isEmpty() || (row != null && isStuck(row)) ? POLL_MS : 0;

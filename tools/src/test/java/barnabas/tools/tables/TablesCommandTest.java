@@ -41,7 +41,14 @@ class TablesCommandTest {
   void aBlockedTableShowsItsReasonAndStaysListedWhenStopped() {
     broker.run("topics", "create", "late", "--config", "iceberg.enable=true").done();
     log.report(
-        new TableStatus("late", State.BLOCKED, "a gap", "t", 1, 0, TableStatus.Contents.NONE));
+        new TableStatus(
+            "late",
+            State.BLOCKED,
+            "a gap",
+            "t",
+            1,
+            0,
+            new TableStatus.Contents("file:///lake/late", "append", 0, 0, 0, 0, -1, 0)));
 
     assertThat(broker.run("tables", "list").err()).contains("a gap", "tables resume late");
     assertThat(broker.run("tables", "resume", "late", "--dry-run").out()).contains("a gap");

@@ -1,5 +1,6 @@
 package barnabas.tables.catalog;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -62,7 +63,8 @@ public record TableStatus(
     var own = new TreeMap<>(configs);
     own.entrySet()
         .removeIf(each -> !each.getKey().startsWith("iceberg.") || each.getValue().isBlank());
-    own.replaceAll((_, value) -> value.strip());
+    // DescribeConfigs normalizes booleans and numbers.
+    own.replaceAll((_, value) -> value.strip().toLowerCase(Locale.ROOT).replaceFirst("^[+0]+", ""));
     return own.toString().hashCode();
   }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -184,6 +185,8 @@ public final class PinnedTable implements AutoCloseable {
       for (FileScanTask task : tasks) {
         visitor.accept(new StoredFile(table, task.file(), task.deletes()));
       }
+    } catch (RejectedExecutionException stopping) {
+      throw stopping;
     } catch (IOException | RuntimeException e) {
       throw new UncheckedIOException(
           new IOException("failed while reading the manifests in " + table.location(), e));

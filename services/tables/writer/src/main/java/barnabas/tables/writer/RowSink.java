@@ -9,6 +9,7 @@ import barnabas.record.Record;
 import barnabas.schemas.client.RegistryException;
 import barnabas.schemas.data.ReadReport;
 import barnabas.schemas.format.Limits;
+import barnabas.schemas.format.WireFormat;
 import barnabas.tables.columns.Datum;
 import barnabas.tables.columns.KafkaColumns;
 import barnabas.tables.columns.RecordReader;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class RowSink implements TopicReader.Sink, AutoCloseable {
   private static final int DECODED_BYTES_MAX = 2 << 20;
   private static final int SCHEMAS_MAX = 50;
+
+  /// A huge record comes without a longer key, and so could not delete its key's row.
+  private static final int KEY_BYTES_MAX = BoundedRecords.PLACEHOLDER_KEY_BYTES_MAX;
 
   /// Each adds a whole schema to the metadata, until the next expiry.
   private static final int SCHEMA_CHANGES_MAX = 3;
@@ -112,18 +116,9 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
   public void add(int partition, Record record) {
     var report = new ReadReport();
     var change = new Change();
-    String reason;
-    try {
-      reason = attempt(record, report, () -> decode(record, change));
-      if (reason != null && upserts != null && record.key() != null) {
-        decodeOnlyKey(record, change);
-      }
-    } catch (RegistryException e) {
-      if (e.status() != HttpURLConnection.HTTP_FORBIDDEN) {
-        throw e;
-      }
-      reason = "the user of iceberg.client.config may not read a record's schema";
-      blocker.accept(reason);
+    String reason = attemptOrBlock(record, report, () -> decode(record, change));
+    if (reason != null && upserts != null && record.key() != null) {
+      decodeOnlyKey(record, change);
     }
     boolean deletes = upserts != null && change.row == null;
     if (reason == null && report.loss() != null && !deletes && !config.keepsInexact()) {
@@ -201,6 +196,8 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
     change.key = key(record);
     if (upserts != null && change.key == null) {
       throw new DataException("an upsert needs a key");
+    } else if (upserts != null && requireNonNull(record.key()).remaining() > KEY_BYTES_MAX) {
+      throw new DataException("an upsert's key has more than " + KEY_BYTES_MAX + " bytes");
     } else if (!KafkaColumns.hasValidTime(record)) {
       ReadReport.noteLoss("the timestamp " + record.timestampMs() + " is out of range");
     }
@@ -212,6 +209,21 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
     }
   }
 
+  /// As [#attempt]. A forbidden schema blocks the table, and is the record's fault once that is
+  /// accepted.
+  private @Nullable String attemptOrBlock(Record record, ReadReport report, Runnable decoding) {
+    try {
+      return attempt(record, report, decoding);
+    } catch (RegistryException e) {
+      if (e.status() != HttpURLConnection.HTTP_FORBIDDEN) {
+        throw e;
+      }
+      String reason = "the user of iceberg.client.config may not read a record's schema";
+      blocker.accept(reason);
+      return reason;
+    }
+  }
+
   /// The key of a rejected record. A key that is rejected too has no row.
   private void decodeOnlyKey(Record record, Change change) {
     var keyOnly =
@@ -220,8 +232,10 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
             record.timestampMs(),
             record.key(),
             null,
-            BoundedRecords.skipReason(record.headers()) == null ? record.headers() : List.of());
-    var _ = attempt(keyOnly, new ReadReport(), () -> change.key = key(keyOnly));
+            record.headers().stream()
+                .filter(each -> each.key().equals(WireFormat.KEY_HEADER))
+                .toList());
+    var _ = attemptOrBlock(keyOnly, new ReadReport(), () -> change.key = key(keyOnly));
   }
 
   private @Nullable ByteBuffer key(Record record) {

@@ -129,6 +129,10 @@ final class TableWriter implements AutoCloseable {
   void retire(boolean stopped) {
     index.delete();
     if (stopped) {
+      if (context.log().catchUp().statuses().containsKey(topic)) {
+        // The table shows this state when it is enabled again.
+        context.log().report(status.in(TableStatus.State.STARTING, ""));
+      }
       var _ = context.log().admin().deleteGroup(TableNames.group(topic));
     }
   }
@@ -239,6 +243,7 @@ final class TableWriter implements AutoCloseable {
       return true;
     }
     maintainedMs = roundMs;
+    roundsUntilRewrite = 0;
     maintainedSchemaId = table.metadata().currentSchemaId();
     maintenanceFailure = "";
     try {
