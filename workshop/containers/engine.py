@@ -3,6 +3,7 @@
 import functools
 import json
 import os
+import re
 import subprocess
 import time
 import unittest
@@ -82,6 +83,10 @@ class Container:
     def await_health(self) -> None:
         check = ("podman", "healthcheck", "run", self.name)
         until(f"the health of {self.name}", lambda: run(*check, check=False).returncode == 0)
+
+    def await_rows(self, table: str, count: int) -> None:
+        until(f"{count} rows in {table}", lambda: re.search(
+            rf'"rows": ?{count}\b', self.exec("barnabas", "tables", "describe", table, "--json", check=False).stdout))
 
     def exit_code(self) -> int:
         return int(run("podman", "wait", self.name).stdout)

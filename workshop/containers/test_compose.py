@@ -4,7 +4,7 @@ import json
 import socket
 import struct
 
-from engine import ROOT, EngineCase, barnabas, compose, get, resolve
+from engine import ROOT, EngineCase, barnabas, compose, get, resolve, run
 
 FILES = ROOT / "packaging/compose"
 QUERY = "SELECT name FROM people LIMIT 1"
@@ -68,6 +68,23 @@ class ThreeNodes(ComposeCase):
         self.assertEqual((refused.returncode, down.stdout), (1, "node 1 is down\n"))
         nodes["kafka-1"].exec("barnabas", "cluster", "wait", "--hold", "30s")
         self.assertEqual(sorted(barnabas("consume", "orders").stdout.split()), ["a", "b", "c"])
+
+    def test_another_node_continues_a_table_that_other_containers_read(self):
+        nodes = self.up(FILES / "three-nodes.yaml")
+        barnabas("produce", "orders", stdin="a\nb\n")
+        self.assertIn("http://127.0.0.1:948", barnabas("tables", "create", "orders", "--interval", "1s").stdout)
+        nodes["kafka-1"].await_rows("orders", 2)
+        writer = json.loads(get("http://127.0.0.1:9481/iceberg/status"))["tables"][0]["status"]["node"]
+        other = writer % 3 + 1
+
+        compose("kill", f"kafka-{writer}")
+        barnabas("produce", "orders", "-b", f"127.0.0.1:{9091 + other}", stdin="c\n")
+
+        nodes[f"kafka-{other}"].await_rows("orders", 3)
+        table = json.loads(get(f"http://127.0.0.1:{9480 + other}/iceberg/v1/namespaces/kafka/tables/orders"))
+        run("podman", "run", "--user=1234:1234", "--group-add=0", "--entrypoint=grep",
+            "-v", "barnabas-cluster_tables:/var/lib/barnabas-tables:ro", "barnabas",
+            "-rl", "PAR1", table["metadata"]["location"].removeprefix("file:"))
 
 
 class BrokerOnly(ComposeCase):

@@ -112,6 +112,13 @@ class KubernetesCase(ContainerCase):
                          "names": {"kind": kind, "plural": f"{kind.lower()}s"},
                          "versions": [{"name": "v1", "served": True, "storage": True, "schema": schema}]}})
 
+    def create_shared_claim(self, name):
+        size, modes = {"storage": "1Gi"}, {"accessModes": ["ReadWriteMany"]}
+        self.api("POST", "/api/v1/persistentvolumes",
+                 {"metadata": {"name": name}, "spec": {**modes, "capacity": size, "hostPath": {"path": "/unused"}}})
+        self.api("POST", f"{CORE}/persistentvolumeclaims",
+                 {"metadata": {"name": name}, "spec": {**modes, "resources": {"requests": size}}})
+
     def call(self, method, path, body=None):
         kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
         return request(f"https://127.0.0.1:6443{path}", self.trust, method=method, data=body and json.dumps(body).encode(),

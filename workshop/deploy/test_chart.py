@@ -14,6 +14,8 @@ from kubernetes import CHART, CORE, NAMESPACE, ZONES, KubernetesCase, machine_ip
 SERVICE = f"barnabas.{NAMESPACE}.svc.cluster.local"
 BROKER_ONLY = {"image": {"repository": "barnabas-broker"}}
 SECURITY = {"enabled": True, "tlsSecret": "tls", "passwordSecret": "passwords"}
+TABLES = {"tables": {"enabled": True, "warehouse": "/lake/tables"}, "volumeMounts": [{"name": "lake", "mountPath": "/lake"}],
+          "volumes": [{"name": "lake", "persistentVolumeClaim": {"claimName": "lake"}}]}
 EVERYTHING = {
     "security": SECURITY, "racks": {"enabled": True}, "sql": {"enabled": True}, "connect": {"enabled": True},
     "external": {"enabled": True, "host": "kafka-{id}.example.test", "tlsSecret": "external-tls",
@@ -29,6 +31,14 @@ def render(values, check=True):
 
 def tiered_in(url, **mount):
     return {"tieredStorage": {"url": url}, "volumeMounts": [{"name": "store", "mountPath": "/store/", **mount}]}
+
+
+def assert_writes_a_table(pod):
+    """With one row per key, which needs RocksDB's native library."""
+    pod.container.exec("barnabas", "produce", "prices", "--key-separator", ":", stdin="a:1\nb:2\na:3\n")
+    pod.container.exec("barnabas", "tables", "create", "prices", "--mode", "upsert", "--interval", "1s")
+    until("the table's rows", lambda: re.search(
+        r'"rows": ?2\b', pod.container.exec("barnabas", "tables", "describe", "prices", "--json", check=False).stdout))
 
 
 class Values(unittest.TestCase):
@@ -77,6 +87,7 @@ class Values(unittest.TestCase):
                 ({"security": {"tlsSecret": "tls"}}, "security.enabled is false"),
                 ({"security": {"enable": True}}, "'enable' not allowed"),
                 ({"security": SECURITY, "monitoring": {"podMonitor": True}}, "needs monitoring.basicAuthSecret"),
+                ({"tables": {"enabled": True}}, "tables.warehouse: give a bucket"),
                 ({"replicas": 1}, "at least voters"),
                 ({"tieredStorage": {"url": "/tmp/store"}}, "a volume that all pods share"),
                 (tiered_in("/stores"), "below a writable mountPath"),
@@ -207,8 +218,9 @@ class Defaults(KubernetesCase):
 
 
 class SingleNode(KubernetesCase):
-    def test_a_node_port_serves_clients_and_sql_stays_off(self):
-        self.helm({"replicas": 1, "voters": 1,
+    def test_a_node_port_serves_clients_tables_are_written_and_sql_stays_off(self):
+        self.create_shared_claim("lake")
+        self.helm({**TABLES, "replicas": 1, "voters": 1,
                    "external": {"enabled": True, "type": "NodePort", "allowUnauthenticated": True}})
         self.await_rollout()
         pod = self.pods["barnabas-0"]
@@ -218,6 +230,7 @@ class SingleNode(KubernetesCase):
 
         self.assertEqual(barnabas("consume", "orders", "-b", address).stdout, "one\n")
         self.assertIn("sql.enable is false", pod.container.exec("barnabas", "sql", "-e", "SHOW STREAMS", check=False).stderr)
+        assert_writes_a_table(pod)
 
 
 class Secured(KubernetesCase):
@@ -265,6 +278,20 @@ class Secured(KubernetesCase):
         self.assert_ports_need_a_password(pod)
         self.assert_memory_fits(pod)
         pod.container.exec(*pod.main["lifecycle"]["preStop"]["exec"]["command"])
+
+    def test_tables_are_written_and_their_catalog_needs_a_password(self):
+        self.create_secrets()
+        self.create_shared_claim("lake")
+        self.helm({**TABLES, "security": SECURITY})
+        self.await_rollout()
+
+        assert_writes_a_table(self.pods["barnabas-0"])
+
+        trust = ssl.create_default_context(cafile=f"{self.ca}.crt")
+        url = f"https://{SERVICE}:9481/iceberg/v1/namespaces/kafka/tables/prices"
+        for pod in self.pods.values():
+            self.outside_hosts.set({SERVICE: pod.host.ip})
+            self.assertEqual((request(url, trust)[0], request(url, trust, headers=self.LOGIN)[0]), (401, 200))
 
     def await_connect(self, pod):
         """A pod is ready before its workers have started. On few cores, their starts make a command's login time out."""
