@@ -13,6 +13,7 @@ public final class Topics {
 
   private final Map<String, TopicModel> facts = new TreeMap<>();
   private final Set<String> repeating = new TreeSet<>();
+  private final Set<String> lateCreations = new TreeSet<>();
   private boolean clockWrong;
   private boolean replicated;
   private final Set<String> expiring = new TreeSet<>();
@@ -33,6 +34,19 @@ public final class Topics {
     TopicModel fresh = new TopicModel(durable, expires || clockWrong);
     facts.put(name, fresh);
     return fresh;
+  }
+
+  /// A request to create a topic may still be on its way.
+  public void mayBeCreatedLate(String name) {
+    lateCreations.add(name);
+  }
+
+  /// A name has another topic id. If a late request has done that after a deletion, the name's
+  /// offsets begin again, as after any other recreation.
+  public void recreated(String name) {
+    if (lateCreations.contains(name) && of(name).deletionAsked()) {
+      add(name, false, true).askDeletion();
+    }
   }
 
   /// The model of a topic; one that was never registered has no guarantees.

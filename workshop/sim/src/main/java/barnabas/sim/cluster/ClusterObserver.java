@@ -285,6 +285,7 @@ public final class ClusterObserver {
       if (before.topic(topic.id()) == null) {
         if (!topicNames.add(topic.name())) {
           history.losses().recreated(topic.name());
+          history.topics().recreated(topic.name());
           world.count(CoveragePoint.TOPIC_RECREATED.description());
         }
       } else if (!before.configs(resource).equals(after.configs(resource))) {

@@ -188,10 +188,17 @@ final class AdminClient extends Client {
           } else {
             stage.chronicle().log(() -> change + " fails: " + code + " " + message);
             stage.world().count("metadata change failed");
+            noteLateCreation(change);
             leaveOpen(change.topic());
             done();
           }
         });
+  }
+
+  private void noteLateCreation(Change change) {
+    if (change instanceof Change.Created) {
+      stage.history().topics().mayBeCreatedLate(change.topic());
+    }
   }
 
   private void leaveOpen(String topic) {
@@ -215,6 +222,7 @@ final class AdminClient extends Client {
     }
     if (attempts > 1 && stage.history().topics().replicated()) {
       repeated.add(change);
+      noteLateCreation(change);
     }
     stage.chronicle().log(() -> "done: " + change);
     reported(change);
