@@ -4,6 +4,7 @@ import barnabas.objects.ObjectStores;
 import barnabas.objects.StoreUrl;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -63,6 +64,13 @@ public record Warehouse(StoreUrl url, ObjectStore store) implements AutoCloseabl
       }
     }
     return properties;
+  }
+
+  /// Leaves it to the permissions of the warehouse's folder who reads a file.
+  public void makeReadable(String name) {
+    if (url instanceof StoreUrl.InFolder(Path root)) {
+      var _ = root.resolve(name).toFile().setReadable(true, false);
+    }
   }
 
   @Override

@@ -62,7 +62,8 @@ final class LogOperations implements TableOperations {
       throw new CommitStateUnknownException(e);
     }
     if (outcome == CatalogLog.Outcome.UNKNOWN) {
-      throw new CommitStateUnknownException(new IOException("another writer has committed since"));
+      throw new CommitStateUnknownException(
+          new IOException("another writer has committed meanwhile."));
     } else if (outcome == CatalogLog.Outcome.REFUSED) {
       io.deleteFile(file);
       throw new CommitFailedException("another writer has committed");

@@ -1,6 +1,5 @@
 package barnabas.tables.files;
 
-import barnabas.objects.StoreUrl;
 import barnabas.tables.catalog.Warehouse;
 import barnabas.world.MissingObject;
 import barnabas.world.ObjectStore;
@@ -239,10 +238,7 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
         try {
           out.close();
           warehouse.store().put(name, this);
-          if (warehouse.url() instanceof StoreUrl.InFolder(Path root)) {
-            // The permissions of the warehouse's folder decide who reads.
-            var _ = root.resolve(name).toFile().setReadable(true, false);
-          }
+          warehouse.makeReadable(name);
           stored = true;
         } finally {
           unfinished = null;

@@ -22,6 +22,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.exceptions.AlreadyExistsException;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +45,9 @@ final class TableWriter implements AutoCloseable {
   private static final int ROUNDS_PER_REWRITE = 3;
   private static final long MAINTENANCE_BACKOFF_MS = 60_000;
   private static final int SAMPLE_TURNS = 15;
+
+  /// In a row. While a table moves to another writer, lost commits are no failure.
+  private static final int CONFLICTS_MAX = 4;
 
   private final WriterContext context;
   private final String topic;
@@ -68,6 +74,7 @@ final class TableWriter implements AutoCloseable {
   private long completeMs;
   private long sweptMs;
   private int roundsUntilRewrite;
+  private int conflicts;
 
   TableWriter(WriterContext context, String topic) {
     this.context = context;
@@ -107,6 +114,7 @@ final class TableWriter implements AutoCloseable {
           maintenanceFailure,
           "");
       backoff.reset();
+      conflicts = 0;
       return reached == null
           ? 0
           : Math.max(0, config.intervalMs() - Math.max(0, System.currentTimeMillis() - beganMs));
@@ -116,11 +124,13 @@ final class TableWriter implements AutoCloseable {
       LOG.debug("the process is stopping, and Iceberg has closed its threads", e);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.debug("a round of {} has failed", topic, e);
-      report(
-          config,
-          TableStatus.State.FAILED,
-          Causes.of(e).replace("barnabas.admin.text.ToolFailure: ", ""),
-          "");
+      if (!isConflict(e) || ++conflicts > CONFLICTS_MAX) {
+        report(
+            config,
+            TableStatus.State.FAILED,
+            Causes.of(e).replace("barnabas.admin.text.ToolFailure: ", ""),
+            "");
+      }
     }
     return backoff.nextMs();
   }
@@ -338,6 +348,13 @@ final class TableWriter implements AutoCloseable {
     } catch (ToolFailure e) {
       LOG.warn("failed to store the status of the table of {}: {}", topic, e.getMessage());
     }
+  }
+
+  private static boolean isConflict(Throwable failure) {
+    return failure instanceof CommitFailedException
+        || failure.getCause() instanceof CommitFailedException
+        || failure instanceof CommitStateUnknownException
+        || failure instanceof AlreadyExistsException;
   }
 
   private static BooleanSupplier turns(int count) {

@@ -84,6 +84,7 @@ record WriterContext(
         warehouse
             .store()
             .put(name, Utf8.bytes("Brokers check by this file that they share the warehouse.\n"));
+        warehouse.makeReadable(name);
       } catch (IOException e) {
         throw new IOException("cannot write to " + warehouse.url() + "; set iceberg.warehouse", e);
       }
