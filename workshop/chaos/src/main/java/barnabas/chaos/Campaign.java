@@ -160,6 +160,8 @@ public final class Campaign {
     return skipped;
   }
 
+  /// Runs each selected kind at least once.
+  ///
   /// @return the first violation, or null if there was none
   @Nullable Violation play() throws IOException, InterruptedException {
     long end = System.nanoTime() + plan.seconds() * 1_000_000_000;
@@ -172,7 +174,7 @@ public final class Campaign {
       if (violation != null) {
         return violation;
       }
-    } while (System.nanoTime() < end);
+    } while (System.nanoTime() < end || number < plan.only().split(",", -1).length);
     return null;
   }
 
