@@ -54,6 +54,7 @@ final class PersistentQueries implements AutoCloseable {
   private final Producer producer;
   private final Map<String, Watch> watches = new ConcurrentHashMap<>();
   private @Nullable TableView counterView;
+  private boolean closed;
 
   /// The permission that a query's owner lacks, by the query's id.
   private final Map<String, String> denials = new ConcurrentHashMap<>();
@@ -209,6 +210,7 @@ final class PersistentQueries implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    closed = true;
     if (counterView != null) {
       counterView.close();
     }
@@ -367,7 +369,7 @@ final class PersistentQueries implements AutoCloseable {
 
   /// Each value is a record's key and value. Callers do not wait for it to load.
   private synchronized TableView counterView() {
-    if (counterView == null || counterView.hasEnded()) {
+    if (counterView == null || (counterView.hasEnded() && !closed)) {
       counterView =
           TableView.open(
               cluster,

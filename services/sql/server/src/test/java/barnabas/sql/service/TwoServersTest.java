@@ -105,6 +105,20 @@ class TwoServersTest {
   }
 
   @Test
+  void aStatusReportOfAStoppedServerOpensNoView() {
+    var server = new Server(connect(Barnabas.start()), 1, 1);
+    server.run(STREAM);
+    server.run(COPY);
+    server.close();
+    var before = Thread.getAllStackTraces().keySet();
+
+    assertThat(server.service.persistentQueries()).hasSize(1);
+
+    assertThat(Thread.getAllStackTraces().keySet())
+        .noneMatch(thread -> thread.getName().startsWith("view-") && !before.contains(thread));
+  }
+
+  @Test
   void onlyTheLeaderDeletesTheStateThatATerminatedQueryHasLeft() {
     Cluster cluster = connect(Barnabas.start());
     var leader = new Server(cluster, 1, 1);
