@@ -12,10 +12,12 @@ from rig import HOME, folder, gone, say
 
 # These test the build, use classes and data that are not public, or ask a name server.
 LEFT_OUT = {"package-info", "EarlierJavaTest", "MisledTest", "WaitingRecordsTest", "StorageTest", "LiveSettingsTest"}
-# Expectations that have changed on purpose, and are replaced before the compilation: three messages that 0.3 has
+# Expectations that have changed on purpose, and are replaced before the compilation: messages that 0.3 has
 # reworded, and the registry's error_code (docs/reference/changes.md).
 CHANGED = {
     'Message("there is no setting ack")': 'MessageMatching("(there is no setting|unknown setting:) ack")',
+    """Containing("isolation.level: 'committed' is none of")""":
+        """Matching(".*isolation.level: 'committed' is (none|not one) of.*")""",
     "no test runs, so there is no broker": "the broker is available only while tests are running",
     '"1 to 7 nodes': '"a cluster must have 1 to 7 nodes',
     ".code()).isEqualTo(409)": ".code()).isEqualTo(40901)",
