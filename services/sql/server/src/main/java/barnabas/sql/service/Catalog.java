@@ -49,9 +49,14 @@ final class Catalog implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
   private static final String SEQUENCE = "sequence";
+
+  /// Another server has taken the transactional id, or the id has expired since the last change.
   private static final Set<ErrorCode> FENCED =
       Set.of(
-          ErrorCode.PRODUCER_FENCED, ErrorCode.INVALID_PRODUCER_EPOCH, ErrorCode.INVALID_TXN_STATE);
+          ErrorCode.PRODUCER_FENCED,
+          ErrorCode.INVALID_PRODUCER_EPOCH,
+          ErrorCode.INVALID_TXN_STATE,
+          ErrorCode.INVALID_PRODUCER_ID_MAPPING);
 
   /// The limit on the stored size. The parsed form is several times larger.
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;

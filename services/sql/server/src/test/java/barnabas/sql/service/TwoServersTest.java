@@ -69,6 +69,18 @@ class TwoServersTest {
   }
 
   @Test
+  void aChangeSucceedsAfterTheTransactionalIdHasExpired() {
+    Barnabas broker = Barnabas.start();
+    var server = new Server(connect(broker), 1, 1);
+    server.run(STREAM);
+
+    broker.advance(Duration.ofDays(8));
+    server.run(COPY);
+
+    assertThat(server.events).containsOnlyOnce("start CSAS_COPY_1");
+  }
+
+  @Test
   void concurrentChangesAreAllKeptInOneOrder() {
     Cluster cluster = connect(Barnabas.start());
     List<Server> servers = List.of(new Server(cluster, 1, 1), new Server(cluster, 2, 1));
