@@ -18,7 +18,7 @@ public final class Certificates {
 
   public Certificates() throws IOException {
     folder = Folders.temporary();
-    openssl(NEW.formatted("authority"));
+    openssl(NEW.formatted("authority") + " -addext keyUsage=critical,keyCertSign,cRLSign");
   }
 
   public Path authority() {

@@ -42,6 +42,10 @@ public record StoreServer(Kind kind, Node process, int port) implements AutoClos
           "AZURE_STORAGE_KEY",
           SECRET);
 
+  /// The credentials for S3, as environment variables.
+  public static final Map<String, String> CLIENT_VARIABLES =
+      Map.of("AWS_ACCESS_KEY_ID", USER, "AWS_SECRET_ACCESS_KEY", SECRET);
+
   /// The server's program.
   public enum Kind {
     SEAWEEDFS,
@@ -52,7 +56,10 @@ public record StoreServer(Kind kind, Node process, int port) implements AutoClos
   /// @param home the checkout
   /// @param folder gets the data and the log
   public static StoreServer start(Kind kind, Path home, Path folder) throws IOException {
-    int port = Ports.free();
+    return start(kind, home, folder, Ports.free());
+  }
+
+  public static StoreServer start(Kind kind, Path home, Path folder, int port) throws IOException {
     Path data = Files.createDirectories(folder.resolve("store"));
     var process =
         new Node(
@@ -61,7 +68,7 @@ public record StoreServer(Kind kind, Node process, int port) implements AutoClos
             List.of());
     process.addEnvironment(
         switch (kind) {
-          case SEAWEEDFS -> Map.of("AWS_ACCESS_KEY_ID", USER, "AWS_SECRET_ACCESS_KEY", SECRET);
+          case SEAWEEDFS -> CLIENT_VARIABLES;
           case MINIO ->
               Map.of(
                   "MINIO_ROOT_USER",

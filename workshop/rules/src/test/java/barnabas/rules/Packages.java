@@ -220,6 +220,7 @@ final class Packages {
           "barnabas.chaos.scenario",
           "barnabas.chaos.volume",
           "barnabas.chaos.tier",
+          "barnabas.chaos.soak",
           "barnabas.chaos",
           "barnabas.bench.bare",
           "barnabas.bench.load",
