@@ -13,7 +13,7 @@ from rig import HOME, folder, gone, say
 # These test the build, use classes and data that are not public, or ask a name server.
 LEFT_OUT = {"package-info", "EarlierJavaTest", "MisledTest", "WaitingRecordsTest", "StorageTest", "LiveSettingsTest"}
 # Expectations that have changed on purpose, and are replaced before the compilation: messages that 0.3 has
-# reworded, and the registry's error_code (docs/reference/changes.md).
+# reworded, and the registry's error_code (CHANGELOG.md).
 CHANGED = {
     'Message("there is no setting ack")': 'MessageMatching("(there is no setting|unknown setting:) ack")',
     """Containing("isolation.level: 'committed' is none of")""":
@@ -21,9 +21,11 @@ CHANGED = {
     "no test runs, so there is no broker": "the broker is available only while tests are running",
     '"1 to 7 nodes': '"a cluster must have 1 to 7 nodes',
     ".code()).isEqualTo(409)": ".code()).isEqualTo(40901)",
+    # A race in ClockTest: a consumer whose group has expired may read from the start again.
+    'assertThat(values(consumer, 1)).containsExactly("after")':
+        'var next = values(consumer, 1); '
+        'assertThat(next.contains("after") ? next : values(consumer, 1)).endsWith("after")',
 }
-# Its consumer loses its group and its offsets, and rereads a record if its next heartbeat precedes its next fetch.
-RACY = ".*ClockTest#clientsGoOnAfterAYear"
 
 
 def published(module, name):
@@ -70,8 +72,7 @@ class Programs:
         report = run(*JAVA, f"-Dbroker.launcher={HOME}/barnabas", f"-Dbroker.port={next(PORTS)}",
                      "-Dorg.slf4j.simpleLogger.defaultLogLevel=off", "-cp", class_path(self.scratch, *jars),
                      "org.junit.platform.console.ConsoleLauncher", "execute", "--fail-if-no-tests", "--details=summary",
-                     f"--scan-classpath={self.scratch}", f"--include-classname={classes}",
-                     f"--exclude-methodname={RACY}", cwd=self.scratch)
+                     f"--scan-classpath={self.scratch}", f"--include-classname={classes}", cwd=self.scratch)
         say(re.search(r"\d+ tests successful", report)[0])
 
     def test_programs_of_the_client_run_on_todays_jar(self):

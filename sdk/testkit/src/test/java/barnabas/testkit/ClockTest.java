@@ -85,7 +85,9 @@ class ClockTest {
 
       assertThat(broker.now()).isAfterOrEqualTo(before.plus(Duration.ofDays(365)));
       send(producer, "orders", "after");
-      assertThat(values(consumer, 1)).containsExactly("after");
+      // The group and its offsets have expired, so the consumer may read from the start again.
+      var next = values(consumer, 1);
+      assertThat(next.contains("after") ? next : values(consumer, 1)).endsWith("after");
     }
   }
 
