@@ -42,7 +42,9 @@ final class Configurations {
       state.backend.rocksdb.checkpoint.transfer.thread.num=1
       """;
 
-  /// All its parts are in one JVM, so none can lose another, and no heartbeat needs to be missed.
+  /// All its parts are in one JVM, so none can lose another. The heartbeat timeout exceeds the
+  /// silence after which the SQL server kills this process. It is no longer, because each heartbeat
+  /// leaves a cancelled timer in the heap for that time.
   private static final String LOCAL =
       """
       rest.bind-address=127.0.0.1
@@ -52,7 +54,7 @@ final class Configurations {
       taskmanager.bind-host=127.0.0.1
       taskmanager.host=localhost
       blob.offload.minsize=2147483647
-      heartbeat.timeout=365 d
+      heartbeat.timeout=5 min
       metrics.fetcher.update-interval=0
       security.delegation.tokens.enabled=false
       cluster.io-pool.size=4
