@@ -18,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads and checks the metadata of one manifest.
 public record RemoteLog(RemotePrefix prefix, ObjectName name, Manifest manifest) {
+  /// A larger footer gets memory only if its object has that size.
+  private static final int TRUSTED_FOOTER_BYTES = 1 << 20;
+
+  /// Matches a folder that is not within the store.
+  private static final String OUTSIDE = "(?s)/.*|(.*/)?\\.\\./.*|.*\0.*";
+
   /// The log that a pointer names; an empty one before the first manifest.
   public static RemoteLog read(ObjectStore store, RemotePrefix prefix, RemotePointer pointer)
       throws IOException {
@@ -64,9 +70,7 @@ public record RemoteLog(RemotePrefix prefix, ObjectName name, Manifest manifest)
 
   public RemoteObject object(ObjectStore store, Manifest.Entry entry) throws IOException {
     Footer footer = read(store, path(entry), entry, Footer.class);
-    if (footer.baseOffset() != entry.baseOffset()
-        || footer.blocks().isEmpty()
-        || footer.blocks().getLast().endOffset() != entry.endOffset()) {
+    if (!covers(footer, entry)) {
       throw damaged(path(entry), entry);
     }
     if (footer.lost()) {
@@ -145,18 +149,51 @@ public record RemoteLog(RemotePrefix prefix, ObjectName name, Manifest manifest)
   private static <T> T read(ObjectStore store, String path, Manifest.Entry entry, Class<T> type)
       throws IOException {
     try {
+      if (entry.footerBytes() > TRUSTED_FOOTER_BYTES
+          && store.get(path, entry.bytes() + entry.footerBytes() - 1, 1).length == 0) {
+        throw damaged(path, entry);
+      }
       byte[] bytes =
           entry.footerBytes() > 0
               ? store.get(path, entry.bytes(), entry.footerBytes())
               : store.get(path);
       RemoteRecord content = RemoteCodec.decode(path, ByteBuffer.wrap(bytes));
-      if (!type.isInstance(content)) {
+      if (!type.isInstance(content)
+          || (content instanceof Manifest listing && !isPossible(listing))) {
         throw damaged(path, entry);
       }
       return type.cast(content);
     } catch (MissingObject _) {
       throw new DamagedObject(path, "missing", entry.baseOffset(), entry.endOffset());
     }
+  }
+
+  /// A checksum does not stop crafted content, such as a page that lists itself as an object.
+  private static boolean isPossible(Manifest listing) {
+    for (Manifest.Entry each : listing.objects()) {
+      if (each.footerBytes() <= 0 || each.bytes() < 0 || each.bytes() > Integer.MAX_VALUE) {
+        return false;
+      }
+    }
+    return listing.pages().stream().allMatch(each -> each.footerBytes() == 0)
+        && listing.origins().stream().noneMatch(each -> (each.clusterId() + "/").matches(OUTSIDE));
+  }
+
+  /// Whether the blocks ascend through exactly the entry's offsets and bytes.
+  private static boolean covers(Footer footer, Manifest.Entry entry) {
+    long offset = entry.baseOffset();
+    int position = 0;
+    for (Footer.Block block : footer.blocks()) {
+      if (block.endOffset() <= offset || block.endPosition() <= position) {
+        return false;
+      }
+      offset = block.endOffset();
+      position = block.endPosition();
+    }
+    return position > 0
+        && position == entry.bytes()
+        && offset == entry.endOffset()
+        && footer.baseOffset() == entry.baseOffset();
   }
 
   private static DamagedObject damaged(String path, Manifest.Entry entry) {
