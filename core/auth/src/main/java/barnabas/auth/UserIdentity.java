@@ -20,11 +20,16 @@ public record UserIdentity(Principal principal, List<String> groups) {
   }
 
   /// The inverse of [#encode].
+  ///
+  /// @throws IllegalArgumentException if the text has no user
   public static UserIdentity decode(String text) {
     List<String> groups = new ArrayList<>();
     int start = 0;
     while (text.startsWith(GROUP, start)) {
       int end = text.indexOf('\n', start);
+      if (end < 0) {
+        throw new IllegalArgumentException("an identity without a user");
+      }
       groups.add(text.substring(start + GROUP.length(), end));
       start = end + 1;
     }

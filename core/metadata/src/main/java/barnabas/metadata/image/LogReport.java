@@ -19,6 +19,9 @@ public record LogReport(int brokerId, int lastEpoch, long endOffset, Condition c
   }
 
   static LogReport of(PartitionSet.Report stored) {
+    if (stored.condition() < 0 || stored.condition() >= Condition.values().length) {
+      throw new IllegalArgumentException("unknown log condition " + stored.condition());
+    }
     return new LogReport(
         stored.brokerId(),
         stored.lastEpoch(),
