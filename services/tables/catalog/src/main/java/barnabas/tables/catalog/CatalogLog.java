@@ -28,6 +28,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import barnabas.world.Invariant;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -293,7 +294,12 @@ public final class CatalogLog implements AutoCloseable {
 
   private static @Nullable Stored decode(ByteBuffer value) {
     try {
-      return JSON.readValue(Bytes.copy(value), Stored.class);
+      JsonNode json = JSON.readTree(Bytes.copy(value));
+      int format = json.path("format").asInt();
+      // A later format may have other fields, and must not pass for a foreign record.
+      return format > FORMAT
+          ? new Stored(format, json.path("catalogId").asText(), null, null)
+          : JSON.treeToValue(json, Stored.class);
     } catch (IOException e) {
       LOG.warn("skipping a foreign record in {}: {}", TOPIC, e.getMessage());
       return null;

@@ -2,7 +2,9 @@ package barnabas.tables.catalog;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The last report of a table's writer.
 ///
@@ -19,6 +21,10 @@ public record TableStatus(
     int node,
     int configHash,
     Contents contents) {
+  public TableStatus {
+    Stream.of(topic, state, reason, resumeToken, contents).forEach(Objects::requireNonNull);
+  }
+
   /// Whether a table follows its topic.
   public enum State {
     STARTING,
@@ -48,6 +54,10 @@ public record TableStatus(
       long committedMs,
       long offsetSum) {
     public static final Contents NONE = new Contents("", "", 0, 0, 0, 0, -1, 0);
+
+    public Contents {
+      Stream.of(location, mode).forEach(Objects::requireNonNull);
+    }
   }
 
   public static TableStatus starting(String topic) {

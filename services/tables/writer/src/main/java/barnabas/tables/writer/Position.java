@@ -7,9 +7,12 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /// The records that a topic's two tables have. It is a part of each commit (docs/format/tables.md).
 ///
@@ -35,7 +38,9 @@ record Position(
           text.isEmpty()
               ? new Position(FORMAT, "", List.of(), List.of(), System.currentTimeMillis(), Map.of())
               : JSON.readValue(text, Position.class);
-      if (position.format != FORMAT) {
+      if (position == null || (position.format == FORMAT && !position.isComplete())) {
+        throw new IOException("a field is missing");
+      } else if (position.format != FORMAT) {
         throw new ToolFailure("a later release has written this table");
       }
       return position;
@@ -53,5 +58,13 @@ record Position(
     return UUID.nameUUIDFromBytes((topicId + offsets + epochs).getBytes(UTF_8))
         .toString()
         .substring(0, 8);
+  }
+
+  private boolean isComplete() {
+    return Stream.of(topicId, offsets, epochs, errorFiles).allMatch(Objects::nonNull)
+        && Stream.of(offsets, epochs, errorFiles.values())
+            .flatMap(Collection::stream)
+            .allMatch(Objects::nonNull)
+        && offsets.size() == epochs.size();
   }
 }
