@@ -24,6 +24,8 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>console</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>tables-writer</artifactId><version>${project.version}</version></dependency>
   </dependencies>
 
   <profiles>

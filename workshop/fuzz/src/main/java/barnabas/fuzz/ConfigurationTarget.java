@@ -49,6 +49,8 @@ final class ConfigurationTarget implements Target {
             "log.cleanup.policy=compact,delete",
             "log.cleaner.min.cleanable.ratio=0.5",
             "listener.name.a.plain.connections.max.reauth.ms=1",
+            "topic.rules.name.pattern=(?i)[a-z]{1,9}(-x|y)*",
+            "topic.rules.partitions=1..12|24",
             "super.users=User:a;User:b",
             "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"a\\\"\" /* b */ user_c='d';",
             "RULE:^CN=(.*?),O=(.*)$/$1@$2/L,DEFAULT",

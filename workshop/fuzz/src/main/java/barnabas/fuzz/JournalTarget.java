@@ -1,16 +1,21 @@
 package barnabas.fuzz;
 
 import barnabas.log.journal.JournalFormat;
+import barnabas.record.Lz4Block;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Fuzzes the journal of a killed broker. The directory must be recovered or rejected. Each part of
 /// an input is the start of one block of the file; the first part fills both copies of the header.
 final class JournalTarget implements Target {
+  /// Of a group, and of a frame.
+  private static final int HEAD_BYTES = 64;
+
   private final StoredFolder stored;
   private final ByteBuffer ring;
 
@@ -23,13 +28,39 @@ final class JournalTarget implements Target {
 
   @Override
   public List<byte[]> seeds() {
+    return Stream.of(ring, compressed()).flatMap(JournalTarget::prefixes).toList();
+  }
+
+  /// The ring with groups of version 2, as on a remote device (docs/format/journal.md).
+  private ByteBuffer compressed() {
+    ByteBuffer copy = ByteBuffer.allocate(ring.limit()).put(0, ring, 0, JournalFormat.HEADS_BYTES);
+    copy.putInt(Folder.BLOCK_BYTES + 68, 2);
+    for (int at = JournalFormat.HEADS_BYTES; ring.getInt(at) != 0; at += Folder.BLOCK_BYTES) {
+      copy.position(at).put(ring.slice(at, HEAD_BYTES));
+      for (int frame = at + HEAD_BYTES; frame < at + ring.getInt(at + 32); ) {
+        ByteBuffer plain = ring.slice(frame + HEAD_BYTES, ring.getInt(frame + 60));
+        ByteBuffer block =
+            Lz4Block.compress(
+                ByteBuffer.wrap(Inputs.bytes(plain)),
+                ByteBuffer.allocate(Lz4Block.bytesMax(plain.limit())));
+        boolean shrinks = block.limit() < plain.limit();
+        int head = copy.position();
+        copy.put(ring.slice(frame, HEAD_BYTES)).putInt(head + 40, shrinks ? block.limit() : 0);
+        copy.put(shrinks ? block : plain).position((copy.position() + 7) & -8);
+        frame += HEAD_BYTES + ((plain.limit() + 7) & -8);
+      }
+      copy.putInt(at + 32, copy.position() - at);
+    }
+    return copy;
+  }
+
+  private static Stream<byte[]> prefixes(ByteBuffer ring) {
     List<byte[]> blocks = new ArrayList<>();
     for (int at = Folder.BLOCK_BYTES; ring.getInt(at) != 0; at += Folder.BLOCK_BYTES) {
       blocks.add(Inputs.bytes(StoredFolder.withoutRoom(ring.slice(at, Folder.BLOCK_BYTES))));
     }
     return IntStream.rangeClosed(1, blocks.size())
-        .mapToObj(count -> Inputs.join(blocks.subList(0, count)))
-        .toList();
+        .mapToObj(count -> Inputs.join(blocks.subList(0, count)));
   }
 
   @Override

@@ -24,11 +24,16 @@ final class SegmentTarget implements Target {
     stored = new StoredFolder(broker.disk());
     log = new LogId(broker.specimens().topicId(), 0);
     paths.addAll(stored.paths(log.folderName()));
+    paths.add("journal.end");
   }
 
   @Override
   public List<byte[]> seeds() throws IOException {
-    return stored.seeds(paths);
+    // This broker has written no end mark for its journal.
+    int mark = paths.size() - 1;
+    List<byte[]> seeds = stored.seeds(paths.subList(0, mark));
+    seeds.add(Inputs.join((char) mark + "BEND" + "\0".repeat(16) + "CRC!"));
+    return seeds;
   }
 
   @Override

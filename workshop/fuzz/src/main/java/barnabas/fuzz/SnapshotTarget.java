@@ -6,6 +6,7 @@ import barnabas.wire.ApiKey;
 import barnabas.wire.MalformedMessageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,8 +27,9 @@ final class SnapshotTarget implements Target {
         .forEach(api -> broker.call(broker.specimens().of(api)));
     broker.stop();
     stored = new StoredFolder(broker.disk());
-    paths = stored.paths("metadata");
+    paths = new ArrayList<>(stored.paths("metadata"));
     Invariants.require(paths.size() == 2, "a snapshot and a log exist");
+    paths.add("metadata.end");
   }
 
   @Override

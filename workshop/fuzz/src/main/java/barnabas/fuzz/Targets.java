@@ -14,7 +14,11 @@ enum Targets {
   SNAPSHOTS(SnapshotTarget.class, "auth quorum metadata"),
   CONFIGURATION(ConfigurationTarget.class, "auth metadata security host"),
   LOGINS(LoginTarget.class, "auth security"),
-  LINKS(LinkTarget.class, "wire auth link");
+  LINKS(LinkTarget.class, "wire auth link"),
+  TIERS(TierTarget.class, "record replica log.producer"),
+  EVENTS(EventTarget.class, "metadata.image"),
+  TEXTS(TextTarget.class, "auth client metadata.config objects http console tables"),
+  ROWS(RowTarget.class, "tables schemas sql.format");
 
   private static final ClassLoader LOADER = new ChecksumlessLoader();
 
