@@ -44,7 +44,7 @@ record Replays(SoakCluster cluster, Source source) {
       BooleanSupplier isDone)
       throws IOException {
     if (!Wait.poll(
-        Duration.ofMinutes(1),
+        Duration.ofMinutes(2),
         Duration.ZERO,
         () -> {
           consumer.poll(Duration.ofSeconds(1)).forEach(check);
@@ -82,14 +82,19 @@ record Replays(SoakCluster cluster, Source source) {
         new TreeSet<>(newest.values()));
   }
 
-  void backUpAndRestore() throws Exception {
+  /// Every other backup is a full one, since increments of a compacted topic add up to 64 MiB.
+  void backUpAndRestore(Turnovers turnovers) throws Exception {
     String tool = cluster.file("build/barnabas").toString();
     String broker = cluster.address(OLD_NODE, Port.BROKER);
     String destination = cluster.store().url().replace("/main?", "/backups?");
     int end = source.sent();
     replay(Source.TIERED, end);
     cluster.deleteTopics("restored-");
-    cluster.run(tool, "backup", destination, "-b", broker);
+    if (turnovers.count(Turnovers.Kind.BACKUPS) % 2 == 0) {
+      cluster.run(tool, "backup", destination, "-b", broker, "--full");
+    } else {
+      cluster.run(tool, "backup", destination, "-b", broker);
+    }
     cluster.run(tool, "backup", "prune", destination, "--keep", "2", "--execute");
     String prefix = "restored-" + end + "-";
     cluster.run(
@@ -111,6 +116,7 @@ record Replays(SoakCluster cluster, Source source) {
       }
     }
     replay(prefix + Source.TIERED, end);
+    turnovers.add(Turnovers.Kind.BACKUPS);
   }
 
   void tables() throws Exception {
@@ -166,7 +172,8 @@ record Replays(SoakCluster cluster, Source source) {
   private void readAsNewGroup(
       String topic, Consumer<ConsumerRecord<String, String>> check, BooleanSupplier isDone)
       throws Exception {
-    try (var consumer = cluster.consumer("group.id=replay-" + UUID.randomUUID())) {
+    try (var consumer =
+        cluster.consumer("group.id=replay-" + UUID.randomUUID(), "fetch.max.wait.ms=100")) {
       assign(consumer, topic);
       read(consumer, check, isDone);
       consumer.commitSync();

@@ -105,7 +105,7 @@ public final class Soak {
     rounds.start("retention", 50, () -> replays.retained(Source.NUMBERS));
     rounds.start("tiers", 55, () -> replays.retained(Source.TIERED));
     Source.COMPACTED.forEach(topic -> rounds.start(topic, 65, () -> replays.compacted(topic)));
-    rounds.start("backups", 240, replays::backUpAndRestore);
+    rounds.start("backups", 240, () -> replays.backUpAndRestore(turnovers));
     rounds.start("tables", 180, replays::tables);
     rounds.start("tenants", 20, new Tenants(cluster, turnovers)::visit);
     var queries = new Queries(cluster, source);

@@ -34,6 +34,7 @@ final class Turnovers {
     TENANTS(200),
     THROTTLES(100),
     REASSIGNMENTS(100),
+    BACKUPS(15),
     FAULTS(30);
 
     private final int countMin;
