@@ -14,7 +14,7 @@ final class PackWriter {
   private static final int PACK_BYTES = 16 << 20;
 
   /// A pack is deleted only when all its pieces are, so a large topic does not share one.
-  private static final int OWN_PACK_BYTES_MIN = 1 << 20;
+  private static final int SHARED_PACK_BYTES_MAX = 1 << 20;
 
   private final Repository repository;
   private final String backupId;
@@ -22,6 +22,8 @@ final class PackWriter {
   private final Set<PartitionBackup> unstored = new LinkedHashSet<>();
   private ByteBuffer pack = ByteBuffer.allocate(PACK_BYTES);
   private String name;
+
+  /// The only topic in the pack; empty if it has several.
   private String topic = "";
 
   /// @param stored gets a partition when all its pieces so far are stored
@@ -39,7 +41,8 @@ final class PackWriter {
     ByteBuffer sealed = repository.seal(bytes);
     int length = sealed.remaining();
     boolean isOtherTopic = !partition.partition.topic().equals(topic);
-    if (length > pack.remaining() || (isOtherTopic && pack.position() >= OWN_PACK_BYTES_MIN)) {
+    if (length > pack.remaining()
+        || (isOtherTopic && length > SHARED_PACK_BYTES_MAX - pack.position())) {
       flush();
     }
     if (length > pack.capacity()) {
@@ -63,8 +66,8 @@ final class PackWriter {
             batches.getLast().nextOffset(),
             timestampMaxMs,
             firstCommitMs);
+    topic = isOtherTopic && pack.position() > 0 ? "" : partition.partition.topic();
     pack.put(sealed);
-    topic = partition.partition.topic();
     changed(partition);
     return piece;
   }

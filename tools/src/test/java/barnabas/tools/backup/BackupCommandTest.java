@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -141,6 +142,23 @@ class BackupCommandTest extends TwoClusters {
     restore("").done();
     assertSameRecords("trimmed");
     assertSameRecords("orders");
+  }
+
+  @Test
+  void aSmallTopicDoesNotKeepTheDeletedRecordsOfALargeOne() throws IOException {
+    run(source, "topics create small --partitions 16 --config cleanup.policy=compact").done();
+    run(source, "topics create large --partitions 1 --config compression.type=uncompressed").done();
+    produce("small", String.join("", IntStream.range(0, 99).mapToObj(n -> n + ":1\n").toList()));
+    produce("large", ("a:" + "x".repeat(10_000) + "\n").repeat(300));
+    backup("").done();
+    run(source, "topics trim large --to-latest --execute").done();
+    backup("").done();
+
+    offline("prune", "--keep", "1", "--execute").done();
+
+    assertThat(packs()).allMatch(pack -> pack.toFile().length() <= 1 << 20);
+    restore("").done();
+    assertSameRecords("small");
   }
 
   @Test
