@@ -1,5 +1,6 @@
 package barnabas.tables.files;
 
+import barnabas.tables.columns.KafkaColumns;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +44,10 @@ public final class RowFiles implements AutoCloseable {
           "1",
           TableProperties.PARQUET_ROW_GROUP_CHECK_MAX_RECORD_COUNT,
           "8");
+
+  /// Offsets and keys repeat too rarely for a dictionary.
+  private static final String KAFKA_DICTIONARY =
+      TableProperties.PARQUET_DICT_ENCODING_ENABLED_COLUMN_PREFIX + KafkaColumns.NAME;
 
   private static final int OPEN_MAX = 3;
   private static final int OPEN_FIELDS_MAX = 200;
@@ -178,6 +183,8 @@ public final class RowFiles implements AutoCloseable {
                         .withSpec(spec)
                         .withPartition(key)
                         .setAll(PARQUET)
+                        .set(KAFKA_DICTIONARY + ".offset", "false")
+                        .set(KAFKA_DICTIONARY + ".key", "false")
                         .set(
                             TableProperties.PARQUET_DICT_SIZE_BYTES,
                             Integer.toString(
