@@ -1,6 +1,7 @@
 package barnabas.chaos.soak;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +14,8 @@ import java.util.function.Predicate;
 /// Judges whether the use of resources levels off. The first third of a run is its warm-up. The
 /// median of the last third may exceed that of the middle third by a tenth, plus the measure's
 /// allowance for noise. It may also reach the middle third's 90th percentile, since some use rises
-/// and falls in long waves. Shared by all threads.
+/// and falls in long waves. A slower leak fails too, if the minimum rises in each twelfth of the
+/// run after the warm-up. Shared by all threads.
 final class Levels {
   private static final int SAMPLES_MIN = 3;
 
@@ -60,6 +62,10 @@ final class Levels {
                           percentile(90, samples, 1, lengthMs))) {
                     failures.add(
                         "%s grows: %s from %d to %d".formatted(subject, measure, middle, last));
+                  } else if (keepsRising(samples, lengthMs)) {
+                    failures.add(
+                        "%s keeps rising: %s from %d to %d"
+                            .formatted(subject, measure, middle, last));
                   }
                 }));
     return failures;
@@ -92,6 +98,18 @@ final class Levels {
           }
         });
     return text.toString().stripTrailing().toLowerCase(Locale.ROOT);
+  }
+
+  private static boolean keepsRising(NavigableMap<Long, Long> samples, long lengthMs) {
+    long before = -1;
+    for (int twelfth = 4; twelfth < 12; twelfth++) {
+      var values = samples.subMap(twelfth * lengthMs / 12, (twelfth + 1) * lengthMs / 12).values();
+      if (values.size() < SAMPLES_MIN || Collections.min(values) <= before) {
+        return false;
+      }
+      before = Collections.min(values);
+    }
+    return true;
   }
 
   private static long median(NavigableMap<Long, Long> samples, int third, long lengthMs) {

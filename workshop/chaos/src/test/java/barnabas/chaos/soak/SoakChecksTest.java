@@ -65,13 +65,16 @@ class SoakChecksTest {
     levels.add(0, "gone", Measure.THREADS, 50);
     for (int minute = 0; minute < 120; minute++) {
       levels.add(minute, "leak", Measure.THREADS, 50 + minute / 2);
+      levels.add(minute, "slow leak", Measure.THREADS, 140 + minute / 10);
       levels.add(minute, "sawtooth", Measure.THREADS, 50 + 20 * (minute % 5));
       levels.add(minute, "warm-up", Measure.THREADS, 10 * Math.min(minute, 40));
     }
 
     assertThat(levels.failures(120))
         .containsExactly(
-            "gone has too few samples of THREADS", "leak grows: THREADS from 80 to 100");
+            "gone has too few samples of THREADS",
+            "leak grows: THREADS from 80 to 100",
+            "slow leak keeps rising: THREADS from 146 to 150");
   }
 
   @Test
