@@ -117,7 +117,7 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
     var report = new ReadReport();
     var change = new Change();
     String reason = attemptOrBlock(record, report, () -> decode(record, change));
-    if (reason != null && upserts != null && record.key() != null) {
+    if (reason != null && upserts != null && change.key == null && record.key() != null) {
       decodeOnlyKey(record, change);
     }
     boolean deletes = upserts != null && change.row == null;
