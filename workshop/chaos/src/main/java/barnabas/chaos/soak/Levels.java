@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /// median of the last third may exceed that of the middle third by a tenth, plus the measure's
 /// allowance for noise. It may also reach the middle third's 90th percentile, since some use rises
 /// and falls in long waves. A slower leak fails too, if the minimum rises in each twelfth of the
-/// run after the warm-up. Shared by all threads.
+/// run after the warm-up, which takes a run of 40 minutes. Shared by all threads.
 final class Levels {
   private static final int SAMPLES_MIN = 3;
 
