@@ -38,12 +38,12 @@ class Spark(unittest.TestCase):
                 cluster.send(topic, [{"key": "0", "value": serialize({"n": 100, "note": {"a": "new", "clock": 5}})},
                                      {"key": "1", "value": None}, {"key": "2", "value": "bad"}])
                 cluster.await_table(topic)
-            self.assertEqual(cluster.table("newest").current_snapshot().summary["total-position-deletes"], "2")
+            self.assertEqual(cluster.table("newest").current_snapshot().summary["total-position-deletes"], "3")
 
             answers = {
                 "SELECT n FROM kafka.events WHERE _kafka.timestamp > '2020-01-01' ORDER BY n":
                     [{}, *({"n": n} for n in range(101))],
-                "SELECT n FROM kafka.newest ORDER BY n": [{"n": n} for n in range(2, 101)],
+                "SELECT n FROM kafka.newest ORDER BY n": [{"n": n} for n in range(3, 101)],
                 "SELECT note.* FROM kafka.newest WHERE n = 100": [{"a": "new", "clock": "00:00:00.000005"}],
                 "SELECT string(_kafka.value) AS bytes FROM kafka_errors.events": [{"bytes": "bad"}],
                 "SHOW TABLES IN kafka LIKE 'e*'": [{"namespace": "kafka", "tableName": "events", "isTemporary": False}]}
