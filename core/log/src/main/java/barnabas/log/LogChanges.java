@@ -125,22 +125,26 @@ final class LogChanges {
     ByteBuffer producers = DeletedProducers.encode(start, state.producers());
     long firstBase = segments.holding(start).baseOffset();
     boolean deletes = deletesProducers(producers, firstBase);
+    // Without the file, a crash loses the producers of unsynced batches.
+    long replayable =
+        producers.hasRemaining() ? Math.clamp(state.offsets().synced(), before, start) : start;
     environment.run(
         state.id().lane(),
         folder -> {
           boolean hadSpace = DeletedProducers.write(folder, state.id(), producers);
-          long covered =
-              hadSpace || !deletes
-                  ? firstBase
-                  : LogTasks.checkpointedSegment(folder, state.id(), facts);
-          if (covered >= firstBase) {
+          long covered = hadSpace ? start : replayable;
+          if (!hadSpace && deletes) {
+            long snapshot = LogTasks.checkpointedSegment(folder, state.id(), facts);
+            covered = snapshot < firstBase ? Math.min(snapshot, covered) : covered;
+          }
+          if (covered == start) {
             facts.store(folder, state.id());
           }
           return new StoredProducers(hadSpace, covered);
         },
         Outcome.of(
             stored -> {
-              if (stored.coveredOffset < firstBase) {
+              if (stored.coveredOffset < start) {
                 makeSpace(
                     start, stored.coveredOffset, mayUseReserve ? producers.remaining() : 0, moved);
                 return;
@@ -163,13 +167,12 @@ final class LogChanges {
     return producers.hasRemaining() && firstBase > segments.first().baseOffset();
   }
 
-  /// @param coveredOffset the producer state does not depend on the segments before this offset
+  /// @param coveredOffset the producer state does not depend on the batches before this offset
   private record StoredProducers(boolean hadSpace, long coveredOffset) {}
 
   /// Frees space for the [DeletedProducers] and tries again: first from the segments before the
   /// snapshot, then from the write cache's reserve.
   private void makeSpace(long start, long covered, int reserveBytes, Outcome<Long> moved) {
-
     if (covered > state.metadata().startOffset()) {
       moveStartNow(
           covered,

@@ -65,6 +65,50 @@ class DeletedProducersTest {
     assertDuplicate(1, 5);
   }
 
+  @ParameterizedTest
+  @CsvSource({"7, 1", "6, 0"})
+  void aLostDeletedBatchOpensItsTransactionUnlessTheMarkerMayBeLost(long start, int open)
+      throws IOException {
+    w.checkpoint();
+    w.result(
+        new BatchBuilder()
+            .baseOffset(5)
+            .leaderEpoch(0)
+            .producer(2, (short) 0, 0)
+            .transactional()
+            .append(1_000, null, null)
+            .append(1_000, null, ByteBuffer.allocate(15_000))
+            .build());
+    w.until(() -> w.log.safeOffset() == 7);
+    w.appendSynced("x");
+    deleteBefore(start);
+
+    w.node.kill();
+    w.medium().cut(LogFiles.segment(LogWorld.LOG, 5), 0);
+    w.restart();
+
+    assertThat(w.log.producers().missed()).asString().contains("5 to 6");
+    assertThat(w.log.producers().open()).hasSize(open);
+  }
+
+  @Test
+  void unsyncedBatchesAreNotDeletedIfNoFileCanKeepTheirProducers() {
+    w.checkpoint();
+    w.onLoop(() -> w.log.settings(changing(LogSettings.DEFAULT).flushMessages(1_000).build()));
+    w.result(batch(1, 5));
+    w.until(() -> w.log.safeOffset() == 6);
+    denySpaceFor(DeletedProducers.NAME);
+
+    w.onLoop(
+        () ->
+            w.log.deleteRecordsBefore(
+                6, Outcome.of(_ -> {}, cause -> w.heard.add(cause.getMessage()))));
+    w.world.runFor(100);
+
+    assertThat(w.log.startOffset()).isEqualTo(5);
+    assertThat(w.heard).last().asString().contains("No space left", "producer state");
+  }
+
   @Test
   void aFullDiskStoresTheProducersInTheReserve() {
     w.flush();
@@ -126,12 +170,7 @@ class DeletedProducersTest {
 
   @Test
   void aResetReachesItsOffsetOnlyWithTheProducers() {
-    w.medium()
-        .faults(
-            each ->
-                each.path().contains(DeletedProducers.NAME)
-                    ? DiskFaults.Fault.full()
-                    : DiskFaults.Fault.NONE);
+    denySpaceFor(DeletedProducers.NAME);
     w.onLoop(
         () ->
             w.log.restartAt(
@@ -217,6 +256,12 @@ class DeletedProducersTest {
     Object mutant = new Mutant("log." + type, method, "log").create(getClass());
 
     assertThat(Mutant.fails(mutant, test)).isTrue();
+  }
+
+  private void denySpaceFor(String file) {
+    w.medium()
+        .faults(
+            each -> each.path().contains(file) ? DiskFaults.Fault.full() : DiskFaults.Fault.NONE);
   }
 
   private void deleteBefore(long offset) {

@@ -5,6 +5,7 @@ public final class LogSettingsBuilder {
   private final LogSettings base;
   private int segmentBytes;
   private long segmentMs;
+  private long flushMessages;
   private long retentionMs;
   private long retentionBytes;
   private long producerExpirationMs;
@@ -14,6 +15,7 @@ public final class LogSettingsBuilder {
     this.base = base;
     segmentBytes = base.segmentBytes();
     segmentMs = base.segmentMs();
+    flushMessages = base.flushMessages();
     retentionMs = base.retentionMs();
     retentionBytes = base.retentionBytes();
     producerExpirationMs = base.producerExpirationMs();
@@ -50,6 +52,11 @@ public final class LogSettingsBuilder {
     return this;
   }
 
+  public LogSettingsBuilder flushMessages(long value) {
+    flushMessages = value;
+    return this;
+  }
+
   public LogSettings build() {
     return new LogSettings(
         segmentBytes,
@@ -58,7 +65,7 @@ public final class LogSettingsBuilder {
         base.segmentIndexBytes(),
         retentionMs,
         retentionBytes,
-        base.flushMessages(),
+        flushMessages,
         base.flushMs(),
         producerExpirationMs,
         compaction);
