@@ -12,6 +12,8 @@
   <artifactId>testkit</artifactId>
   <description>A broker inside a unit test</description>
   <properties>
+    <!-- Otherwise a second build shades the shaded jar. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <artifact.sourcepath>sdk/testkit/src/main/java</artifact.sourcepath>
     <forkCount>2</forkCount>
     <prelink.phase>package</prelink.phase>

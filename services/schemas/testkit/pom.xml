@@ -12,6 +12,8 @@
   <artifactId>testkit-schemas</artifactId>
   <description>The schema registry for the testkit, and the tests of the registry in a running broker</description>
   <properties>
+    <!-- Otherwise a second build shades the shaded jar. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <artifact.sourcepath>services/schemas/registry/src/main/java</artifact.sourcepath>
     <prelink.phase>package</prelink.phase>
     <prelink.lambdas>false</prelink.lambdas>
