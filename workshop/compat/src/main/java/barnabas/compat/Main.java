@@ -54,7 +54,7 @@ public final class Main {
 
   private static List<Suite> select(String word) {
     List<Suite> all = Suites.all();
-    if (word.matches("[1-9]/[1-9]")) {
+    if (word.matches("[1-9]/[1-9]") && word.charAt(0) <= word.charAt(2)) {
       int part = word.charAt(0) - '0';
       int parts = word.charAt(2) - '0';
       return all.subList((part - 1) * all.size() / parts, part * all.size() / parts);

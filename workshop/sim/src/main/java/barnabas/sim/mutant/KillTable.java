@@ -38,6 +38,9 @@ public record KillTable(
 
   /// The same from several starts and without known seeds, to see how many seeds it takes.
   public static KillTable of(String filter, int starts) {
+    if (Safeguards.all().stream().noneMatch(selection(filter))) {
+      throw new IllegalArgumentException("no mutant matches " + filter);
+    }
     List<Long> seeds = LongStream.range(0, starts).map(i -> i * APART).boxed().toList();
     return new KillTable(selection(filter), seeds, SEEDS_MAX, Map.of());
   }
