@@ -58,6 +58,19 @@ public final class Losses {
 
   public void uploaded(TopicPartition name, Uploaded records) {
     uploaded.put(name, records);
+    List<ElectedLog> logs = elected(name);
+    // After a recovery, a leader may adopt a later manifest before it serves.
+    if (!logs.isEmpty()
+        && logs.getLast().lacks(records.endOffset() - 1, records.epochs().latest())
+        && !hasCommitSince(name, logs.getLast().epoch())) {
+      awaited.putIfAbsent(name, logs.removeLast().epoch());
+      computed.remove(name);
+    }
+  }
+
+  private boolean hasCommitSince(TopicPartition name, int epoch) {
+    return commits.getOrDefault(name, List.of()).stream()
+        .anyMatch(each -> each.leaderEpoch >= epoch);
   }
 
   /// Forgets the logs of a topic whose name is used again.
