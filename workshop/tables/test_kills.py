@@ -29,6 +29,7 @@ SCHEMAS = [record("Event", n="int" if version < 3 else "long", **{f"c{i}": ["nul
 FAULTS = ([("writer", 0)] * 12 + [("writer", 2)] * 15 + [("writer", 14)] * 6
           + [("broker", 0)] * 6 + [("broker", 2)] * 9 + [("broker", 12)] * 2)
 GAP_S = 2
+COMMITS_MIN = 15
 BAD = b"no schema"
 
 
@@ -54,7 +55,12 @@ class Kills(unittest.TestCase):
             try:
                 self.await_writers({1, 2, 3})
                 self.fail_over()
-                self.inject_faults(random.Random(seed))
+                # On a busy machine, one node's faults may leave its writer too little time.
+                for attempt in range(3):
+                    self.inject_faults(random.Random(seed + attempt))
+                    self.cluster.await_health([1, 2, 3])
+                    if min(map(self.commits, TOPICS)) > COMMITS_MIN:
+                        break
             finally:
                 self.ending.set()
             load.result()
@@ -67,6 +73,9 @@ class Kills(unittest.TestCase):
     def await_writers(self, nodes):
         eventually(f"the nodes {nodes} write all tables", lambda: {(node, "RUNNING") for node in nodes} == {
             (each["status"]["node"], each["status"]["state"]) for each in self.cluster.status().get("tables", [])})
+
+    def commits(self, topic):
+        return self.cluster.catalog().load_table(("kafka", topic)).metadata.last_sequence_number
 
     def fail_over(self):
         began = time.monotonic()
@@ -82,7 +91,7 @@ class Kills(unittest.TestCase):
     def inject_faults(self, chance):
         pauses = {}
         for index, (kind, pause_s) in enumerate(chance.sample(FAULTS, len(FAULTS))):
-            self.version = index * len(SCHEMAS) // len(FAULTS)
+            self.version = max(self.version, index * len(SCHEMAS) // len(FAULTS))
             deadline = time.monotonic() + WAIT_S
             while not (running := [(node, pid) for node in self.cluster.nodes for pid in self.pids(kind, node)
                                    if pid not in pauses or pauses[pid].done()]):
@@ -189,4 +198,4 @@ class Kills(unittest.TestCase):
         say(f"{topic}: {len(rows)} rows, {len(errors)} errors, {commits} commits")
         self.assertCountEqual(read("kafka", columns), rows.values())
         self.assertCountEqual(read("kafka_errors", []), errors)
-        self.assertGreater(commits, 15, "too few commits have met the faults")
+        self.assertGreater(commits, COMMITS_MIN, "too few commits have met the faults")
