@@ -3,6 +3,7 @@ package barnabas.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.Mutant;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -46,15 +47,18 @@ class BackupMutants {
     Object fixture =
         new Mutant("tools." + type, method, "tools")
             .create(Class.forName(getClass().getPackageName() + "." + tests));
-    var field = fixture.getClass().getSuperclass().getDeclaredField("folder");
-    field.setAccessible(true);
-    field.set(fixture, Files.createDirectory(folder.resolve(method)));
+    field(fixture, "folder").set(fixture, Files.createDirectory(folder.resolve(method)));
     call(fixture, "start");
-    try {
+    try (var _ = (AutoCloseable) field(fixture, "source").get(fixture);
+        var _ = (AutoCloseable) field(fixture, "target").get(fixture)) {
       return Mutant.fails(fixture, test, Stream.ofNullable(argument).toArray());
-    } finally {
-      call(fixture, "stop");
     }
+  }
+
+  private static Field field(Object fixture, String name) throws NoSuchFieldException {
+    Field field = fixture.getClass().getSuperclass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
   }
 
   private static void call(Object fixture, String name) {
