@@ -80,6 +80,25 @@ final class TieredQueueTest {
     assertThat(letters.records().size()).isGreaterThan(TieredTopic.RECORD_BYTES);
   }
 
+  @Test
+  void aDeadLetterWithoutACopyIsWrittenDuringAnOutage() {
+    nodes.createTopic("dlq.t", 1, "errors.deadletterqueue.group.enable", "true");
+    configure("errors.deadletterqueue.topic.name", "dlq.t");
+    nodes.configure(ConfigResource.topic("dlq.t"), "errors.deadletterqueue.group.enable", "false");
+    ShareCaller worker = member();
+    assertThat(worker.fetch(4, WAIT_MS)).hasSize(4);
+    worker.must(REJECT, 0, 3);
+    topic.awaitOnlyRemote();
+    memberAfterRestart().fetch(1, 100);
+
+    topic.store.faults(Faults.OUTAGE);
+    nodes.configure(ConfigResource.topic("dlq.t"), "errors.deadletterqueue.group.enable", "true");
+    nodes.world.runFor(60_000);
+
+    var letters = OneNode.only(topic.call(OneNode.fetch("dlq.t", 0, 0), 12, FetchResponse.class));
+    assertThat(letters.highWatermark()).isEqualTo(4);
+  }
+
   private ShareCaller memberAfterRestart() {
     nodes.stop(1);
     nodes.start(1);

@@ -1,5 +1,10 @@
 package barnabas.record;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
 /// The headers of a share group's dead letter. Their values are text.
 public final class DeadLetterHeaders {
   /// The prefix of Kafka's (KIP-1191).
@@ -25,6 +30,10 @@ public final class DeadLetterHeaders {
   /// only reused the offset.
   public static final String LEADER_EPOCH = OWN + "leader.epoch";
 
+  /// For such a letter, the [#checksum] of its record, or empty if that was unreadable. It
+  /// identifies the record in a restored or imported topic, which has other leader epochs.
+  public static final String CHECKSUM = OWN + "checksum";
+
   /// Why the letter has no copy of its record, although its group wants one.
   public static final String OMITTED = OWN + "omitted";
 
@@ -33,6 +42,26 @@ public final class DeadLetterHeaders {
   public static final int BATCH_BYTES_MAX = 7 << 20;
 
   private DeadLetterHeaders() {}
+
+  /// The CRC-32C of a record's key, value and headers, each after its length, in hexadecimal.
+  public static String checksum(Record record) {
+    var crc = new CRC32C();
+    update(crc, record.key());
+    update(crc, record.value());
+    for (Header header : record.headers()) {
+      update(crc, StandardCharsets.UTF_8.encode(header.key()));
+      update(crc, header.value());
+    }
+    return Long.toHexString(crc.getValue());
+  }
+
+  private static void update(CRC32C crc, @Nullable ByteBuffer bytes) {
+    crc.update(
+        ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes == null ? -1 : bytes.remaining()));
+    if (bytes != null) {
+      crc.update(bytes.duplicate());
+    }
+  }
 
   /// Whether a header is one of these.
   public static boolean isOne(String name) {

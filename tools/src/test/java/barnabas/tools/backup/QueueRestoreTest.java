@@ -120,6 +120,22 @@ class QueueRestoreTest extends BackupFixture {
   }
 
   @Test
+  void aRestoredLetterDoesNotTakeTheRecordThatHasItsOffsetAfterAnUncleanElection()
+      throws Exception {
+    try (var three =
+        new TestCluster(folder.resolve("three"), 3, Map.of("default.replication.factor", "3"))) {
+      new ClusterChanges(three, new Random(1), () -> rejectWithoutCopy(three))
+          .electUncleanly("jobs");
+      three.produce("jobs", "a:1", "b:2", "c:3", "d:4");
+      three.run("backup " + place()).done();
+    }
+    restore("").done();
+
+    assertThat(target.run(RESEND).err()).contains("could not be sent");
+    assertThat(target.records("jobs")).containsOnlyOnce("a:1", "b:2", "c:3", "d:4");
+  }
+
+  @Test
   void aClusterThatIsNotFinalizedStoresNoFormerIds() throws Exception {
     addFinishedAndOpenLetter();
     backup("").done();
@@ -145,6 +161,15 @@ class QueueRestoreTest extends BackupFixture {
             "");
     endpoint.<String>ask(
         (one, reply) -> one.groups().commit("readers", Map.of(partition, end), reply));
+  }
+
+  private static void rejectWithoutCopy(TestCluster cluster) {
+    cluster.run("configs set --group q errors.deadletterqueue.copy.record.enable=false").done();
+    cluster.produce("jobs", "c:lost");
+    work(cluster, "1 --reject");
+    cluster.await(
+        "the dead letter",
+        () -> cluster.run("queues dead q --json").out().matches("(?s).*\"offset\" ?: ?3\\b.*"));
   }
 
   private void addFinishedAndOpenLetter() {

@@ -55,9 +55,10 @@ final class DeadLetterBatch {
         || builder.sizeInBytes() + bytes(original) <= Math.min(bytesMax, SEVERAL_BYTES_MAX);
   }
 
-  /// @param original null for a letter without a copy
-  /// @param omitted why it has none although the group wants one, or null
-  void add(DeadLetter letter, @Nullable Record original, @Nullable String omitted) {
+  /// @param record null if it was not read
+  /// @param omitted why the letter has no copy although the group wants one, or null
+  void add(DeadLetter letter, @Nullable Record record, @Nullable String omitted) {
+    Record original = scope.settings.copiesDeadLetters() ? record : null;
     boolean tooLarge = original != null && builder.sizeInBytes() + bytes(original) > bytesMax;
     Record copied = tooLarge ? null : original;
     Failure failure = Failure.of(letter.outcome());
@@ -79,6 +80,10 @@ final class DeadLetterBatch {
       headers.add(header(DeadLetterHeaders.TOPIC_ID, scope.id.topicId()));
       headers.add(
           header(DeadLetterHeaders.LEADER_EPOCH, scope.partition.leadership().leaderEpoch()));
+      headers.add(
+          header(
+              DeadLetterHeaders.CHECKSUM,
+              record == null ? "" : DeadLetterHeaders.checksum(record)));
     }
     String reason =
         tooLarge

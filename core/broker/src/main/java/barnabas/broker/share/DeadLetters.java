@@ -59,6 +59,9 @@ final class DeadLetters {
   private boolean busy;
   private int failures;
 
+  /// Whether a read for the present batch has failed. Letters without copies don't wait for it.
+  private boolean unreadable;
+
   /// The offset from which the search for archiving records continues.
   private long searchOffset;
 
@@ -180,6 +183,7 @@ final class DeadLetters {
       DeadLetterBatch batch,
       Consumer<DeadLetterBatch> done) {
     Invariant.equal(heldBytes, 0, "the previous batch must be released", scope);
+    unreadable = false;
     MemoryQueue memory = scope.all.deliveryMemory().deadLetters;
     long reservedBytes = scope.all.deliveryMemory().newLettersBytes();
     Consumer<DeadLetterBatch> collected =
@@ -209,14 +213,15 @@ final class DeadLetters {
       Consumer<DeadLetterBatch> done) {
     for (DeadLetter letter : letters.subList(batch.letters().size(), letters.size())) {
       boolean copies = scope.settings.copiesDeadLetters();
-      boolean reads = copies && letter.offset() >= scope.partition.startOffset();
+      boolean reads = (copies || !unreadable) && letter.offset() >= scope.partition.startOffset();
       Chunk chunk = reads ? cache.forRecord(letter.offset()) : null;
       if (reads && chunk == null) {
         cache.read(
             letter.offset(),
             Chunk.Kind.AGAIN,
             error -> {
-              if (error == ErrorCode.NONE) {
+              unreadable = error != ErrorCode.NONE;
+              if (!unreadable || !copies) {
                 collect(letters, all, batch, done);
               } else {
                 retry("offset " + letter.offset() + " can't be read: " + error);
@@ -226,7 +231,7 @@ final class DeadLetters {
       }
       IndexedBatch source = chunk == null ? null : chunk.batchOf(letter.offset());
       Record original = source == null ? null : source.record(source.indexOf(letter.offset()));
-      if (!all && !batch.fits(original)) {
+      if (!all && !batch.fits(copies ? original : null)) {
         break;
       }
       String omitted =

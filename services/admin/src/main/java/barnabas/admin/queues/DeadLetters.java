@@ -224,6 +224,10 @@ public final class DeadLetters {
     } else if (!hasRecordOf(origin, originId, letter.partition(), letter.offset())) {
       return null;
     }
+    // A copy of the topic has leader epochs of its own.
+    boolean sameTopic = originId.equals(origin.id().toString());
+    String checksum =
+        sameTopic ? null : DeadLetter.lastOwnHeader(record, DeadLetterHeaders.CHECKSUM);
     List<ProducerRecord> original = new ArrayList<>();
     try {
       new TopicScan(admin)
@@ -231,11 +235,10 @@ public final class DeadLetters {
               new TopicPartition(letter.topic(), letter.partition()),
               letter.offset(),
               letter.offset() + 1,
-              // A copy of the topic has leader epochs of its own.
-              originId.equals(origin.id().toString())
-                  ? DeadLetter.leaderEpoch(record)
-                  : Long.MAX_VALUE,
-              (_, found) -> original.add(copy(letter, found)));
+              sameTopic ? DeadLetter.leaderEpoch(record) : Long.MAX_VALUE,
+              (_, found) ->
+                  (checksum == null || checksum.equals(DeadLetterHeaders.checksum(found)))
+                      && original.add(copy(letter, found)));
     } catch (ToolFailure e) {
       if (e.code() != ErrorCode.OFFSET_OUT_OF_RANGE) {
         throw e;
