@@ -30,7 +30,7 @@ CHANGED = {
 
 def published(module, name):
     version = re.search(r"<version>(.*?)<", (HOME / "pom.xml").read_text())[1]
-    jar = HOME / module / f"target/{name}-{version}.jar"
+    jar = HOME / module / "target" / (f"artifact/{name}.jar" if name == "application" else f"{name}-{version}.jar")
     if jar.exists():
         with zipfile.ZipFile(jar) as content:
             if any(each.startswith(("barnabas/wire/", "barnabas/shaded/")) for each in content.namelist()):
