@@ -114,14 +114,16 @@ final class ShareCaller {
 
   /// Acknowledges offsets of partition 0.
   ErrorCode acknowledge(int type, long first, long last) {
+    return ErrorCode.firstIn(
+        caller.call(acknowledgement(type, first, last), ShareAcknowledgeResponse.class));
+  }
+
+  ShareAcknowledgeRequest acknowledgement(int type, long first, long last) {
     var range = new ShareAcknowledgeRequest.AcknowledgementBatch(first, last, List.of((byte) type));
     var topic =
         new ShareAcknowledgeRequest.AcknowledgeTopic(
             topicId, List.of(new ShareAcknowledgeRequest.AcknowledgePartition(0, List.of(range))));
-    return ErrorCode.firstIn(
-        caller.call(
-            new ShareAcknowledgeRequest("g", id, epoch++, type == RENEW, List.of(topic)),
-            ShareAcknowledgeResponse.class));
+    return new ShareAcknowledgeRequest("g", id, epoch++, type == RENEW, List.of(topic));
   }
 
   void must(int type, long first, long last) {

@@ -19,6 +19,7 @@ import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.wire.AlterShareGroupOffsetsRequest;
+import barnabas.wire.ApiKey;
 import barnabas.wire.DeleteGroupsRequest;
 import barnabas.wire.DeleteShareGroupOffsetsRequest;
 import barnabas.wire.DescribeQueueRequest;
@@ -29,6 +30,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.Payload;
 import barnabas.wire.ProduceResponse;
+import barnabas.wire.ShareFetchResponse;
 import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -70,6 +72,22 @@ class ShareGroupTest extends ShareFixture {
     assertThat(one.fetch(9)).containsExactly("2x2");
     assertThat(offsets().startOffset()).isEqualTo(1);
     assertThat(offsets().lag()).isEqualTo(2);
+  }
+
+  @Test
+  void aLateReleaseDoesNotUseUpADeliveryThatIsNotSentYet() {
+    produce("a");
+    ShareCaller slow = member();
+    slow.fetch(1);
+    node.world.runFor(31_000);
+
+    int fetch = slow.caller.send(slow.request(1, 0), 2);
+    int release = slow.caller.send(slow.acknowledgement(RELEASE, 0, 0), 2);
+
+    assertThat(slow.acquired((ShareFetchResponse) slow.caller.await(ApiKey.SHARE_FETCH, 2, fetch)))
+        .containsExactly("0x2");
+    assertThat(ErrorCode.firstIn(slow.caller.await(ApiKey.SHARE_ACKNOWLEDGE, 2, release)))
+        .isEqualTo(ErrorCode.INVALID_RECORD_STATE);
   }
 
   @Test

@@ -203,7 +203,9 @@ final class Locks {
       }
       for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
         Lock lock = pending.lock(offset);
+        // Before its delivery is stored, an acknowledgement can only be for an expired lock.
         if (lock == null
+            || !lock.stored
             || (lock.holder != holder && !lock.holder.memberId().equals(holder.memberId()))) {
           return new Refusal(
               ErrorCode.INVALID_RECORD_STATE,
