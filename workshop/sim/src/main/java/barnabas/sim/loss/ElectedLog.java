@@ -28,7 +28,7 @@ record ElectedLog(
             .findFirst()
             .orElse(discarded ? remote.endOffset() : log.endOffset());
     if (discarded) {
-      return new ElectedLog(epoch, epochs, true, remote.startOffset(), end, end, nanos);
+      return ofRemote(epoch, remote, end, nanos);
     }
     return new ElectedLog(
         epoch,
@@ -38,6 +38,11 @@ record ElectedLog(
         log.lastStableOffset(end),
         end,
         nanos);
+  }
+
+  /// The log of a leader that has discarded its local records.
+  static ElectedLog ofRemote(int epoch, Uploaded remote, long end, long nanos) {
+    return new ElectedLog(epoch, remote.epochs(), true, remote.startOffset(), end, end, nanos);
   }
 
   /// Whether a record of an earlier leader is missing.

@@ -61,9 +61,12 @@ public final class Losses {
     List<ElectedLog> logs = elected(name);
     // After a recovery, a leader may adopt a later manifest before it serves.
     if (!logs.isEmpty()
+        && records.startOffset() < records.endOffset()
+        && !awaited.containsKey(name)
         && logs.getLast().lacks(records.endOffset() - 1, records.epochs().latest())
         && !hasCommitSince(name, logs.getLast().epoch())) {
-      awaited.putIfAbsent(name, logs.removeLast().epoch());
+      ElectedLog local = logs.removeLast();
+      logs.add(ElectedLog.ofRemote(local.epoch(), records, records.endOffset(), local.nanos()));
       computed.remove(name);
     }
   }
