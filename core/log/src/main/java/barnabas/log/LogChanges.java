@@ -170,8 +170,8 @@ final class LogChanges {
   /// @param coveredOffset the producer state does not depend on the batches before this offset
   private record StoredProducers(boolean hadSpace, long coveredOffset) {}
 
-  /// Frees space for the [DeletedProducers] and tries again: first from the segments before the
-  /// snapshot, then from the write cache's reserve.
+  /// Frees space for the [DeletedProducers] and tries again: first from the batches before
+  /// `covered`, then from the write cache's reserve.
   private void makeSpace(long start, long covered, int reserveBytes, Outcome<Long> moved) {
     if (covered > state.metadata().startOffset()) {
       moveStartNow(
@@ -184,6 +184,7 @@ final class LogChanges {
           .releaseReserve(
               reserveBytes, Outcome.of(_ -> moveStartNow(start, false, moved), moved::failed));
     } else {
+      queue.syncFiles();
       var full = new ResourceExhaustion.DiskFull("the producer state of " + state.name());
       LOG.warn("cannot delete records. {}", full.getMessage());
       moved.failed(full);
