@@ -103,7 +103,7 @@ public final class ResendCommand implements Runnable {
     if (result.lost() > 0) {
       skipped.add(
           Counts.of(result.lost(), "dead letter")
-              + " could not be sent: the partition was deleted, or the record of a letter without a copy");
+              + " could not be sent: the partition was deleted, or a letter has no copy and its record can't be found");
     }
     if (result.foreign() > 0) {
       skipped.add(

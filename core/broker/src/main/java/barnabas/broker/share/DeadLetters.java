@@ -59,7 +59,7 @@ final class DeadLetters {
   private boolean busy;
   private int failures;
 
-  /// Whether a read for the present batch has failed. Letters without copies don't wait for it.
+  /// Whether a read for the present batch has failed. Letters without copies try no other.
   private boolean unreadable;
 
   /// The offset from which the search for archiving records continues.
@@ -213,9 +213,9 @@ final class DeadLetters {
       Consumer<DeadLetterBatch> done) {
     for (DeadLetter letter : letters.subList(batch.letters().size(), letters.size())) {
       boolean copies = scope.settings.copiesDeadLetters();
-      boolean reads = (copies || !unreadable) && letter.offset() >= scope.partition.startOffset();
+      boolean reads = letter.offset() >= scope.partition.startOffset();
       Chunk chunk = reads ? cache.forRecord(letter.offset()) : null;
-      if (reads && chunk == null) {
+      if (reads && chunk == null && (copies || !unreadable)) {
         cache.read(
             letter.offset(),
             Chunk.Kind.AGAIN,
