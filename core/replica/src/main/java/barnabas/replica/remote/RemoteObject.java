@@ -96,7 +96,10 @@ public record RemoteObject(String path, Footer footer) {
               size);
       for (int position = 0; position < size; ) {
         BatchHeader batch = window.batchAt(position);
-        if (batch == null || (streamed && batch.nextOffset() != offset(to))) {
+        if (batch == null
+            || batch.baseOffset() < 0
+            || batch.baseOffset() >= offset(to) - batch.lastOffsetDelta()
+            || (streamed && batch.nextOffset() != offset(to))) {
           throw damaged(from);
         }
         position += batch.sizeInBytes();
