@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -16,10 +17,12 @@ import java.util.stream.Stream;
 /// The config `import.former.ids` lists them as `ID:END,END ID:END,END`, the newest first.
 ///
 /// @param ends for each id, the offsets up to which the partitions have that topic's records
-public record FormerIds(Map<String, List<Long>> ends) {
+/// @param epochs for each id that a restore has replaced, the partitions' last leader epochs plus 1
+public record FormerIds(Map<String, List<Long>> ends, Map<String, List<Long>> epochs) {
   private static final Pattern ENTRY = Pattern.compile("([\\w-]+):(\\d{1,18}(?:,\\d{1,18})*+)");
 
   private static final String STABLE = "-stable";
+  private static final String EPOCHS = "-epochs";
 
   /// Below the limit of a config's value.
   private static final int CHARS_MAX = 32_000;
@@ -27,15 +30,27 @@ public record FormerIds(Map<String, List<Long>> ends) {
   /// Ignores malformed entries.
   public static FormerIds parse(String config) {
     Map<String, List<Long>> ends = new LinkedHashMap<>();
-    ENTRY
-        .matcher(config)
-        .results()
-        .forEach(
-            entry ->
-                ends.put(
-                    entry.group(1),
-                    Stream.of(entry.group(2).split(",", -1)).map(Long::valueOf).toList()));
-    return new FormerIds(ends);
+    Map<String, List<Long>> epochs = new LinkedHashMap<>();
+    for (Matcher entry = ENTRY.matcher(config); entry.find(); ) {
+      String name = entry.group(1);
+      List<Long> numbers = Stream.of(entry.group(2).split(",", -1)).map(Long::valueOf).toList();
+      if (name.endsWith(EPOCHS)) {
+        epochs.put(name.substring(0, name.length() - EPOCHS.length()), numbers);
+      } else {
+        ends.put(name, numbers);
+      }
+    }
+    return new FormerIds(ends, epochs);
+  }
+
+  /// Adds the leader epochs of a topic's last batches, which its copy does not keep.
+  ///
+  /// @param lastEpochs -1 if unknown
+  public FormerIds withLastEpochs(String id, List<Integer> lastEpochs) {
+    Map<String, List<Long>> all = new LinkedHashMap<>();
+    all.put(id, lastEpochs.stream().map(epoch -> epoch + 1L).toList());
+    epochs.forEach(all::putIfAbsent);
+    return new FormerIds(ends, all);
   }
 
   /// The config for a copy of this topic, in which an entry that doesn't fit covers no record.
@@ -55,6 +70,7 @@ public record FormerIds(Map<String, List<Long>> ends) {
             FormerIds::lowest);
       }
     }
+    epochs.forEach((former, numbers) -> all.put(former + EPOCHS, numbers));
     var config = new StringJoiner(" ");
     all.forEach(
         (former, offsets) -> {
@@ -79,7 +95,7 @@ public record FormerIds(Map<String, List<Long>> ends) {
 
   /// Whether the record at an offset was copied from the topic with that id.
   public boolean includes(String id, int partition, long offset) {
-    return offset < endOf(id, partition);
+    return offset < numberOf(ends, id, partition);
   }
 
   /// Up to where a partition has the committed records of the topic with that id; empty if it is no
@@ -87,12 +103,18 @@ public record FormerIds(Map<String, List<Long>> ends) {
   public OptionalLong stableEnd(String id, int partition) {
     return Stream.of(id, id + STABLE)
         .filter(ends::containsKey)
-        .mapToLong(each -> endOf(each, partition))
+        .mapToLong(each -> numberOf(ends, each, partition))
         .min();
   }
 
-  private long endOf(String id, int partition) {
-    List<Long> offsets = ends.getOrDefault(id, List.of());
-    return partition < offsets.size() ? offsets.get(partition) : 0;
+  /// The leader epoch of a partition's last batch in the backup of the topic with that id; -1 if
+  /// unknown. A reader whose last record has this epoch has read the same records as the backup.
+  public long lastEpoch(String id, int partition) {
+    return numberOf(epochs, id, partition) - 1;
+  }
+
+  private static long numberOf(Map<String, List<Long>> entries, String id, int partition) {
+    List<Long> numbers = entries.getOrDefault(id, List.of());
+    return partition < numbers.size() ? numbers.get(partition) : 0;
   }
 }

@@ -194,7 +194,8 @@ final class RestoreRun {
         topics.rememberId(
             source,
             source.partitions().stream().map(each -> requireNonNull(ends.get(each))).toList(),
-            topic.partitions().stream().map(each -> point.stableOffset(each, repository)).toList());
+            topic.partitions().stream().map(each -> point.stableOffset(each, repository)).toList(),
+            topic.partitions().stream().map(Manifest.StoredPartition::lastEpoch).toList());
       }
     }
   }

@@ -134,20 +134,30 @@ public final class TargetTopics {
           || Boolean.parseBoolean(source.config("errors.deadletterqueue.group.enable").strip())) {
         List<Long> own =
             source.partitions().stream().map(each -> requireNonNull(ends.get(each))).toList();
-        rememberId(source, own, own);
+        setFormerIds(source.name(), formerIds(source).configOfCopy(source.id(), own, own));
       }
     }
   }
 
-  /// Gives the copy of one topic its [FormerIds].
-  public void rememberId(TopicDefinition source, List<Long> ends, List<Long> stableEnds) {
-    SortedMap<String, @Nullable String> change = new TreeMap<>();
-    change.put(
-        TopicSettings.FORMER_IDS,
-        FormerIds.parse(source.config(TopicSettings.FORMER_IDS))
+  /// Gives a restored topic its [FormerIds].
+  public void rememberId(
+      TopicDefinition source, List<Long> ends, List<Long> stableEnds, List<Integer> lastEpochs) {
+    setFormerIds(
+        source.name(),
+        formerIds(source)
+            .withLastEpochs(source.id(), lastEpochs)
             .configOfCopy(source.id(), ends, stableEnds));
+  }
+
+  private static FormerIds formerIds(TopicDefinition source) {
+    return FormerIds.parse(source.config(TopicSettings.FORMER_IDS));
+  }
+
+  private void setFormerIds(String topic, String config) {
+    SortedMap<String, @Nullable String> change = new TreeMap<>();
+    change.put(TopicSettings.FORMER_IDS, config);
     try {
-      alter(source.name(), change);
+      alter(topic, change);
     } catch (ToolFailure refused) {
       // Release 0.3 does not know the key.
       if (refused.code() != ErrorCode.UNSUPPORTED_VERSION

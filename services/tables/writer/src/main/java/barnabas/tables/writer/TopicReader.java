@@ -7,6 +7,7 @@ import barnabas.admin.records.CheckedBatches;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.FetchBuffer;
+import barnabas.client.FormerIds;
 import barnabas.client.TopicPartition;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Record;
@@ -67,11 +68,14 @@ final class TopicReader {
     if (same && from.offsets().size() > offsets.length) {
       throw new ToolFailure("the broker does not know all partitions yet");
     }
+    FormerIds formerIds = config.formerIds();
     for (int i = 0; i < from.offsets().size(); i++) {
       long next = from.offsets().get(i);
-      long shared = same ? next : config.formerIds().stableEnd(from.topicId(), i).orElse(0);
+      long shared = same ? next : formerIds.stableEnd(from.topicId(), i).orElse(0);
       if (shared < next) {
         blockUnlessResumed("the topic was created again, or restored to an earlier point");
+      } else if (!same) {
+        checkRestoredEpoch(new TopicPartition(config.topic(), i), formerIds);
       }
       if (i < offsets.length) {
         offsets[i] = Math.min(shared, next);
@@ -143,6 +147,19 @@ final class TopicReader {
     } else if (!hasWarned) {
       hasWarned = true;
       LOG.warn("the table of {} continues by iceberg.resume, although {}", config.topic(), loss);
+    }
+  }
+
+  /// Restored batches have new leader epochs, so a fetch no longer detects an unclean election.
+  private void checkRestoredEpoch(TopicPartition partition, FormerIds formerIds) {
+    int index = partition.partition();
+    int epoch = from.epochs().get(index);
+    if (epoch >= 0
+        && epoch != formerIds.lastEpoch(from.topicId(), index)
+        && from.offsets().get(index) > bounds.starts().getOrDefault(partition, 0L)) {
+      blockUnlessResumed(
+          "the backup of %s ends in another leader epoch than the table, so their records differ if that election was unclean"
+              .formatted(partition));
     }
   }
 

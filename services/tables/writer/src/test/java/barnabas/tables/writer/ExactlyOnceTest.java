@@ -150,6 +150,13 @@ class ExactlyOnceTest {
   }
 
   @Test
+  void aRestoredTopicContinuesTheTableOnlyInTheSameLeaderEpoch() {
+    assertThat(restored(0).write().rows()).containsExactly("a", "b");
+
+    resume(restored(1), "another leader epoch");
+  }
+
+  @Test
   void aRollbackByAnotherEngineIsWrittenAgain() {
     var topic = rig.topic("cleanup.policy=compact");
     topic.send("k", "a");
@@ -352,6 +359,21 @@ class ExactlyOnceTest {
   void aLaterFormatIsNamedWhateverItsFieldsAre() {
     assertThatThrownBy(() -> Position.parse("{\"format\": 2, \"offsets\": {}}"))
         .hasMessageContaining("a later release");
+  }
+
+  /// Replaces a topic by a copy, whose source has had further leader epochs than the table knows.
+  private static TableRig.Topic restored(int furtherEpochs) {
+    var topic = rig.topic();
+    topic.send(null, "a");
+    Position position = Position.parse(topic.write().table().position());
+    rig.cluster.admin().deleteTopic(topic.name).join();
+    rig.broker.createTopic(topic.name, 1);
+    List.of("a", "b").forEach(value -> rig.cluster.producer().send(topic.name, value).join());
+    topic.configs.put(
+        "import.former.ids",
+        "%s:2 %<s-epochs:%d"
+            .formatted(position.topicId(), position.epochs().getFirst() + 1 + furtherEpochs));
+    return topic;
   }
 
   private static void resume(TableRig.Topic topic, String reason) {
