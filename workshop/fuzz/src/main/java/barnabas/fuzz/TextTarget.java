@@ -46,7 +46,7 @@ final class TextTarget implements Target {
             "Ufile:///a b",
             "Rretention.ms=1..5|10|20..,cleanup.policy=delete|compact",
             "IGroup:a\nGroup:b\nUser:c",
-            "Fa:1,2 a-stable:0,2",
+            "Fa:1,2 a-stable:0,2 a-epochs:4,0",
             "H" + Credentials.basic("a", "b:c"),
             "HBearer a.b.c",
             "S>= -1.5e2\n{'a':[{'b':'x'},{'b':1e3}]}",
@@ -114,6 +114,11 @@ final class TextTarget implements Target {
       Invariants.require(
           copy.stableEnd(id, 0).orElseThrow() <= 3 && !copy.includes(id, 0, 5),
           "a copy keeps each former id, up to its own end");
+    }
+    for (String id : ids.epochs().keySet()) {
+      Invariants.require(
+          copy.lastEpoch(id, 0) == -1 || copy.lastEpoch(id, 0) == ids.lastEpoch(id, 0),
+          "a copy keeps each leader epoch, or has none");
     }
     return !ids.ends().isEmpty();
   }

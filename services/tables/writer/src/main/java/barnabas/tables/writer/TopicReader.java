@@ -154,12 +154,16 @@ final class TopicReader {
   private void checkRestoredEpoch(TopicPartition partition, FormerIds formerIds) {
     int index = partition.partition();
     int epoch = from.epochs().get(index);
+    // The election was probably clean, so this token accepts no other loss.
+    String token = "epoch-" + from.token();
     if (epoch >= 0
+        && !List.of(token, from.token()).contains(config.resumeToken())
         && epoch != formerIds.lastEpoch(from.topicId(), index)
         && from.offsets().get(index) > bounds.starts().getOrDefault(partition, 0L)) {
-      blockUnlessResumed(
-          "the backup of %s ends in another leader epoch than the table, so their records differ if that election was unclean"
-              .formatted(partition));
+      throw new Blocked(
+          "the backup of %s ends in another leader epoch than the table; if that election was unclean, resuming keeps the lost records' rows and skips their replacements"
+              .formatted(partition),
+          token);
     }
   }
 

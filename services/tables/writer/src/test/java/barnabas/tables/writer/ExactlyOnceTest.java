@@ -157,6 +157,15 @@ class ExactlyOnceTest {
   }
 
   @Test
+  void resumingInAnotherLeaderEpochAcceptsNoOtherLoss() {
+    var topic = restored(1, "iceberg.mode=upsert");
+
+    topic.configs.put("iceberg.resume", topic.run(topic.writer).resumeToken());
+
+    resume(topic, "new partitions");
+  }
+
+  @Test
   void aRollbackByAnotherEngineIsWrittenAgain() {
     var topic = rig.topic("cleanup.policy=compact");
     topic.send("k", "a");
@@ -362,9 +371,9 @@ class ExactlyOnceTest {
   }
 
   /// Replaces a topic by a copy, whose source has had further leader epochs than the table knows.
-  private static TableRig.Topic restored(int furtherEpochs) {
-    var topic = rig.topic();
-    topic.send(null, "a");
+  private static TableRig.Topic restored(int furtherEpochs, String... configs) {
+    var topic = rig.topic(configs);
+    topic.send("k", "a");
     Position position = Position.parse(topic.write().table().position());
     rig.cluster.admin().deleteTopic(topic.name).join();
     rig.broker.createTopic(topic.name, 1);
