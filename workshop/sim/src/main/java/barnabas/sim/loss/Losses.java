@@ -62,7 +62,6 @@ public final class Losses {
     // After a recovery, a leader may adopt a later manifest before it serves.
     if (!logs.isEmpty()
         && records.startOffset() < records.endOffset()
-        && !awaited.containsKey(name)
         && logs.getLast().lacks(records.endOffset() - 1, records.epochs().latest())
         && !hasCommitSince(name, logs.getLast().epoch())) {
       ElectedLog local = logs.removeLast();
