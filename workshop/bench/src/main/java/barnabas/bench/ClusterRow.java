@@ -13,6 +13,9 @@ sealed interface ClusterRow
         MoveRow,
         FailOverRow,
         ManyPartitionsRow {
+  String SMALL_REQUESTS = "RF 3, one connection, 100 B";
+  String SIX_BATCHES = "RF 3, six connections, 15 KiB to each of six partitions";
+
   /// In the table and for `--rows`.
   String name();
 
@@ -40,9 +43,8 @@ sealed interface ClusterRow
   /// All rows, in the order of the table.
   static List<ClusterRow> all() {
     return List.of(
-        new ReplicationRow("RF 3, one connection, 100 B", 1, 1, 1, 100),
-        new ReplicationRow(
-            "RF 3, six connections, 15 KiB to each of six partitions", 6, 6, 15, 1015),
+        new ReplicationRow(SMALL_REQUESTS, 1, 1, 1, 100),
+        new ReplicationRow(SIX_BATCHES, 6, 6, 15, 1015),
         new ReplicationRow("RF 3, six connections, 900 KiB", 6, 1, 900, 1015),
         new ReplicationRow("RF 3, 100-B records in batches of 15 KiB", 6, 6, 140, 100),
         new KafkaProducerRow.Replicated(new KafkaProducerRow(KafkaProducerRow.KIB, 24)),

@@ -18,13 +18,12 @@ final class HeadlineChart {
 
   private static final List<Figure> FIGURES =
       List.of(
+          new Figure(ClusterRow.SIX_BATCHES, Row.MB_PER_SECOND, true),
+          new Figure(ClusterRow.SIX_BATCHES, Row.CPU_PER_GB, false),
+          new Figure(ClusterRow.SMALL_REQUESTS, ProduceRow.REQUESTS_PER_SECOND, true),
           new Figure(Targets.SIX_BATCHES, Row.MB_PER_SECOND, true),
           new Figure(Targets.PIPELINED, Row.MB_PER_SECOND, true),
-          new Figure(Targets.LARGE_BATCHES, Row.MB_PER_SECOND, true),
-          new Figure(
-              new KafkaProducerRow(KafkaProducerRow.KIB, 1).name(), Row.RECORDS_PER_SECOND, true),
           new Figure(Targets.FIFTY_CONNECTIONS, ProduceRow.REQUESTS_PER_SECOND, true),
-          new Figure(Targets.SIX_BATCHES, Row.CPU_PER_GB, false),
           new Figure(Targets.SIX_BATCHES, ProduceRow.RESIDENT, false),
           new Figure(Targets.END_TO_END, "p99 ms", false));
 

@@ -57,10 +57,10 @@ class TargetsTest {
     var results = new Results(false, null);
     results.row(Targets.PIPELINED, Contender.KAFKA, Map.of(Row.MB_PER_SECOND, 100.0));
     results.row(Targets.PIPELINED, Contender.BARNABAS, Map.of(Row.MB_PER_SECOND, 200.0));
-    results.row(Targets.LARGE_BATCHES, Contender.BARNABAS, Map.of(Row.MB_PER_SECOND, 900.0));
+    results.row(Targets.SIX_BATCHES, Contender.BARNABAS, Map.of(Row.MB_PER_SECOND, 900.0));
 
     assertThat(HeadlineChart.of(results))
         .contains(Targets.PIPELINED, "width='190'", "width='380'")
-        .doesNotContain(Targets.LARGE_BATCHES);
+        .doesNotContain(Targets.SIX_BATCHES);
   }
 }
