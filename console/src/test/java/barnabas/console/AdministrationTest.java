@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -174,6 +176,28 @@ class AdministrationTest {
       api.send("POST transactions/slow/abort", "{'confirm':'slow'}").done();
       api.send("POST transactions/slow/abort", "{'confirm':'slow'}").refused(409);
     }
+  }
+
+  @Test
+  void theListOfSubjectsSkipsThoseDeletedMeanwhile() {
+    String schema = "{'type':'AVRO','text':'{\\'type\\':\\'array\\',\\'items\\':\\'%s\\'}'}";
+    List<String> names = IntStream.range(10, 40).mapToObj(i -> "gone" + i).toList();
+    names.forEach(name -> api.send("POST schemas/" + name, schema.formatted("int")).done());
+
+    var deletions =
+        CompletableFuture.runAsync(
+            () ->
+                names
+                    .reversed()
+                    .forEach(
+                        name ->
+                            api.send("DELETE schemas/" + name + "?confirm=" + name, "").done()));
+    while (!deletions.isDone()) {
+      assertThat(api.get("schemas").has("subjects")).isTrue();
+    }
+
+    deletions.join();
+    assertThat(api.get("schemas").findValuesAsText("name")).doesNotContainAnyElementsOf(names);
   }
 
   @Test

@@ -7,6 +7,7 @@ import barnabas.console.http.Binding;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Confirmation;
 import barnabas.console.http.Routes;
+import barnabas.http.HttpError;
 import barnabas.schemas.rest.SchemaAccess;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -108,13 +109,20 @@ record SchemaRoutes(SchemaAccess registry) {
   private Subjects list(Call call) throws InterruptedException {
     List<SubjectRow> rows = new ArrayList<>();
     for (JsonNode name : get(call, Map.of(), "subjects")) {
-      JsonNode latest = get(call, Map.of(), "subjects", name.asText(), "versions", "latest");
-      rows.add(
-          new SubjectRow(
-              name.asText(),
-              latest.path("version").asInt(),
-              latest.path("id").asInt(),
-              type(latest)));
+      try {
+        JsonNode latest = get(call, Map.of(), "subjects", name.asText(), "versions", "latest");
+        rows.add(
+            new SubjectRow(
+                name.asText(),
+                latest.path("version").asInt(),
+                latest.path("id").asInt(),
+                type(latest)));
+      } catch (HttpError e) {
+        // The subject may have been deleted since it was listed.
+        if (e.status() != 404) {
+          throw e;
+        }
+      }
     }
     return new Subjects(rows);
   }
