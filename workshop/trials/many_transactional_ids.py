@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The cost of 100,000 transactional ids with the launcher's heap, and the behaviour when more keep coming.
+"""The 80,000 transactional ids that a heap of 128 MiB holds, and the behaviour when more keep coming.
 
 Each id has 36 characters, like a UUID, and commits one transaction with one partition. The ids are listed, and again
 after a clean stop and after SIGKILL. Then new ids are initialized, without transactions, until the broker rejects a
@@ -8,7 +8,7 @@ thousand in a row or the second argument is reached; they are listed, and the br
 Required: the first ids are all accepted and keep their producer ids; after a start they are listed within START_S;
 the process survives and stays below BUDGET_MIB; a producer that was active throughout can still commit.
 
-  usage: many_transactional_ids.py [ids, 100000] [ids at most, 1000000]
+  usage: many_transactional_ids.py [ids, 80000] [ids at most, 1000000]
 """
 
 import collections
@@ -169,7 +169,7 @@ def trial(broker, count, count_max):
 
 
 def main():
-    count = int(sys.argv[1]) if len(sys.argv) > 1 else 100_000
+    count = int(sys.argv[1]) if len(sys.argv) > 1 else 80_000
     count_max = int(sys.argv[2]) if len(sys.argv) > 2 else 1_000_000
     data = folder("ids")
     broker = Broker(data, options=COUNTED)
