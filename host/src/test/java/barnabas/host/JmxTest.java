@@ -2,8 +2,7 @@ package barnabas.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import barnabas.host.config.LocalNodes;
 import java.nio.file.Path;
 import java.rmi.registry.LocateRegistry;
 import java.util.concurrent.CompletableFuture;
@@ -21,10 +20,7 @@ class JmxTest {
 
   @Test
   void thePortServesKafkasNamesAndAMissingAgentIsOnlyAWarning() throws Exception {
-    int port;
-    try (var free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = LocalNodes.freePort();
     var builder =
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.host.config.ListenerSetting;
+import barnabas.host.config.LocalNodes;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.metadata.config.ConfigCatalogue;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.rmi.RemoteException;
@@ -74,10 +73,7 @@ class JmxPortTest {
   @Test
   void aClientNeedsItsPasswordAndCanOnlyRead() throws Exception {
     Path passwords = Files.writeString(folder.resolve("passwords"), "ann secret\n");
-    int port;
-    try (var free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = LocalNodes.freePort();
     var options =
         options(
             Map.of(

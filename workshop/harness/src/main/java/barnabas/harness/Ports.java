@@ -33,6 +33,10 @@ public final class Ports {
     while (true) {
       try (var free = new ServerSocket(0, 1, host)) {
         if (GIVEN.add(free.getLocalPort())) {
+          // Linux gives a port in TIME_WAIT only to a listener that names it.
+          try (var _ = new Socket(host, free.getLocalPort())) {
+            free.accept().close();
+          }
           return free.getLocalPort();
         }
       } catch (IOException e) {

@@ -4,6 +4,7 @@ import barnabas.world.Network;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ public record LocalNodes(List<Integer> ports) {
     return new LocalNodes(ports);
   }
 
-  /// A port of [#HOST] that is free now.
+  /// A port of [#HOST] that is free now, and [reserved][#reserve].
   public static int freePort() throws IOException {
     return of(1, 0).ports().getFirst();
   }
@@ -48,7 +49,18 @@ public record LocalNodes(List<Integer> ports) {
     if (count > 0) {
       try (var free = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
         ports.add(free.getLocalPort());
+        reserve(free);
         addFree(ports, count - 1);
+      }
+    }
+  }
+
+  /// Leaves a connection of the port in TIME_WAIT. For a minute, Linux then gives the port to no
+  /// socket that asks for any port, but lets a listener with SO_REUSEADDR bind it.
+  private static void reserve(ServerSocket listener) throws IOException {
+    if ("Linux".equals(System.getProperty("os.name"))) {
+      try (var _ = SocketChannel.open(listener.getLocalSocketAddress())) {
+        listener.accept().close();
       }
     }
   }
