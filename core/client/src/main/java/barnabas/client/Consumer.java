@@ -178,9 +178,15 @@ public final class Consumer {
 
   /// Seeks to an offset. Does nothing if the partition is not assigned.
   public void seek(TopicPartition partition, long offset) {
+    seek(partition, CommittedOffset.of(offset));
+  }
+
+  /// The same with a leader epoch, by which the next fetch detects a truncated log.
+  public void seek(TopicPartition partition, CommittedOffset offset) {
+
     FetchPosition position = positions.get(partition);
     if (position != null) {
-      position.moveTo(offset, ConsumedEpochs.UNKNOWN);
+      position.moveTo(offset.offset(), offset.leaderEpoch());
       fetcher.pumpSoon();
     }
   }

@@ -115,8 +115,24 @@ public final class Consumer implements AutoCloseable {
     return thread.ask(promise -> promise.complete(records.position(partition)));
   }
 
+  /// The [#position] with its leader epoch, for an application that stores positions itself.
+  public CompletableFuture<CommittedOffset> positionWithEpoch(TopicPartition partition) {
+    return thread.ask(
+        promise -> {
+          var plain = Map.of(partition, CommittedOffset.of(records.position(partition)));
+          promise.complete(machine.withLeaderEpochs(plain).get(partition));
+        });
+  }
+
   /// Seeks to an offset in an assigned partition.
   public void seek(TopicPartition partition, long offset) {
+    seek(partition, CommittedOffset.of(offset));
+  }
+
+  /// Seeks to a [#positionWithEpoch]. If an unclean election has replaced records before that
+  /// position, the consumer goes back to them.
+  public void seek(TopicPartition partition, CommittedOffset offset) {
+
     thread.loop().post(() -> records.seek(partition, offset));
   }
 

@@ -250,12 +250,12 @@ final class PolledRecords implements ConsumerListener {
     return records == null || records.isEmpty() ? machine().position(partition) : records.offset();
   }
 
-  void seek(TopicPartition partition, long offset) {
+  void seek(TopicPartition partition, CommittedOffset offset) {
     if (!machine().assignment().contains(partition)) {
       return;
     }
     waiting.remove(partition);
-    given.put(partition, offset);
+    given.put(partition, offset.offset());
     machine().seek(partition, offset);
     if (!paused.contains(partition)) {
       machine().resume(partition);
@@ -268,7 +268,7 @@ final class PolledRecords implements ConsumerListener {
             timeMs,
             outcome.after(
                 found -> {
-                  found.forEach(this::seek);
+                  Admin.commits(found).forEach(this::seek);
                   outcome.answered(found);
                 }));
   }

@@ -18,9 +18,10 @@ import barnabas.sql.format.Format;
 import barnabas.sql.format.Registry;
 import barnabas.sql.format.SchemaCodec;
 import barnabas.sql.format.TimePatterns;
+import barnabas.sql.topic.SkippedRecords;
 import barnabas.sql.topic.TableStore;
 import barnabas.sql.topic.TableView;
-import barnabas.sql.topic.TimestampMerge;
+import barnabas.sql.topic.Timed;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.Packed;
@@ -76,7 +77,7 @@ public final class Records {
       @Nullable Object @Nullable [] row,
       long timeMs,
       Result.@Nullable Problem problem)
-      implements TimestampMerge.Timed {}
+      implements Timed {}
 
   /// Without a schema registry.
   ///
@@ -148,7 +149,7 @@ public final class Records {
   /// @throws SqlRefusal UNAVAILABLE if the schema registry is; the record must be read again
   public Read read(Received record) {
     List<@Nullable Object> key = List.of();
-    Result.Problem tooLarge = TimestampMerge.skipped(record);
+    Result.Problem tooLarge = SkippedRecords.problem(record);
     if (tooLarge != null) {
       return new Read(record, key, null, record.timestampMs(), tooLarge);
     }

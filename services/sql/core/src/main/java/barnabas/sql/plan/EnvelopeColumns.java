@@ -4,6 +4,8 @@ import barnabas.application.Received;
 import barnabas.client.TopicPartition;
 import barnabas.sql.format.Envelope;
 import barnabas.sql.format.Format;
+import barnabas.sql.topic.Ending;
+import barnabas.sql.topic.PlainRecord;
 import barnabas.sql.topic.TimestampMerge;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Field;
@@ -53,10 +55,8 @@ public record EnvelopeColumns(Topics topics) implements RegisteredColumns {
       int count = Math.max(TAIL_COUNTS.getFirst(), TAIL_COUNTS.get(i) / partitions.size());
       Map<TopicPartition, Long> starts = topics.starts(partitions);
       starts.replaceAll((each, start) -> Math.max(start, ends.getOrDefault(each, 0L) - count));
-      try (var merge =
-          new TimestampMerge<>(
-              topics, starts, ends, TimestampMerge.Ending.STOPS, TimestampMerge.Plain::new)) {
-        while (merge.await() instanceof TimestampMerge.Plain(Received record)) {
+      try (var merge = new TimestampMerge<>(topics, starts, ends, Ending.STOPS, PlainRecord::new)) {
+        while (merge.await() instanceof PlainRecord(Received record)) {
           boolean losesKey = key && record.key() == null && newest != null;
           newest = record.value() == null || losesKey ? newest : record;
         }

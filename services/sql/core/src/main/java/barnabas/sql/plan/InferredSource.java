@@ -16,6 +16,8 @@ import barnabas.sql.format.SchemaCodec;
 import barnabas.sql.format.SchemaInference;
 import barnabas.sql.format.SchemaInference.Numeric;
 import barnabas.sql.syntax.Select;
+import barnabas.sql.topic.Ending;
+import barnabas.sql.topic.PlainRecord;
 import barnabas.sql.topic.TimestampMerge;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Evaluation;
@@ -220,13 +222,11 @@ public final class InferredSource {
   /// @return whether it has left some out
   private boolean sample(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
     long bytes = 0;
-    try (var merge =
-        new TimestampMerge<>(
-            topics, starts, ends, TimestampMerge.Ending.STOPS, TimestampMerge.Plain::new)) {
+    try (var merge = new TimestampMerge<>(topics, starts, ends, Ending.STOPS, PlainRecord::new)) {
       for (int count = 0;
           count < SAMPLES
               && bytes < SAMPLE_BYTES_MAX
-              && merge.await() instanceof TimestampMerge.Plain(Received record);
+              && merge.await() instanceof PlainRecord(Received record);
           count++) {
         ByteBuffer value = record.value();
         if (value != null) {

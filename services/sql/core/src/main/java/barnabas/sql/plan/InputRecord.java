@@ -2,10 +2,10 @@ package barnabas.sql.plan;
 
 import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Packet;
-import barnabas.sql.topic.TimestampMerge;
+import barnabas.sql.topic.Timed;
 
 /// A record of an input topic that waits for its turn in the merge of a query's partitions.
-interface InputRecord extends TimestampMerge.Timed {
+interface InputRecord extends Timed {
 
   TopicPartition partition();
 

@@ -6,6 +6,7 @@ import barnabas.client.Murmur2;
 import barnabas.client.TopicPartition;
 import barnabas.sql.expression.Records;
 import barnabas.sql.expression.Source;
+import barnabas.sql.topic.Ending;
 import barnabas.sql.topic.TimestampMerge;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlType;
@@ -76,7 +77,7 @@ final class LogScan implements Scan {
       }
       Map<TopicPartition, Long> own = new TreeMap<>(ends);
       own.keySet().retainAll(starts.keySet());
-      merge = new TimestampMerge<>(topics, starts, own, TimestampMerge.Ending.STOPS, records::read);
+      merge = new TimestampMerge<>(topics, starts, own, Ending.STOPS, records::read);
     }
     for (int count = 0; count < STEP_RECORDS_MAX && !rows.isFull(); count++) {
       Records.Read read = merge.await();

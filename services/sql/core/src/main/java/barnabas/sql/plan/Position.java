@@ -8,15 +8,20 @@ import org.jspecify.annotations.Nullable;
 /// @param offset the next one to read
 /// @param streamTimeMs the highest ROWTIME so far; `Long.MIN_VALUE` at first
 /// @param tableOffset the table's next offset, if a join reads the topic as a stream and as a table
+/// @param epoch at least the leader epoch of the record before `offset`; -1 if unknown
+/// @param tableEpoch the same for `tableOffset`
 public record Position(
     TopicPartition partition,
     String topicId,
     long offset,
     long streamTimeMs,
-    @Nullable Long tableOffset) {
+    @Nullable Long tableOffset,
+    int epoch,
+    int tableEpoch) {
+  private static final String NONE = "-";
 
   public Position(TopicPartition partition, String topicId, long offset, long streamTimeMs) {
-    this(partition, topicId, offset, streamTimeMs, null);
+    this(partition, topicId, offset, streamTimeMs, null, -1, -1);
   }
 
   public static Position parse(String text) {
@@ -26,7 +31,13 @@ public record Position(
         words[2],
         Long.parseLong(words[3]),
         Long.parseLong(words[4]),
-        words.length > 5 ? Long.valueOf(words[5]) : null);
+        words.length > 5 && !words[5].equals(NONE) ? Long.valueOf(words[5]) : null,
+        words.length > 6 ? Integer.parseInt(words[6]) : -1,
+        words.length > 7 ? Integer.parseInt(words[7]) : -1);
+  }
+
+  Position withoutEpochs() {
+    return new Position(partition, topicId, offset, streamTimeMs, tableOffset, -1, -1);
   }
 
   @Override
@@ -40,6 +51,13 @@ public record Position(
         + offset
         + " "
         + streamTimeMs
-        + (tableOffset == null ? "" : " " + tableOffset);
+        + optionalFields();
+  }
+
+  private String optionalFields() {
+    if (tableOffset != null) {
+      return " " + tableOffset + " " + epoch + " " + tableEpoch;
+    }
+    return epoch < 0 ? "" : " " + NONE + " " + epoch;
   }
 }

@@ -21,6 +21,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a query's input topics and tracks its [Watermark]. Owned by one thread.
@@ -74,7 +75,8 @@ final class TopicQueryReader implements QueryReader {
             input(
                 streams,
                 (topic, partition) ->
-                    resumed.apply(topic, partition) instanceof Position at ? at.offset() : null),
+                    resumed.apply(topic, partition) instanceof Position at ? at.offset() : null,
+                partition -> known.get(partition) instanceof Position at ? at.epoch() : -1),
             tables.isEmpty()
                 ? null
                 : input(
@@ -82,7 +84,8 @@ final class TopicQueryReader implements QueryReader {
                     (topic, partition) ->
                         resumed.apply(topic, partition) instanceof Position at
                             ? tableStart(at, streams)
-                            : null),
+                            : null,
+                    partition -> known.get(partition) instanceof Position at ? tableEpoch(at) : -1),
             upstream,
             mine);
     tailer
@@ -163,7 +166,9 @@ final class TopicQueryReader implements QueryReader {
                         tailer.topic(each.getKey()).id(),
                         each.getValue(),
                         clocks.of(each.getKey()).timeMs(),
-                        shared.get(each.getKey()))
+                        shared.get(each.getKey()),
+                        tailer.epoch(each.getKey()),
+                        shared.containsKey(each.getKey()) ? tailer.tableEpoch(each.getKey()) : -1)
                     .toString())
         .toList();
   }
@@ -183,10 +188,13 @@ final class TopicQueryReader implements QueryReader {
   }
 
   private static TopicTailer.Input<InputRecord> input(
-      List<Flow.Input> inputs, BiFunction<Topics.Topic, TopicPartition, @Nullable Long> starts) {
+      List<Flow.Input> inputs,
+      BiFunction<Topics.Topic, TopicPartition, @Nullable Long> starts,
+      ToIntFunction<TopicPartition> epochs) {
     return new TopicTailer.Input<>(
         inputs.stream().map(Flow.Input::topic).distinct().toList(),
         starts,
+        epochs,
         record -> DecodedRecord.of(inputs, record));
   }
 
@@ -206,7 +214,12 @@ final class TopicQueryReader implements QueryReader {
       return null;
     }
     clocks.of(partition).raise(position.streamTimeMs());
-    return position;
+    // Restored batches have new leader epochs.
+    return position.topicId().equals(topic.id()) ? position : position.withoutEpochs();
+  }
+
+  private static int tableEpoch(Position position) {
+    return position.tableOffset() == null ? position.epoch() : position.tableEpoch();
   }
 
   /// @return null for a new query's table, even if a stream begins at the end of the same topic

@@ -2,6 +2,7 @@ package barnabas.sql.topic;
 
 import barnabas.application.Consumer;
 import barnabas.application.Received;
+import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,7 +25,11 @@ final class Poll {
   private boolean ended;
 
   /// @param positions the consumer's positions after the poll, which are past transaction markers
-  record Result(List<Received> records, Map<TopicPartition, Long> positions) {}
+  /// @param epochs the positions' leader epochs; -1 where unknown
+  record Result(
+      List<Received> records,
+      Map<TopicPartition, Long> positions,
+      Map<TopicPartition, Integer> epochs) {}
 
   /// @param partitions those that are not paused
   /// @param behind those whose position is wanted even without records
@@ -54,15 +59,15 @@ final class Poll {
   }
 
   private CompletableFuture<Result> arrived(List<Received> records, List<TopicPartition> behind) {
-    Map<TopicPartition, CompletableFuture<Long>> asked = new HashMap<>();
-    behind.forEach(partition -> asked.put(partition, consumer.position(partition)));
+    Map<TopicPartition, CompletableFuture<CommittedOffset>> asked = new HashMap<>();
+    behind.forEach(partition -> asked.put(partition, consumer.positionWithEpoch(partition)));
     long bytes = 0;
     TopicPartition last = null;
     for (Received record : records) {
       bytes += RecordHeap.bytes(record);
       if (!record.partition().equals(last)) {
         last = record.partition();
-        var _ = asked.computeIfAbsent(last, consumer::position);
+        var _ = asked.computeIfAbsent(last, consumer::positionWithEpoch);
       }
     }
     memory.addPolled(bytes);
@@ -76,10 +81,16 @@ final class Poll {
         .thenApply(
             _ -> {
               Map<TopicPartition, Long> positions = new HashMap<>();
-              asked.forEach((partition, position) -> positions.put(partition, position.join()));
+              Map<TopicPartition, Integer> epochs = new HashMap<>();
+              asked.forEach(
+                  (partition, answer) -> {
+                    CommittedOffset position = answer.join();
+                    positions.put(partition, position.offset());
+                    epochs.put(partition, position.offset() < 0 ? -1 : position.leaderEpoch());
+                  });
               // A position is unknown during an offset reset.
               positions.values().removeIf(position -> position < 0);
-              return new Result(records, positions);
+              return new Result(records, positions, epochs);
             });
   }
 

@@ -45,7 +45,7 @@ public final class TableView implements AutoCloseable {
   private volatile long currentMs;
 
   /// A record's effect on the view.
-  public sealed interface Change extends TimestampMerge.Timed {
+  public sealed interface Change extends Timed {
     Received record();
 
     @Override

@@ -6,9 +6,8 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.application.Consumer;
 import barnabas.application.Received;
+import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
-import barnabas.record.BoundedRecords;
-import barnabas.sql.engine.Result;
 import barnabas.sql.type.SqlRefusal;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Without [#requireOrder], it stops waiting when its memory is exhausted. Owned by one thread.
 ///
 /// @param <T> a record as decoded by the owner
-public final class TimestampMerge<T extends TimestampMerge.Timed> implements AutoCloseable {
+public final class TimestampMerge<T extends Timed> implements AutoCloseable {
   private static final int FETCHES_AHEAD = 3;
 
   /// Memory is released in steps, since all readers of the process share its counter.
@@ -81,30 +80,6 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   /// Whether it counts in [#CLIENT_SCANS].
   private boolean scans;
 
-  /// An element with a timestamp.
-  public interface Timed {
-    long timeMs();
-  }
-
-  /// An undecoded record.
-  public record Plain(Received record) implements Timed {
-    @Override
-    public long timeMs() {
-      return record.timestampMs();
-    }
-  }
-
-  /// The behaviour on reaching the known end offsets.
-  public enum Ending {
-    STOPS,
-    /// Waits until [TimestampMerge#expect] supplies later end offsets.
-    WAITS,
-    GOES_ON
-  }
-
-  /// An offset range without records; `end` is exclusive.
-  public record Gap(long start, long end) {}
-
   /// @param starts of equally old records, that of the earlier partition in this map comes first
   /// @param ends where the partitions are known to end now
   public TimestampMerge(
@@ -113,6 +88,18 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       Map<TopicPartition, Long> ends,
       Ending ending,
       Function<Received, T> reading) {
+    this(topics, starts, Map.of(), ends, ending, reading);
+  }
+
+  /// @param epochs the starts' leader epochs, where known
+  TimestampMerge(
+      Topics topics,
+      Map<TopicPartition, Long> starts,
+      Map<TopicPartition, Integer> epochs,
+      Map<TopicPartition, Long> ends,
+      Ending ending,
+      Function<Received, T> reading) {
+
     this.topics = topics;
     budget = topics.budget();
     memory = new ReaderMemory(budget);
@@ -123,7 +110,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     fetchBytes = sizes.partitionBytes(starts.size());
     consumer =
         topics.cluster().consumer(sizes.settings(starts.size(), ending == Ending.GOES_ON), memory);
-    add(starts);
+    add(starts, epochs);
     expect(ends);
     poll = pollAgain();
     CLIENT_SCANS.addAndGet(scans ? 1 : 0);
@@ -132,15 +119,6 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   /// Whether the readers of this process hold more than their budget, as when their clients stall.
   public static boolean isOverdrawn() {
     return ReaderMemory.CLIENTS.isExceeded();
-  }
-
-  /// Null unless the record is a placeholder for one that is too large to read.
-  public static Result.@Nullable Problem skipped(Received record) {
-    String reason = BoundedRecords.skipReason(record.headers());
-    return reason == null
-        ? null
-        : new Result.Problem(
-            Result.Problem.Kind.UNREADABLE, record.partition(), record.offset(), reason);
   }
 
   /// From now on, other threads decode a backlog. Queries of the SQL server's clients stay on their
@@ -156,11 +134,11 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   }
 
   /// Reads further partitions.
-  public void add(Map<TopicPartition, Long> starts) {
+  void add(Map<TopicPartition, Long> starts, Map<TopicPartition, Integer> epochs) {
     starts.forEach(
         (partition, offset) -> lanes.put(partition, new Lane(partition, lanes.size(), offset)));
     consumer.assign(lanes.keySet());
-    starts.forEach(consumer::seek);
+    starts.keySet().forEach(each -> lane(each).seek(epochs.getOrDefault(each, -1)));
   }
 
   /// Learns where partitions end now.
@@ -217,6 +195,8 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       consumer.resume(List.of(lane.partition));
     } else {
       lane.records.remove();
+      lane.epochs.removeFirst();
+
       givenBytes += head.bytes;
       topics.countRead(head.bytes - HEAP_OVERHEAD_BYTES);
       hold(lane, -head.bytes);
@@ -255,6 +235,11 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
   public long position(TopicPartition partition) {
     Lane lane = lane(partition);
     return lane.records.isEmpty() ? lane.fetched : lane.records.element().offset();
+  }
+
+  /// At least the leader epoch of the offset before the [#position]; -1 if unknown.
+  public int epoch(TopicPartition partition) {
+    return lane(partition).epochs.before(0);
   }
 
   /// The number of offsets before the known ends that have not been fetched.
@@ -314,6 +299,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   private void distribute(Poll.Result polled) {
     polledMs = System.currentTimeMillis();
+    polled.epochs().forEach((partition, epoch) -> lane(partition).setEpoch(epoch));
     Lane lane = null;
     for (Received record : polled.records()) {
       if (lane == null || !lane.partition.equals(record.partition())) {
@@ -341,7 +327,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       hold(lane, -bytes(last));
       memory.addPolled(-bytes(last));
     }
-    consumer.seek(lane.partition, lane.fetched);
+    lane.seek(lane.epochs.before(lane.records.size()));
     RecordHeap.compact(lane.records);
     lane.decoder.cancel(false);
     lane.evicted = true;
@@ -356,10 +342,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
 
   private void skipTo(Lane lane, long offset) {
     if (offset > lane.fetched) {
-      gaps.merge(
-          lane.partition,
-          new Gap(lane.fetched, offset),
-          (one, other) -> one.end - one.start >= other.end - other.start ? one : other);
+      gaps.merge(lane.partition, new Gap(lane.fetched, offset), Gap::wider);
     }
     lane.truncated &= offset >= lane.fetched;
     lane.fetched = offset;
@@ -378,7 +361,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     for (Lane lane : lanes.values()) {
       boolean done = !lane.isBehind() && !tails;
       (done || !lane.wantsRecords() ? resting : wanted).add(lane.partition);
-      if (lane.isBehind()) {
+      if (lane.isBehind() || (!done && lane.epochs.before(0) < 0)) {
         behind.add(lane.partition);
       }
     }
@@ -426,6 +409,7 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
     private final ArrayDeque<Received> records = new ArrayDeque<>();
     private final PartitionDecoder<Head<T>> decoder =
         new PartitionDecoder<>(this::decode, this::decodeAhead, fetchBytes, chunks);
+    private final BufferedEpochs epochs = new BufferedEpochs();
     private long bytes;
     private long fetched;
     private long end;
@@ -445,6 +429,15 @@ public final class TimestampMerge<T extends TimestampMerge.Timed> implements Aut
       this.partition = partition;
       this.rank = rank;
       this.fetched = start;
+    }
+
+    void seek(int epoch) {
+      setEpoch(epoch);
+      consumer.seek(partition, new CommittedOffset(fetched, epoch, ""));
+    }
+
+    void setEpoch(int epoch) {
+      epochs.setFrom(records.size(), epoch);
     }
 
     /// Other threads drain a backlog quickly, and must have records until the next fetch arrives.

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Tails whole topics: discovers their new partitions, and detects their deletion. Owned by one
@@ -25,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// The tables of a stream-table join have a merge of their own. The streams' merge learns new end
 /// offsets only after the owner has read the tables up to later ones. So a stream's row finds its
 /// version in whatever order a table was written.
-public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCloseable {
+public final class TopicTailer<T extends Timed> implements AutoCloseable {
   private static final long SNAPSHOT_INTERVAL_NANOS = 500_000_000;
 
   private final Topics topics;
   private final Upstream upstream;
   private final Predicate<TopicPartition> mine;
   private final Map<String, Topics.Topic> known = new LinkedHashMap<>();
-  private final Map<TopicPartition, TimestampMerge.Gap> missed = new TreeMap<>();
+  private final Map<TopicPartition, Gap> missed = new TreeMap<>();
   private final Group streams;
   private final @Nullable Group tables;
   private @Nullable CompletableFuture<SortedMap<String, Topics.Topic>> description;
@@ -59,10 +60,13 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
 
   /// Topics whose partitions are merged.
   ///
-  /// @param starts where to begin in a partition of a topic; null for its start
+  /// @param starts where to begin in a partition of a topic; null for its start /// @param epochs
+  ///   the leader epoch of such a start, or -1
+
   public record Input<T>(
       List<String> names,
       BiFunction<Topics.Topic, TopicPartition, @Nullable Long> starts,
+      ToIntFunction<TopicPartition> epochs,
       Function<Received, T> reading) {}
 
   /// Tails one topic. The parameters are those of [Input].
@@ -71,7 +75,12 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
       String name,
       BiFunction<Topics.Topic, TopicPartition, @Nullable Long> starts,
       Function<Received, T> reading) {
-    this(topics, new Input<>(List.of(name), starts, reading), null, Upstream.NONE, _ -> true);
+    this(
+        topics,
+        new Input<>(List.of(name), starts, _ -> -1, reading),
+        null,
+        Upstream.NONE,
+        _ -> true);
   }
 
   /// @throws SqlRefusal if a topic does not exist
@@ -119,6 +128,16 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
     return offsets;
   }
 
+  /// The leader epoch of one of the [#offsets], or -1.
+  public int epoch(TopicPartition partition) {
+    return streams.ends.containsKey(partition) ? merge().epoch(partition) : tableEpoch(partition);
+  }
+
+  /// The leader epoch of one of the [#tableOffsets], or -1.
+  public int tableEpoch(TopicPartition partition) {
+    return requireNonNull(tables).merge.epoch(partition);
+  }
+
   /// The partitions of [#merge], and where they ended when it last asked.
   public Map<TopicPartition, Long> ends() {
     return Collections.unmodifiableMap(streams.ends);
@@ -126,10 +145,10 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
 
   /// The offsets that were deleted before it could read them, since the last call. Asks the cluster
   /// if there were gaps.
-  public Map<TopicPartition, TimestampMerge.Gap> takeMissed() {
-    Map<TopicPartition, TimestampMerge.Gap> taken = new TreeMap<>(missed);
+  public Map<TopicPartition, Gap> takeMissed() {
+    Map<TopicPartition, Gap> taken = new TreeMap<>(missed);
     missed.clear();
-    Map<TopicPartition, TimestampMerge.Gap> gaps = merge().takeGaps();
+    Map<TopicPartition, Gap> gaps = merge().takeGaps();
     if (tables != null) {
       gaps.putAll(tables.merge.takeGaps());
     }
@@ -140,7 +159,7 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
         (partition, gap) -> {
           long first = firsts.getOrDefault(partition, 0L);
           if (first > gap.start()) {
-            taken.put(partition, new TimestampMerge.Gap(gap.start(), Math.min(first, gap.end())));
+            taken.put(partition, new Gap(gap.start(), Math.min(first, gap.end())));
           }
         });
     return taken;
@@ -249,7 +268,7 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
           Objects.requireNonNullElse(input.starts.apply(topic(partition), partition), first);
       offsets.put(partition, Math.max(first, wanted));
       if (wanted < first) {
-        missed.put(partition, new TimestampMerge.Gap(wanted, first));
+        missed.put(partition, new Gap(wanted, first));
       }
     }
     return offsets;
@@ -279,8 +298,11 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
       boolean waits = upstream.limitsReads();
       names = input.names;
       ends = new LinkedHashMap<>(waits ? starts : Topics.await(topics.ends(starts.keySet())));
-      var ending = waits ? TimestampMerge.Ending.WAITS : TimestampMerge.Ending.GOES_ON;
-      merge = new TimestampMerge<>(topics, starts, ends, ending, input.reading);
+      var ending = waits ? Ending.WAITS : Ending.GOES_ON;
+      Map<TopicPartition, Integer> epochs = new TreeMap<>();
+      starts.keySet().forEach(each -> epochs.put(each, input.epochs.applyAsInt(each)));
+      epochs.keySet().removeAll(missed.keySet());
+      merge = new TimestampMerge<>(topics, starts, epochs, ends, ending, input.reading);
     }
 
     void learn(Map<TopicPartition, Long> all) {
@@ -295,7 +317,7 @@ public final class TopicTailer<T extends TimestampMerge.Timed> implements AutoCl
       added.replaceAll((_, _) -> 0L);
       if (!added.isEmpty()) {
         ends.putAll(added);
-        merge.add(added);
+        merge.add(added, Map.of());
       }
     }
 

@@ -2,6 +2,9 @@ package barnabas.sql.service;
 
 import barnabas.application.Received;
 import barnabas.client.TopicPartition;
+import barnabas.sql.topic.Ending;
+import barnabas.sql.topic.PlainRecord;
+import barnabas.sql.topic.SkippedRecords;
 import barnabas.sql.topic.TimestampMerge;
 import barnabas.sql.topic.Topics;
 import java.nio.ByteBuffer;
@@ -73,7 +76,7 @@ record CatalogLog(Topics topics) {
           ByteBuffer value = record.value();
           // A placeholder is no tombstone, and never fits.
           Place place =
-              TimestampMerge.skipped(record) != null
+              SkippedRecords.problem(record) != null
                   ? new Place(shortened(key), record.offset(), bytesMax + 1, longKey)
                   : value == null
                       ? null
@@ -133,12 +136,8 @@ record CatalogLog(Topics topics) {
   private void scan(Map<TopicPartition, Long> ends, Consumer<Received> action) {
     try (var merge =
         new TimestampMerge<>(
-            topics,
-            topics.starts(ends.keySet()),
-            ends,
-            TimestampMerge.Ending.STOPS,
-            TimestampMerge.Plain::new)) {
-      while (merge.await() instanceof TimestampMerge.Plain(Received record)) {
+            topics, topics.starts(ends.keySet()), ends, Ending.STOPS, PlainRecord::new)) {
+      while (merge.await() instanceof PlainRecord(Received record)) {
         action.accept(record);
       }
     }

@@ -7,7 +7,8 @@ import barnabas.sql.expression.HeapSizes;
 import barnabas.sql.expression.MemoryQuota;
 import barnabas.sql.expression.RawTextCodec;
 import barnabas.sql.syntax.Statement;
-import barnabas.sql.topic.TimestampMerge;
+import barnabas.sql.topic.PlainRecord;
+import barnabas.sql.topic.SkippedRecords;
 import barnabas.sql.topic.TopicTailer;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Field;
@@ -34,7 +35,7 @@ final class PrintResultSource implements ResultSource {
   /// Hexadecimal digits take two, and a copy is made on the way.
   private static final int TEXT_BYTES_PER_BYTE = 3;
 
-  private final TopicTailer<TimestampMerge.Plain> tailer;
+  private final TopicTailer<PlainRecord> tailer;
   private final PrintedSchemas schemas;
   private final int interval;
   private long count;
@@ -45,10 +46,7 @@ final class PrintResultSource implements ResultSource {
         print.fromBeginning() ? Map.of() : Topics.await(topics.ends(topic.partitions()));
     tailer =
         new TopicTailer<>(
-            topics,
-            topic.name(),
-            (_, partition) -> starts.get(partition),
-            TimestampMerge.Plain::new);
+            topics, topic.name(), (_, partition) -> starts.get(partition), PlainRecord::new);
     interval = print.interval();
   }
 
@@ -59,9 +57,9 @@ final class PrintResultSource implements ResultSource {
     for (int i = 0;
         i < STEP_RECORDS_MAX
             && bytes < STEP_BYTES_MAX
-            && tailer.merge().next() instanceof TimestampMerge.Plain(Received record);
+            && tailer.merge().next() instanceof PlainRecord(Received record);
         i++) {
-      Result.Problem tooLarge = TimestampMerge.skipped(record);
+      Result.Problem tooLarge = SkippedRecords.problem(record);
       if (tooLarge != null) {
         results.add(tooLarge);
       } else if (count++ % interval == 0) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -242,18 +243,8 @@ class JoinOrderTest extends BrokerFixture {
       topics.create("s", 1, 3, unclean);
       topics.create("t", 1, 2, unclean);
       producer.sendAll(List.of(record("s", 2, 0), record("t", 2, 0))).join();
-      List<Integer> replicas =
-          three
-              .admin()
-              .<Topology>ask((one, reply) -> one.describe(List.of("t"), reply))
-              .join()
-              .topics()
-              .values()
-              .iterator()
-              .next()
-              .partitions()
-              .getFirst()
-              .replicas();
+      List<Integer> replicas = replicas(three, "t");
+
       nodes.kill(replicas.getLast());
       producer
           .sendAll(IntStream.range(2, 40).mapToObj(id -> record("t", 2 * id, 200_000)).toList())
@@ -279,15 +270,63 @@ class JoinOrderTest extends BrokerFixture {
     }
   }
 
+  @Test
+  void aResumedQueryGoesBackAfterAnUncleanElectionButNotAfterACleanOne() {
+    try (Barnabas nodes = Barnabas.cluster(3);
+        Cluster three = Cluster.at(nodes.bootstrapServers());
+        Producer producer = three.producer(Map.of("enable.idempotence", "false"))) {
+      IntConsumer send = id -> producer.send(record("s", id, 0)).join();
+      topics = new Topics(three);
+      topics.create(
+          "s", 1, 2, Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1"));
+      send.accept(2);
+      List<Integer> replicas = replicas(three, "s");
+      nodes.kill(replicas.getLast());
+      IntStream.of(4, 6).forEach(send);
+      List<String> positions = read(join("s"), List.of(), 6);
+
+      nodes.kill(replicas.getFirst());
+      nodes.revive(replicas.getLast());
+      IntStream.of(8, 10, 12).forEach(send);
+      positions = readUpTo(12, positions);
+      nodes.kill(replicas.getLast());
+      nodes.revive(replicas.getLast());
+      send.accept(14);
+      readUpTo(14, positions);
+
+      for (boolean table : List.of(false, true)) {
+        assertThat(reads.stream().filter(read -> read.right == table).map(Read::timeMs))
+            .containsExactly(2L, 4L, 6L, 8L, 10L, 12L, 14L);
+      }
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"5,1", "1,5"})
   void aRestoredTopicMustHaveWhatWasReadAsStreamAndAsTable(long offset, long tableOffset) {
     topics.delete("s");
     topics.create("s", 1, 1, Map.of("import.former.ids", "earlier:3"));
-    var position = new Position(new TopicPartition("s", 0), "earlier", offset, 0, tableOffset);
+    var position =
+        new Position(new TopicPartition("s", 0), "earlier", offset, 0, tableOffset, -1, -1);
 
     assertThatThrownBy(() -> read(join("s"), List.of(position.toString()), 0))
         .hasMessageContaining("has read up to 5");
+  }
+
+  private static List<Integer> replicas(Cluster cluster, String topic) {
+    Topology topology =
+        cluster.admin().<Topology>ask((one, reply) -> one.describe(List.of(topic), reply)).join();
+    return requireNonNull(topology.topics().get(topic)).partitions().getFirst().replicas();
+  }
+
+  private List<String> readUpTo(int id, List<String> positions) {
+    try (Dataflow flow = join("s");
+        QueryReader reader = flow.intake(0, 1, positions)) {
+      while (reads.getLast().right || reads.getLast().timeMs < id) {
+        advance(reader);
+      }
+      return reader.positions();
+    }
   }
 
   private static String count(String key) {

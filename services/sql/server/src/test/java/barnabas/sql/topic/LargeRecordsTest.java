@@ -38,7 +38,7 @@ class LargeRecordsTest extends BrokerFixture {
       Received record = consumer.poll(SOON).getFirst();
 
       assertThat(record.headers()).containsExactly(header);
-      assertThat(TimestampMerge.skipped(record)).isNull();
+      assertThat(SkippedRecords.problem(record)).isNull();
     }
   }
 

@@ -74,7 +74,7 @@ class ReaderMemoryTest extends BrokerFixture {
   private List<Long> readAll(AtomicLong peakBytes) {
     List<Long> offsets = new ArrayList<>();
     try (var reader = reader("large", 3, Duration.ofMinutes(1))) {
-      while (reader.await() instanceof TimestampMerge.Plain(var record)) {
+      while (reader.await() instanceof PlainRecord(var record)) {
         peakBytes.accumulateAndGet(usedBytes.get(), Math::max);
         assertThat(record.value().remaining()).isEqualTo(RECORD_BYTES);
         offsets.add(record.offset());
@@ -83,14 +83,14 @@ class ReaderMemoryTest extends BrokerFixture {
     return offsets;
   }
 
-  private TimestampMerge<TimestampMerge.Plain> reader(String topic, long end, Duration waitMax) {
+  private TimestampMerge<PlainRecord> reader(String topic, long end, Duration waitMax) {
     var partition = new TopicPartition(topic, 0);
     return new TimestampMerge<>(
         topics.with(new ReaderMemory.Budget(BUDGET_BYTES, 256 << 10, waitMax, usedBytes)),
         Map.of(partition, 0L),
         Map.of(partition, end),
-        TimestampMerge.Ending.STOPS,
-        TimestampMerge.Plain::new);
+        Ending.STOPS,
+        PlainRecord::new);
   }
 
   private void write(String topic, String codec, int count, int bytes) {

@@ -59,9 +59,9 @@ class TieredScanTest {
               topics,
               topics.at(both, 2),
               Topics.await(topics.ends(both)),
-              TimestampMerge.Ending.STOPS,
-              TimestampMerge.Plain::new)) {
-        while (merge.await() instanceof TimestampMerge.Plain next) {
+              Ending.STOPS,
+              PlainRecord::new)) {
+        while (merge.await() instanceof PlainRecord next) {
           times.add(next.timeMs());
         }
       }
