@@ -142,8 +142,12 @@ final class TopicReader {
 
   /// @throws Blocked unless the operator has accepted the loss
   void blockUnlessResumed(String loss) {
-    if (!config.resumeToken().equals(from.token())) {
-      throw new Blocked(loss, from.token());
+    blockUnlessResumed(loss, from.token());
+  }
+
+  private void blockUnlessResumed(String loss, String token) {
+    if (!List.of(token, from.token()).contains(config.resumeToken())) {
+      throw new Blocked(loss, token);
     } else if (!hasWarned) {
       hasWarned = true;
       LOG.warn("the table of {} continues by iceberg.resume, although {}", config.topic(), loss);
@@ -157,10 +161,9 @@ final class TopicReader {
     // The election was probably clean, so this token accepts no other loss.
     String token = "epoch-" + from.token();
     if (epoch >= 0
-        && !List.of(token, from.token()).contains(config.resumeToken())
         && epoch != formerIds.lastEpoch(from.topicId(), index)
         && from.offsets().get(index) > bounds.starts().getOrDefault(partition, 0L)) {
-      throw new Blocked(
+      blockUnlessResumed(
           "the backup of %s ends in another leader epoch than the table; if that election was unclean, resuming keeps the lost records' rows and skips their replacements"
               .formatted(partition),
           token);
