@@ -183,7 +183,6 @@ public final class Consumer {
 
   /// The same with a leader epoch, by which the next fetch detects a truncated log.
   public void seek(TopicPartition partition, CommittedOffset offset) {
-
     FetchPosition position = positions.get(partition);
     if (position != null) {
       position.moveTo(offset.offset(), offset.leaderEpoch());

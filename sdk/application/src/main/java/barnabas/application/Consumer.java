@@ -132,7 +132,6 @@ public final class Consumer implements AutoCloseable {
   /// Seeks to a [#positionWithEpoch]. If an unclean election has replaced records before that
   /// position, the consumer goes back to them.
   public void seek(TopicPartition partition, CommittedOffset offset) {
-
     thread.loop().post(() -> records.seek(partition, offset));
   }
 

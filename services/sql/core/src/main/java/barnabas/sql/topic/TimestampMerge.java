@@ -99,7 +99,6 @@ public final class TimestampMerge<T extends Timed> implements AutoCloseable {
       Map<TopicPartition, Long> ends,
       Ending ending,
       Function<Received, T> reading) {
-
     this.topics = topics;
     budget = topics.budget();
     memory = new ReaderMemory(budget);
@@ -196,7 +195,6 @@ public final class TimestampMerge<T extends Timed> implements AutoCloseable {
     } else {
       lane.records.remove();
       lane.epochs.removeFirst();
-
       givenBytes += head.bytes;
       topics.countRead(head.bytes - HEAP_OVERHEAD_BYTES);
       hold(lane, -head.bytes);

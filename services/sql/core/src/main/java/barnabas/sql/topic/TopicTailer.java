@@ -60,9 +60,8 @@ public final class TopicTailer<T extends Timed> implements AutoCloseable {
 
   /// Topics whose partitions are merged.
   ///
-  /// @param starts where to begin in a partition of a topic; null for its start /// @param epochs
-  ///   the leader epoch of such a start, or -1
-
+  /// @param starts where to begin in a partition of a topic; null for its start
+  /// @param epochs the leader epoch of such a start, or -1
   public record Input<T>(
       List<String> names,
       BiFunction<Topics.Topic, TopicPartition, @Nullable Long> starts,
