@@ -100,9 +100,13 @@ public record FinalRead(ScenarioContext context, Admin admin) {
   }
 
   private List<TransactionListing> open() throws InterruptedException {
-    return FinalStateReader.got(admin.listTransactions().all()).stream()
-        .filter(listing -> !ENDED.contains(listing.state()))
-        .toList();
+    // In kafka-clients 4.4.0, the call fails if the client's cached metadata lacks a restarted
+    // broker.
+    try (Admin fresh = Admin.create(AdminWorkload.settings(context.bootstrap(), "final"))) {
+      return FinalStateReader.got(fresh.listTransactions().all()).stream()
+          .filter(listing -> !ENDED.contains(listing.state()))
+          .toList();
+    }
   }
 
   /// @return contents without records
