@@ -6,12 +6,12 @@ import java.util.List;
 /// Draws the headline figures as an SVG picture: a pair of bars for each, Apache Kafka's and
 /// Barnabas's, each pair on its own scale from zero. Figures that were not measured are left out.
 final class HeadlineChart {
-  private static final int WIDTH = 860;
+  private static final int WIDTH = 900;
   private static final int MARGIN = 15;
   private static final int LEGEND_HEIGHT = 45;
   private static final int PAIR_HEIGHT = 46;
   private static final int BAR_HEIGHT = 16;
-  private static final int BAR_LEFT = 360;
+  private static final int BAR_LEFT = 400;
   private static final int BAR_WIDTH_MAX = 380;
 
   private static final List<String> CONTENDERS = List.of(Contender.KAFKA, Contender.BARNABAS);
@@ -25,7 +25,7 @@ final class HeadlineChart {
           new Figure(Targets.PIPELINED, Row.MB_PER_SECOND, true),
           new Figure(Targets.FIFTY_CONNECTIONS, ProduceRow.REQUESTS_PER_SECOND, true),
           new Figure(Targets.SIX_BATCHES, ProduceRow.RESIDENT, false),
-          new Figure(Targets.END_TO_END, "p99 ms", false));
+          new Figure(Targets.END_TO_END, "p50 ms", false));
 
   static String of(Results results) {
     List<Figure> measured =
