@@ -1,6 +1,7 @@
 package barnabas.bench;
 
 import barnabas.bench.load.CpuClock;
+import barnabas.bench.load.KernelCounters;
 import barnabas.bench.load.Profile;
 import barnabas.harness.JavaProcess;
 import barnabas.harness.Node;
@@ -19,7 +20,11 @@ final class BrokerProcess implements AutoCloseable {
   private final Node node;
   private final CpuClock clock;
   private @Nullable Profile profile;
-  private double cpuSecondsBefore;
+  private CpuSeconds before = new CpuSeconds(0, 0);
+  private CpuSeconds measured = before;
+
+  /// @param compilers the part of the JIT compilers
+  record CpuSeconds(double all, double compilers) {}
 
   /// Starts the node.
   BrokerProcess(Node node) throws IOException {
@@ -46,16 +51,40 @@ final class BrokerProcess implements AutoCloseable {
     if (profile != null) {
       profile.begin(node.pid());
     }
-    cpuSecondsBefore = cpuSeconds();
+    double compilers = compilerSeconds();
+    before = new CpuSeconds(cpuSeconds(), compilers);
   }
 
   /// @return CPU seconds since the beginning
   double endMeasuring() throws IOException, InterruptedException {
-    double used = cpuSeconds() - cpuSecondsBefore;
+    double used = cpuSeconds() - before.all;
+    // The JVM ends idle compiler threads, whose time then leaves the sum.
+    measured = new CpuSeconds(used, Math.max(0, compilerSeconds() - before.compilers));
     if (profile != null) {
       profile.end(node.pid());
     }
     return used;
+  }
+
+  /// The CPU time of the last measurement.
+  CpuSeconds measured() {
+    return measured;
+  }
+
+  private double compilerSeconds() throws IOException {
+    double seconds = 0;
+    try (var threads = Files.newDirectoryStream(Path.of("/proc/" + node.pid(), "task"))) {
+      for (Path thread : threads) {
+        try {
+          seconds += KernelCounters.compilerCpuSeconds(Files.readString(thread.resolve("stat")));
+        } catch (IOException unreadable) {
+          if (Files.exists(thread)) {
+            throw unreadable;
+          }
+        }
+      }
+    }
+    return seconds;
   }
 
   /// Resident memory in MiB.

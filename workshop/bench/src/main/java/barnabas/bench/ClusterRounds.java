@@ -31,8 +31,12 @@ record ClusterRounds(Options options, Path scratch, Results results) {
     List<String> settings = row.isLoad() ? Retention.BROKER_SETTINGS : List.of();
     try (var cluster = new Cluster(contender, options, folder, settings)) {
       try {
-        int first = row.warmsUp(options) ? options.firstRound() : 1;
-        for (int round = first; round <= row.rounds(options); round++) {
+        if (row.warmsUp(options) && !options.isQuick()) {
+          for (int round = 0; WarmUp.needsRound(round, cluster.meter().brokers()); round--) {
+            measure(cluster, row, round);
+          }
+        }
+        for (int round = 1; round <= row.rounds(options); round++) {
           measure(cluster, row, round);
         }
       } catch (IOException

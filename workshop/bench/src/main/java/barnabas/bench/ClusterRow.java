@@ -24,7 +24,7 @@ sealed interface ClusterRow
     return false;
   }
 
-  /// Whether the round 0 warms the nodes up.
+  /// Whether it begins with a [WarmUp].
   default boolean warmsUp(Options options) {
     return isLoad();
   }

@@ -48,6 +48,7 @@ record Meter(
       double seconds,
       double cpuSeconds,
       double brokerCpuSeconds,
+      double compilersPercent,
       double generatorCpuSeconds,
       Optional<DeviceBytes> device,
       CloudVolume.@Nullable Type volume) {
@@ -58,6 +59,7 @@ record Meter(
           seconds,
           brokerCpuSeconds,
           brokerCpuSeconds,
+          compilersPercent,
           generatorCpuSeconds,
           Optional.empty(),
           volume);
@@ -88,6 +90,7 @@ record Meter(
     /// Adds the figures that show whether the broker or the load generator is the limit.
     void addCpuShares(Map<String, Double> figures) {
       figures.put("broker process, % of a core", brokerCpuSeconds / seconds * 100);
+      figures.put(WarmUp.COMPILERS, compilersPercent);
       figures.put("load generator, % of a core", generatorCpuSeconds / seconds * 100);
     }
   }
@@ -123,6 +126,7 @@ record Meter(
         (after.nanos - before.nanos) / 1e9,
         volume == null ? machine - generator - others : brokerCpuSeconds,
         brokerCpuSeconds,
+        WarmUp.compilersPercent(brokers),
         generator,
         before.device.flatMap(first -> after.device.map(last -> difference(first, last))),
         volume);

@@ -212,11 +212,6 @@ record Options(
     return rounds.orElse(Targets.HEADLINE_ROWS.contains(row) ? HEADLINE_ROUNDS : ROUNDS);
   }
 
-  /// Round 0 is the warm-up round, whose figures are not counted.
-  int firstRound() {
-    return isQuick ? 1 : 0;
-  }
-
   Timing timing(boolean isThroughput, int round) {
     double wanted = isThroughput ? throughputSeconds : seconds;
     boolean isSustained =

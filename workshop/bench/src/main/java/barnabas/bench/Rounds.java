@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// alternates between rounds.
 ///
 /// A benchmark that needs a fresh broker gets one each time. The others share one broker per
-/// contender, and begin with a warm-up round: on two cores, the JVM takes long to compile Apache
-/// Kafka. The TLS benchmarks share a separate set of brokers.
+/// contender, and begin with a [WarmUp]. The TLS benchmarks share a separate set of brokers.
 ///
 /// After each measurement its topic is deleted and the page cache is synced, so that no contender
 /// leaves work for the disk to the next.
@@ -93,20 +92,32 @@ final class Rounds {
   }
 
   private void runRounds(Row row) throws IOException, InterruptedException {
+    List<Running> serving =
+        running.stream().filter(each -> options.contendersOf(row).contains(each.name)).toList();
+    if (!options.isQuick()) {
+      results.say(row.name() + ": warming up");
+      warmUp(row, serving);
+    }
     int rounds = options.roundsOf(row.name());
-    for (int round = options.firstRound(); round <= rounds; round++) {
-      results.say(
-          row.name() + ": " + (round == 0 ? "warming up" : "round " + round + " of " + rounds));
-      measureAll(row, round, measureMachine());
+    for (int round = 1; round <= rounds; round++) {
+      results.say(row.name() + ": round " + round + " of " + rounds);
+      measureAll(row, round, serving, measureMachine());
     }
   }
 
-  private void measureAll(Row row, int round, Map<String, Double> machine)
+  private void warmUp(Row row, List<Running> serving) throws IOException, InterruptedException {
+    Map<String, Double> machine = measureMachine();
+    for (Running each : serving) {
+      for (int round = 0; WarmUp.needsRound(round, List.of(each.broker)); round--) {
+        measureAll(row, round, List.of(each), machine);
+      }
+    }
+  }
+
+  private void measureAll(Row row, int round, List<Running> serving, Map<String, Double> machine)
       throws IOException, InterruptedException {
     Turns turns = options.turns();
     var measurements = new ArrayList<Turns.Measurement>();
-    List<Running> serving =
-        running.stream().filter(each -> options.contendersOf(row).contains(each.name)).toList();
     for (Running each : inOrder(serving, round)) {
       measurements.add(
           () -> {
@@ -184,7 +195,7 @@ final class Rounds {
 
   private void measure(Row row, int round, Running own, Map<String, Double> machine)
       throws IOException, InterruptedException {
-    own.broker.profile(round == 0 ? null : options.profileOf(own.name));
+    own.broker.profile(round <= 0 ? null : options.profileOf(own.name));
     try {
       Map<String, Double> figures = row.measure(stage(own, row, round, machine), topic(row, round));
       if (round > 0) {

@@ -25,9 +25,19 @@ public final class KernelCounters {
   ///
   /// @param stat the text of `/proc/PID/stat`
   public static double processCpuSeconds(String stat) {
-    // The command's name, in parentheses, may contain spaces and parentheses.
-    String[] afterName = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-    return ticks(afterName, 11, 12, 13, 14) / TICKS_PER_SECOND;
+    return ticks(afterName(stat), 11, 12, 13, 14) / TICKS_PER_SECOND;
+  }
+
+  /// The CPU time of a thread of HotSpot's JIT compilers, or 0 for any other thread.
+  ///
+  /// @param stat the text of `/proc/PID/task/TID/stat`, which has 15 letters of the name
+  public static double compilerCpuSeconds(String stat) {
+    return stat.contains(" CompilerThre)") ? ticks(afterName(stat), 11, 12) / TICKS_PER_SECOND : 0;
+  }
+
+  /// The command's name, in parentheses, may contain spaces and parentheses.
+  private static String[] afterName(String stat) {
+    return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
   }
 
   /// @param diskstats the text of `/proc/diskstats`

@@ -5,5 +5,5 @@ package barnabas.bench.load;
 /// @param warmSeconds of load before the measurement
 /// @param isSustained whether the row has its full size: a topic that is filled up to its
 ///   retention, or a backlog of many GB. Trials and the warm-up round save that time
-/// @param isWarmUp whether this is the warm-up round, whose figures are not counted
+/// @param isWarmUp whether this is the first warm-up round, whose figures are not counted
 public record Timing(double warmSeconds, double seconds, boolean isSustained, boolean isWarmUp) {}

@@ -29,6 +29,14 @@ class KernelCountersTest {
   }
 
   @Test
+  void compilerCpuTimeCountsOnlyCompilerThreads() {
+    String stat = "42 (%s) S 1 42 42 0 -1 4194304 90 91 92 93 100 200 400 800 20 0 30";
+
+    assertThat(KernelCounters.compilerCpuSeconds(stat.formatted("C2 CompilerThre"))).isEqualTo(3);
+    assertThat(KernelCounters.compilerCpuSeconds(stat.formatted("VM Thread"))).isZero();
+  }
+
+  @Test
   void aDeviceIsFoundByItsMajorAndMinorNumber() {
     assertThat(KernelCounters.deviceBytes(DISKSTATS, 0xfe00))
         .contains(new DeviceBytes(512_000, 1_536_000));
