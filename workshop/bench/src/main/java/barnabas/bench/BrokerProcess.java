@@ -3,6 +3,7 @@ package barnabas.bench;
 import barnabas.bench.load.CpuClock;
 import barnabas.bench.load.KernelCounters;
 import barnabas.bench.load.Profile;
+import barnabas.bench.load.WarmUp.CpuSeconds;
 import barnabas.harness.JavaProcess;
 import barnabas.harness.Node;
 import barnabas.harness.Program;
@@ -22,9 +23,6 @@ final class BrokerProcess implements AutoCloseable {
   private @Nullable Profile profile;
   private CpuSeconds before = new CpuSeconds(0, 0);
   private CpuSeconds measured = before;
-
-  /// @param compilers the part of the JIT compilers
-  record CpuSeconds(double all, double compilers) {}
 
   /// Starts the node.
   BrokerProcess(Node node) throws IOException {
@@ -57,9 +55,9 @@ final class BrokerProcess implements AutoCloseable {
 
   /// @return CPU seconds since the beginning
   double endMeasuring() throws IOException, InterruptedException {
-    double used = cpuSeconds() - before.all;
+    double used = cpuSeconds() - before.all();
     // The JVM ends idle compiler threads, whose time then leaves the sum.
-    measured = new CpuSeconds(used, Math.max(0, compilerSeconds() - before.compilers));
+    measured = new CpuSeconds(used, Math.max(0, compilerSeconds() - before.compilers()));
     if (profile != null) {
       profile.end(node.pid());
     }

@@ -1,5 +1,6 @@
 package barnabas.bench;
 
+import barnabas.bench.load.WarmUp;
 import barnabas.harness.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +33,7 @@ record ClusterRounds(Options options, Path scratch, Results results) {
     try (var cluster = new Cluster(contender, options, folder, settings)) {
       try {
         if (row.warmsUp(options) && !options.isQuick()) {
-          for (int round = 0; WarmUp.needsRound(round, cluster.meter().brokers()); round--) {
+          for (int round = 0; WarmUp.needsRound(round, cluster.meter().measured()); round--) {
             measure(cluster, row, round);
           }
         }

@@ -24,7 +24,7 @@ sealed interface ClusterRow
     return false;
   }
 
-  /// Whether it begins with a [WarmUp].
+  /// Whether it begins with warm-up rounds.
   default boolean warmsUp(Options options) {
     return isLoad();
   }

@@ -2,6 +2,7 @@ package barnabas.bench;
 
 import barnabas.bench.load.KernelCounters;
 import barnabas.bench.load.KernelCounters.DeviceBytes;
+import barnabas.bench.load.WarmUp;
 import barnabas.harness.CloudVolume;
 import barnabas.harness.Program;
 import java.io.IOException;
@@ -90,7 +91,7 @@ record Meter(
     /// Adds the figures that show whether the broker or the load generator is the limit.
     void addCpuShares(Map<String, Double> figures) {
       figures.put("broker process, % of a core", brokerCpuSeconds / seconds * 100);
-      figures.put(WarmUp.COMPILERS, compilersPercent);
+      figures.put("JIT compilers, % of the broker's CPU time", compilersPercent);
       figures.put("load generator, % of a core", generatorCpuSeconds / seconds * 100);
     }
   }
@@ -126,10 +127,14 @@ record Meter(
         (after.nanos - before.nanos) / 1e9,
         volume == null ? machine - generator - others : brokerCpuSeconds,
         brokerCpuSeconds,
-        WarmUp.compilersPercent(brokers),
+        WarmUp.compilersPercent(measured()),
         generator,
         before.device.flatMap(first -> after.device.map(last -> difference(first, last))),
         volume);
+  }
+
+  List<WarmUp.CpuSeconds> measured() {
+    return brokers.stream().map(BrokerProcess::measured).toList();
   }
 
   private static DeviceBytes difference(DeviceBytes first, DeviceBytes last) {

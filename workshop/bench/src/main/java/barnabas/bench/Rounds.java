@@ -4,6 +4,7 @@ import barnabas.bench.load.MachineBaseline;
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
 import barnabas.bench.load.Turns;
+import barnabas.bench.load.WarmUp;
 import barnabas.harness.Certificates;
 import barnabas.harness.CloudVolume;
 import barnabas.harness.Folders;
@@ -108,7 +109,7 @@ final class Rounds {
   private void warmUp(Row row, List<Running> serving) throws IOException, InterruptedException {
     Map<String, Double> machine = measureMachine();
     for (Running each : serving) {
-      for (int round = 0; WarmUp.needsRound(round, List.of(each.broker)); round--) {
+      for (int round = 0; WarmUp.needsRound(round, List.of(each.broker.measured())); round--) {
         measureAll(row, round, List.of(each), machine);
       }
     }

@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.util.List;
 
@@ -6,21 +6,24 @@ import java.util.List;
 /// take a large part of the machine for minutes, so a fixed warm-up would favour Barnabas.
 ///
 /// Warm-up rounds have the numbers 0, -1 and so on, and their figures are not counted.
-final class WarmUp {
-  static final String COMPILERS = "JIT compilers, % of the broker's CPU time";
-
+public final class WarmUp {
   private static final double COMPILERS_PERCENT_MAX = 10;
   private static final int ROUNDS_MAX = 15;
 
+  /// The CPU time of a broker's last measurement.
+  ///
+  /// @param compilers the part of the JIT compilers
+  public record CpuSeconds(double all, double compilers) {}
+
   /// Whether these brokers run this warm-up round, after they have run the earlier ones.
-  static boolean needsRound(int round, List<BrokerProcess> brokers) {
+  public static boolean needsRound(int round, List<CpuSeconds> brokers) {
     return round == 0 || (-round < ROUNDS_MAX && compilersPercent(brokers) > COMPILERS_PERCENT_MAX);
   }
 
-  /// The compilers' part of the brokers' CPU time in the last measurement.
-  static double compilersPercent(List<BrokerProcess> brokers) {
-    double all = brokers.stream().mapToDouble(broker -> broker.measured().all()).sum();
-    double compilers = brokers.stream().mapToDouble(broker -> broker.measured().compilers()).sum();
+  /// The compilers' part of the brokers' CPU time.
+  public static double compilersPercent(List<CpuSeconds> brokers) {
+    double all = brokers.stream().mapToDouble(CpuSeconds::all).sum();
+    double compilers = brokers.stream().mapToDouble(CpuSeconds::compilers).sum();
     return all == 0 ? 0 : compilers / all * 100;
   }
 
