@@ -21,9 +21,11 @@ common_flags=(-XX:+UseSerialGC "${base_flags[@]}")
 compiler_flags=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
   -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01'
   -XX:CompileCommand=exclude,jdk.internal.classfile.impl.StackMapGenerator::processBlock)
+# Selects the JNI classes of zstd-jni. Those for Java 22 and later would block a loop for 0.4 s at the first zstd batch.
+zstd_flag=-Djdk.util.jar.version=21
 # Compact headers save a seventh of the heap that many partitions take.
 # Without trimming, the C library keeps the memory that the JIT compiler has freed.
-broker_flags=("${base_flags[@]}" "${compiler_flags[@]}" -Xms48m -XX:+UseCompactObjectHeaders
+broker_flags=("${base_flags[@]}" "${compiler_flags[@]}" "$zstd_flag" -Xms48m -XX:+UseCompactObjectHeaders
   -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=60000 -Djdk.nio.maxCachedBufferSize=262144)
 # A fail-over runs code once for each partition that has hardly run before. So a node of a cluster compiles the methods
 # that the start-up cache lists as soon as their class is used, and profiles and optimizes only those that stay hot (ADR 22).
@@ -337,7 +339,7 @@ launch() {
     add_options "${KAFKA_HEAP_OPTS:-}" "${BARNABAS_OPTS:-}"
     exec "$java" "${flags[@]}" -cp "$(class_path)" "$main" "$@"
   fi
-  flags+=("${common_flags[@]}" "${quick_start_flags[@]}")
+  flags+=("${common_flags[@]}" "${quick_start_flags[@]}" "$zstd_flag")
   # Tools are quicker without the optimizing compiler, unless they may move records over TLS, or hash them.
   if [[ $1 =~ ^(import|backup|restore|bench)$ ]]; then
     flags+=("${compiler_flags[@]}")

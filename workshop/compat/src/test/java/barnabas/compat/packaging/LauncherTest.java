@@ -146,6 +146,27 @@ class LauncherTest {
   }
 
   @Test
+  void theFirstZstdBatchLinksNoForeignFunctions() throws Exception {
+    Path script = folder.resolve("script");
+    Files.writeString(
+        script,
+        """
+        exec 3< <(BARNABAS_OPTS=-Xlog:class+load:file=broker exec "$1" start --port "$2" 2>&1)
+        trap "kill $!; cat <&3" EXIT
+        while read -r line <&3 && [[ $line != 'stop '* ]]; do :; done
+        echo a | BARNABAS_OPTS=-Xlog:class+load:file=tool "$1" produce t -z zstd -b "127.0.0.1:$2" 2>&1
+        """);
+
+    assertThat(run("C", script).output()).contains("1 record acknowledged");
+    for (String log : List.of("broker", "tool")) {
+      assertThat(Files.readAllLines(folder.resolve(log)))
+          .filteredOn(line -> line.contains("luben.zstd."))
+          .isNotEmpty()
+          .noneMatch(line -> line.contains("ZstdBinding"));
+    }
+  }
+
+  @Test
   void aRequestBeyondTheDirectMemoryClosesOnlyItsConnection() throws Exception {
     Path script = folder.resolve("script");
     Files.writeString(
