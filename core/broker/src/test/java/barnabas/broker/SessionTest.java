@@ -100,6 +100,28 @@ class SessionTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void aPausedConnectionResumesIfOneWriteSendsAllQueuedResponses(long seed) {
+    OneNode node =
+        new OneNode(
+            seed % 2 == 0 ? new SimWorld(seed) : new SimWorld(seed, SimTuning.ROUGH),
+            2,
+            new SessionLimits(1 << 20, 64, 1, 30_000, 600_000),
+            Map.of());
+    node.createTopic("flights", 2);
+    Caller caller = node.caller();
+    List<Integer> sent = new ArrayList<>();
+
+    for (int i = 0; i < 300; i++) {
+      sent.add(caller.send(fetch("flights", i / 3 % 2, 0).withMaxWaitMs(0), 12));
+    }
+
+    for (int each : sent) {
+      assertThat(only((FetchResponse) caller.await(ApiKey.FETCH, 12, each)).errorCode()).isZero();
+    }
+  }
+
   @Test
   void largeRequestsOfManyConnectionsShareTheMemoryAndAllGetThrough() {
     OneNode node = new OneNode(new SimWorld(1, SimTuning.ROUGH));

@@ -2,7 +2,6 @@ package barnabas.broker.session;
 
 import barnabas.auth.Audit;
 import barnabas.auth.Principal;
-import barnabas.auth.PrincipalRules;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Payload;
 import barnabas.world.Certificate;
@@ -107,7 +106,7 @@ public final class Session implements ConnectionHandler {
       frames.continueWith(
           authenticationContext().enter(this), listenerContext.security().limits().frameBytesMax());
     } else if (certificate != null) {
-      identifyByCertificate(certificate);
+      CertificateLogin.authenticate(this, certificate);
     }
     admission.arrive();
     readOrPause();
@@ -120,19 +119,6 @@ public final class Session implements ConnectionHandler {
     frames.beginWith(state.unread());
     pace.resume(state.heardNanos());
     Objects.requireNonNull(move).arrived(state);
-  }
-
-  private void identifyByCertificate(Certificate certificate) {
-    String subject = certificate.subject();
-    Principal named = listenerContext.security().principalRules().principal(certificate);
-    if (named == null) {
-      String reason = PrincipalRules.refusal(subject);
-      audit().loginFailed(who(Principal.user(subject).toString(), ""), "SSL", reason);
-      close(reason);
-    } else {
-      identify(named);
-      audit().loggedIn(who(named.toString(), ""), "SSL");
-    }
   }
 
   /// The client has proved who it is.
@@ -413,6 +399,15 @@ public final class Session implements ConnectionHandler {
     }
     readOrPause();
     if (paused && frames.given() > before) {
+      pumpLater();
+    } else if (paused && connection != null && connection.queuedBytes() > 0) {
+      listenerContext.loop().atTurnEnd(this::pumpOnceSent);
+    }
+  }
+
+  /// `drained` is not called if the write at the end of this loop iteration sends all responses.
+  private void pumpOnceSent() {
+    if (connection != null && connection.queuedBytes() == 0) {
       pumpLater();
     }
   }
