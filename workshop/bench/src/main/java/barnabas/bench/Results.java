@@ -149,11 +149,11 @@ final class Results {
     }
     String compared = line.containsKey(Contender.KAFKA) ? Contender.KAFKA : Contender.BEFORE;
     List<Double> reference = line.get(compared);
-    if (reference != null && !column.equals(compared)) {
+    if (reference != null && !reference.contains(0.0) && !column.equals(compared)) {
       text += ", **×%.2f**".formatted(ratio(line.getOrDefault(column, List.of()), reference));
     }
     List<Double> synced = line.get(Contender.KAFKA_SYNCED);
-    if (synced != null && column.equals(Contender.BARNABAS)) {
+    if (synced != null && !synced.contains(0.0) && column.equals(Contender.BARNABAS)) {
       text +=
           ", ×%.2f with both synced".formatted(ratio(line.getOrDefault(column, List.of()), synced));
     }
