@@ -219,7 +219,10 @@ def files(sockets, seconds):
 def main():
     sockets = int(sys.argv[1]) if len(sys.argv) > 1 else 10000
     seconds = int(sys.argv[2]) if len(sys.argv) > 2 else 15
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    # A broker gives half of its files to connections, and refuses the new client too beyond that.
+    sockets = min(sockets, files_max // 2 - 100)
     return 0 if all([many(sockets, seconds), idle(sockets), files(sockets, seconds)]) else 1
 
 

@@ -155,7 +155,7 @@ def bulk_produce(port, partition, counted):
 
 def bulk_fetch(port, partition, counted):
     connection = Connection(port)
-    frame = fetch("bulk", partition, 0, 16 << 20)
+    frame = fetch("stored", partition, 0, 16 << 20)
     while True:
         connection.send(frame)
         counted.value += len(connection.receive().data) >> 20
@@ -184,9 +184,11 @@ def prepare(broker, members):
     connection = broker.connect()
     connection.create_topic("shared", 2 * members)
     connection.create_topic("bulk", BULK_EACH, {"retention.bytes": str(256 << 20), "segment.bytes": str(64 << 20)})
+    # The fetchers read offset 0, which retention must not delete.
+    connection.create_topic("stored", BULK_EACH)
     filler = batch(random.Random(3).randbytes(1_000_000), int(time.time() * 1000))
     for _ in range(16):
-        connection.produce(produce([("bulk", [(at, filler)]) for at in range(BULK_EACH)]))
+        connection.produce(produce([("stored", [(at, filler)]) for at in range(BULK_EACH)]))
     connection.close()
 
 
