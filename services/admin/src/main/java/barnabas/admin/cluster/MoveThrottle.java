@@ -150,7 +150,7 @@ public final class MoveThrottle {
 
   /// `kafka-reassign-partitions` leaves rates on single brokers until it is run with `--verify`.
   private void requireNoHigherRate(int brokerId, long wanted) {
-    for (var config : admin.configs(Resource.broker(brokerId))) {
+    for (var config : admin.ask(admin.configsIfRunning(brokerId)).configs()) {
       String value = config.value();
       if (RATES.contains(config.name())
           && config.configSource() == DYNAMIC_BROKER_CONFIG

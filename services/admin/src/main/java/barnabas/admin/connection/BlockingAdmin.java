@@ -235,6 +235,17 @@ public final class BlockingAdmin implements AutoCloseable {
     return described.configs();
   }
 
+  /// Requests a broker's configs. The result has none if the broker is down or stops meanwhile.
+  public BiConsumer<Admin, Reply<DescribeConfigsResult>> configsIfRunning(int brokerId) {
+    return unless(
+        List.of(ErrorCode.BROKER_NOT_AVAILABLE),
+        DescribeConfigsResult.DEFAULT,
+        abandonedIf(
+            List.of(),
+            topology -> !topology.brokers().containsKey(brokerId),
+            (one, reply) -> one.configs().describe(Resource.broker(brokerId), reply)));
+  }
+
   /// @param changes null deletes a value
   public void alterConfigs(Resource resource, SortedMap<String, @Nullable String> changes) {
     this.<AlterConfigsResourceResponse>changeOrValidate(

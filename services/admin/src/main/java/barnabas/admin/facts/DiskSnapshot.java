@@ -4,7 +4,6 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.facts.ClusterSnapshot.State;
 import barnabas.admin.text.Sizes;
 import barnabas.client.ClusterAdmin;
-import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.command.ReplicaLimits;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
@@ -46,7 +45,7 @@ public final class DiskSnapshot {
           admin.askUnless(
               List.of(ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
               DescribeConfigsResult.DEFAULT,
-              (one, reply) -> one.configs().describe(ConfigAdmin.Resource.broker(id), reply));
+              admin.configsIfRunning(id));
       for (var config : described.configs()) {
         if (config.name().equals(ReplicaLimits.KEY) && config.value() instanceof String limit) {
           facts.replicaLimits.put(id, Long.parseLong(limit.strip()));
