@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +23,9 @@ final class BrokerProcess implements AutoCloseable {
   private final Node node;
   private final CpuClock clock;
   private @Nullable Profile profile;
-  private CpuSeconds before = new CpuSeconds(0, 0);
-  private CpuSeconds measured = before;
+  private Map<Path, Double> compilersBefore = Map.of();
+  private double cpuSecondsBefore;
+  private CpuSeconds measured = new CpuSeconds(0, 0);
 
   /// Starts the node.
   BrokerProcess(Node node) throws IOException {
@@ -49,15 +52,18 @@ final class BrokerProcess implements AutoCloseable {
     if (profile != null) {
       profile.begin(node.pid());
     }
-    double compilers = compilerSeconds();
-    before = new CpuSeconds(cpuSeconds(), compilers);
+    compilersBefore = compilerSeconds();
+    cpuSecondsBefore = cpuSeconds();
   }
 
   /// @return CPU seconds since the beginning
   double endMeasuring() throws IOException, InterruptedException {
-    double used = cpuSeconds() - before.all();
-    // The JVM ends idle compiler threads, whose time then leaves the sum.
-    measured = new CpuSeconds(used, Math.max(0, compilerSeconds() - before.compilers()));
+    double used = cpuSeconds() - cpuSecondsBefore;
+    double compilers =
+        compilerSeconds().entrySet().stream()
+            .mapToDouble(each -> each.getValue() - compilersBefore.getOrDefault(each.getKey(), 0.0))
+            .sum();
+    measured = new CpuSeconds(used, compilers);
     if (profile != null) {
       profile.end(node.pid());
     }
@@ -69,12 +75,14 @@ final class BrokerProcess implements AutoCloseable {
     return measured;
   }
 
-  private double compilerSeconds() throws IOException {
-    double seconds = 0;
+  /// By thread, since the JVM ends idle compiler threads.
+  private Map<Path, Double> compilerSeconds() throws IOException {
+    Map<Path, Double> seconds = new HashMap<>();
     try (var threads = Files.newDirectoryStream(Path.of("/proc/" + node.pid(), "task"))) {
       for (Path thread : threads) {
         try {
-          seconds += KernelCounters.compilerCpuSeconds(Files.readString(thread.resolve("stat")));
+          String stat = Files.readString(thread.resolve("stat"));
+          seconds.put(thread, KernelCounters.compilerCpuSeconds(stat));
         } catch (IOException unreadable) {
           if (Files.exists(thread)) {
             throw unreadable;

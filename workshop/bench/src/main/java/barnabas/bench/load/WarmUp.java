@@ -17,7 +17,12 @@ public final class WarmUp {
 
   /// Whether these brokers run this warm-up round, after they have run the earlier ones.
   public static boolean needsRound(int round, List<CpuSeconds> brokers) {
-    return round == 0 || (-round < ROUNDS_MAX && compilersPercent(brokers) > COMPILERS_PERCENT_MAX);
+    boolean isCold = round == 0 || compilersPercent(brokers) > COMPILERS_PERCENT_MAX;
+    if (isCold && -round >= ROUNDS_MAX) {
+      System.err.printf("warning: the JIT compilers are still busy after %d rounds%n", ROUNDS_MAX);
+      return false;
+    }
+    return isCold;
   }
 
   /// The compilers' part of the brokers' CPU time.
