@@ -74,12 +74,20 @@ public final class CrashCheck {
     }
   }
 
-  private void crash(VolumeCluster cluster, List<Load> mix, boolean cutsPower) throws Exception {
+  /// Whether a write path is in use that has not had a power cut yet.
+  private boolean lacksCut(JournalUse use) {
+    return (use.bypasses() && figures.counted(CUTS + BYPASSED) == 0)
+        || (use.overlaps() && figures.counted(CUTS + OVERLAPPED) == 0)
+        || (use.compresses() && figures.counted(CUTS + COMPRESSED) == 0);
+  }
+
+  private void crash(VolumeCluster cluster, List<Load> mix, boolean plansCut) throws Exception {
     VolumeNode node = cluster.nodes().getFirst();
     cluster.write(mix);
     Pause.ms(random.nextInt(4_000));
     JournalUse use = JournalUse.measure(node);
     node.requireNoErrors();
+    boolean cutsPower = plansCut || lacksCut(use);
     if (cutsPower) {
       figures.count(LOSSY_CUTS, node.cutPower() ? 1 : 0);
     } else {
