@@ -2,8 +2,10 @@ package barnabas.console.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.nio.ByteOrder;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -13,26 +15,24 @@ import org.jspecify.annotations.Nullable;
 /// Finds a text in UTF-8 bytes, ignoring letter case and JSON's escapes. Immutable.
 final class TextSearch {
   private static final Pattern ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|[\"\\\\/nrt])");
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final long EACH_BYTE = 0x0101010101010101L;
+  private static final long CASE_BITS = 0x2020202020202020L;
+  private static final long HIGH_BITS = 0x8080808080808080L;
 
   private final String lowerCase;
 
-  /// Null unless the text is ASCII, which is searched without decoding, by Horspool's algorithm.
+  /// Null unless the text is ASCII, which is searched without decoding.
   private final byte @Nullable [] ascii;
 
   /// Whether JSON libraries escape one of its characters.
   private final boolean escapable;
 
-  private final int[] shifts = new int[256];
-
   TextSearch(String text) {
     lowerCase = folded(text);
     escapable = !text.matches("[\\w .,:@-]*");
     ascii = text.chars().allMatch(each -> each < 128) ? lowerCase.getBytes(UTF_8) : null;
-    Arrays.fill(shifts, Math.max(1, text.length()));
-    for (int i = 0; ascii != null && i < ascii.length - 1; i++) {
-      shifts[ascii[i]] = ascii.length - 1 - i;
-      shifts[Character.toUpperCase(ascii[i])] = ascii.length - 1 - i;
-    }
   }
 
   boolean isAscii() {
@@ -62,18 +62,38 @@ final class TextSearch {
     return needed;
   }
 
-  private boolean contains(ByteBuffer bytes, byte[] wanted) {
+  /// Tests eight positions at once for the text's first and last byte.
+  private static boolean contains(ByteBuffer bytes, byte[] wanted) {
+    if (wanted.length == 0) {
+      return true;
+    }
     byte[] array = bytes.array();
-    int end = bytes.arrayOffset() + bytes.limit();
     int last = wanted.length - 1;
-    for (int at = bytes.arrayOffset() + bytes.position() + last;
-        at < end;
-        at += shifts[array[at] & 0xff]) {
+    int at = bytes.arrayOffset() + bytes.position();
+    int end = bytes.arrayOffset() + bytes.limit() - last;
+    long firsts = EACH_BYTE * wanted[0];
+    long lasts = EACH_BYTE * wanted[last];
+    for (; at <= end - Long.BYTES; at += Long.BYTES) {
+      long differences =
+          ((long) WORDS.get(array, at) ^ firsts) | ((long) WORDS.get(array, at + last) ^ lasts);
+      if (hasZeroByte(differences & ~CASE_BITS) && startsIn(array, at, at + Long.BYTES, wanted)) {
+        return true;
+      }
+    }
+    return startsIn(array, at, end, wanted);
+  }
+
+  private static boolean hasZeroByte(long word) {
+    return ((word - EACH_BYTE) & ~word & HIGH_BITS) != 0;
+  }
+
+  private static boolean startsIn(byte[] array, int from, int until, byte[] wanted) {
+    for (int at = from; at < until; at++) {
       int matched = 0;
-      while (matched <= last && lower(array[at - matched]) == wanted[last - matched]) {
+      while (matched < wanted.length && lower(array[at + matched]) == wanted[matched]) {
         matched++;
       }
-      if (matched > last) {
+      if (matched == wanted.length) {
         return true;
       }
     }
