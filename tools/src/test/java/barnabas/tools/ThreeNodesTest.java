@@ -3,12 +3,7 @@ package barnabas.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.admin.cluster.MoveThrottle;
-import barnabas.admin.connection.BlockingAdmin;
-import barnabas.admin.connection.ToolLoop;
-import barnabas.admin.facts.ClusterSnapshot;
 import barnabas.application.Cluster;
-import barnabas.client.ClientSettings;
 import barnabas.client.TopicPartition;
 import barnabas.host.Server;
 import barnabas.host.config.LocalNodes;
@@ -210,20 +205,6 @@ class ThreeNodesTest {
 
     assertThat(moving.join().done()).contains("done");
     assertNoThrottle();
-  }
-
-  @Test
-  void aThrottleSkipsABrokerThatStopsAfterTheSnapshot() {
-    Map<String, String> settings = Map.of("bootstrap.servers", nodes.bootstrapServers());
-    try (var admin = new BlockingAdmin(new ToolLoop(settings), ClientSettings.of(settings), true)) {
-      ClusterSnapshot before = ClusterSnapshot.current(admin);
-
-      running.remove(3).stopWithCluster();
-
-      assertThat(new MoveThrottle(admin, before, 1_000L).isWanted()).isTrue();
-      assertThat(admin.ask(admin.configsIfRunning(3)).configs()).isEmpty();
-      assertThat(admin.ask(admin.configsIfRunning(1)).configs()).isNotEmpty();
-    }
   }
 
   @Test

@@ -106,9 +106,12 @@ record Step(String intent, Function<BlockingAdmin, String> action) {
     var change = new TreeMap<String, @Nullable String>();
     change.put(Cordons.KEY, directories);
     Resource broker = Resource.broker(brokerId);
-    admin.<AlterConfigsResourceResponse>change(
-        online
-            ? (one, reply) -> one.configs().alter(broker, change, reply)
-            : (one, reply) -> one.configs().alterAnywhere(broker, change, reply));
+    var direct =
+        admin.<AlterConfigsResourceResponse>ifRunning(
+            brokerId, (one, reply) -> one.configs().alter(broker, change, reply));
+    if (!online || admin.change(direct).isEmpty()) {
+      admin.<AlterConfigsResourceResponse>change(
+          (one, reply) -> one.configs().alterAnywhere(broker, change, reply));
+    }
   }
 }

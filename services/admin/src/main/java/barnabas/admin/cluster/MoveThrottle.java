@@ -6,6 +6,7 @@ import barnabas.admin.facts.ClusterSnapshot.State;
 import barnabas.admin.facts.Move;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin.Resource;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.List;
@@ -150,7 +151,9 @@ public final class MoveThrottle {
 
   /// `kafka-reassign-partitions` leaves rates on single brokers until it is run with `--verify`.
   private void requireNoHigherRate(int brokerId, long wanted) {
-    for (var config : admin.ask(admin.configsIfRunning(brokerId)).configs()) {
+    DescribeConfigsResult described =
+        admin.ask(admin.configsIfRunning(brokerId)).orElse(DescribeConfigsResult.DEFAULT);
+    for (var config : described.configs()) {
       String value = config.value();
       if (RATES.contains(config.name())
           && config.configSource() == DYNAMIC_BROKER_CONFIG

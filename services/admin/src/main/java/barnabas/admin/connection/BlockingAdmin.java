@@ -23,6 +23,7 @@ import barnabas.world.Disconnect;
 import barnabas.world.Network;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -235,15 +236,23 @@ public final class BlockingAdmin implements AutoCloseable {
     return described.configs();
   }
 
-  /// Requests a broker's configs. The result has none if the broker is down or stops meanwhile.
-  public BiConsumer<Admin, Reply<DescribeConfigsResult>> configsIfRunning(int brokerId) {
+  /// Wraps a request to one broker. The result is empty if that broker is down or stops meanwhile.
+  public <R> BiConsumer<Admin, Reply<Optional<R>>> ifRunning(
+      int brokerId, BiConsumer<Admin, Reply<R>> request) {
     return unless(
         List.of(ErrorCode.BROKER_NOT_AVAILABLE),
-        DescribeConfigsResult.DEFAULT,
+        Optional.empty(),
         abandonedIf(
             List.of(),
             topology -> !topology.brokers().containsKey(brokerId),
-            (one, reply) -> one.configs().describe(Resource.broker(brokerId), reply)));
+            (one, reply) ->
+                request.accept(
+                    one, Reply.of(result -> reply.answered(Optional.of(result)), reply::failed))));
+  }
+
+  public BiConsumer<Admin, Reply<Optional<DescribeConfigsResult>>> configsIfRunning(int brokerId) {
+    return ifRunning(
+        brokerId, (one, reply) -> one.configs().describe(Resource.broker(brokerId), reply));
   }
 
   /// @param changes null deletes a value

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
@@ -40,19 +41,29 @@ public final class DiskSnapshot {
   /// With the brokers' limits on replicas, if this user may read them.
   public static DiskSnapshot withLimits(BlockingAdmin admin, ClusterSnapshot cluster) {
     DiskSnapshot facts = of(admin, cluster);
-    for (int id : facts.answered) {
-      DescribeConfigsResult described =
-          admin.askUnless(
-              List.of(ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
-              DescribeConfigsResult.DEFAULT,
-              admin.configsIfRunning(id));
-      for (var config : described.configs()) {
+    facts.readLimits(admin);
+    return facts;
+  }
+
+  /// A broker that has stopped since the snapshot is no longer online.
+  public void readLimits(BlockingAdmin admin) {
+    for (int id : answered) {
+      Optional<DescribeConfigsResult> described =
+          admin.probe(
+              BlockingAdmin.unless(
+                  List.of(ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
+                  Optional.of(DescribeConfigsResult.DEFAULT),
+                  admin.configsIfRunning(id)));
+      if (described.isEmpty()) {
+        online.remove(id);
+        continue;
+      }
+      for (var config : described.get().configs()) {
         if (config.name().equals(ReplicaLimits.KEY) && config.value() instanceof String limit) {
-          facts.replicaLimits.put(id, Long.parseLong(limit.strip()));
+          replicaLimits.put(id, Long.parseLong(limit.strip()));
         }
       }
     }
-    return facts;
   }
 
   public static DiskSnapshot of(BlockingAdmin admin, ClusterSnapshot cluster) {
