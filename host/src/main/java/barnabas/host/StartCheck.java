@@ -8,9 +8,11 @@ import barnabas.host.config.Setting;
 import barnabas.host.config.Sizes;
 import barnabas.host.config.StartRefused;
 import barnabas.host.logging.LogLayout;
+import barnabas.host.node.ChildSettings;
 import barnabas.host.node.Release;
 import barnabas.host.offline.FolderCheck;
 import barnabas.host.os.MemoryLimit;
+import barnabas.host.tables.TableSettings;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.command.ReplicaLimits;
 import barnabas.metadata.config.ConfigCatalogue;
@@ -82,7 +84,7 @@ final class StartCheck {
                       field("data", folders),
                       field("remoteStorage", store),
                       field("limits", check.limits()),
-                      field("warnings", check.settings.warnings()))));
+                      field("warnings", check.warnings()))));
       out.flush();
       return;
     }
@@ -94,7 +96,7 @@ final class StartCheck {
     section(out, "Remote storage", store);
     section(out, "Memory and limits", check.limits());
     section(out, "Release", List.of(Release.RUNNING.line()));
-    section(out, "Warnings", check.settings.warnings());
+    section(out, "Warnings", check.warnings());
     out.println(
         "\nA broker would start with these settings"
             + (check.holder == null ? "." : " once " + check.holder + " has stopped."));
@@ -284,6 +286,12 @@ final class StartCheck {
                 + ": put, get, list and delete work; "
                 + (found.id().isEmpty() ? "no cluster has used it" : "its id is " + found.id())
             : "WARNING: uploads and remote reads would fail now: " + found.fault());
+  }
+
+  private List<String> warnings() {
+    List<String> lines = new ArrayList<>(settings.warnings());
+    lines.addAll(new TableSettings(new ChildSettings(settings, given, List::of)).warnings());
+    return lines;
   }
 
   private List<String> limits() {

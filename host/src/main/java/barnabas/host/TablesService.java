@@ -32,8 +32,7 @@ final class TablesService extends Service<String> implements CatalogProvider {
   private volatile @Nullable RestCatalog catalog;
 
   TablesService(ServerSettings settings) {
-    boolean off =
-        settings.fixed().getOrDefault(TableSettings.WAREHOUSE, "").strip().equalsIgnoreCase("off");
+    boolean off = TableSettings.isOff(settings);
     Path jars = Services.jars("barnabas.tables", settings);
     super(
         jars,

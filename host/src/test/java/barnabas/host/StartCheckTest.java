@@ -60,6 +60,18 @@ class StartCheckTest {
   }
 
   @Test
+  void warnsOfAWarehouseThatTablesWouldRefuse() throws Exception {
+    String settings = "port=0\nlog.dirs=%s\niceberg.warehouse=".formatted(folder.resolve("data"));
+
+    for (String bad : List.of("tables", "ftp://host/tables", folder + "/data/tables")) {
+      assertThat(check(settings + bad)).contains("Iceberg tables would not run: ");
+    }
+    for (String good : List.of("", "OFF", "s3://bucket/tables", folder + "/tables")) {
+      assertThat(check(settings + good)).doesNotContain("Iceberg tables");
+    }
+  }
+
+  @Test
   void itNamesEachSettingWithItsPlaceAndWritesNothing() throws Exception {
     String reported =
         check(

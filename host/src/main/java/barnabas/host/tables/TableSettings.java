@@ -1,5 +1,6 @@
 package barnabas.host.tables;
 
+import barnabas.host.config.ServerSettings;
 import barnabas.host.disk.DataDirectory;
 import barnabas.host.node.ChildSettings;
 import barnabas.metadata.image.TierConfigs;
@@ -23,6 +24,27 @@ public record TableSettings(ChildSettings keys) {
   static final String CLIENT_CONFIG = "iceberg.client.config";
   static final String CATALOG_CONFIG = "iceberg.catalog.config";
   static final String JVM_OPTIONS = "iceberg.jvm.options";
+
+  public static boolean isOff(ServerSettings settings) {
+    return settings.fixed().getOrDefault(WAREHOUSE, "").strip().equalsIgnoreCase("off");
+  }
+
+  /// Checks the namespace, and the warehouse if one is set. The default folder matters only to
+  /// users of tables. Files are not read, since they may be pipes.
+  public List<String> warnings() {
+    if (isOff(keys.settings())) {
+      return List.of();
+    }
+    try {
+      names();
+      if (!keys.text(WAREHOUSE).isEmpty()) {
+        warehouse();
+      }
+      return List.of();
+    } catch (IOException e) {
+      return List.of("Iceberg tables would not run: " + e.getMessage());
+    }
+  }
 
   TableNames names() throws IOException {
     String namespace = keys.text("iceberg.namespace");
