@@ -75,6 +75,10 @@ final class BrokerProcess implements AutoCloseable {
     return measured;
   }
 
+  void forgetMeasurement() {
+    measured = new CpuSeconds(0, 0);
+  }
+
   /// By thread, since the JVM ends idle compiler threads.
   private Map<Path, Double> compilerSeconds() throws IOException {
     Map<Path, Double> seconds = new HashMap<>();

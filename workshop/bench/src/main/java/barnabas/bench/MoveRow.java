@@ -123,9 +123,12 @@ record MoveRow(double gigabytes, long throttleBytesPerSecond) implements Cluster
       CloudVolume.@Nullable Type volume)
       throws IOException, InterruptedException, ExecutionException {
     MeasurementContext.pause(calmSeconds);
+    // Only the warm-up reads this measurement.
+    Meter.Reading reading = cluster.meter().begin();
     Latencies before = producer.takeAcknowledged();
     double seconds = move(cluster.admin(), false);
     Latencies during = producer.takeAcknowledged();
+    cluster.meter().end(reading);
     long bytes = movedBytes(cluster.admin());
     // The last of the old replicas are deleted in this time.
     MeasurementContext.pause(calmSeconds);

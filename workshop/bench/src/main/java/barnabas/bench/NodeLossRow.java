@@ -59,7 +59,7 @@ record NodeLossRow() implements ClusterRow {
       for (int i = 0; i < GROUPS; i++) {
         groups.add(new LeanConsumer(nodes, topic, tail));
       }
-      // The warm-up round kills no node, because that node would start cold.
+      // A warm-up round kills no node, because that node would start cold.
       figures = new Run(cluster, topic, producer, groups).measure(timing, round > 0);
     } finally {
       groups.forEach(LeanConsumer::close);
@@ -79,11 +79,14 @@ record NodeLossRow() implements ClusterRow {
       commit().get();
       keepCommitting(timing.warmSeconds());
       int victim = 1 + cluster.controller() % Cluster.NODES;
+      // Only the warm-up reads this measurement.
+      Meter.Reading before = cluster.meter().begin();
       long began = System.nanoTime();
       long written = producer.records();
       long[] read = positions();
       keepCommitting(timing.seconds() / 3);
       double healthyRate = slowest(read) / secondsSince(began);
+      cluster.meter().end(before);
       if (kills) {
         producer.expectFaults();
         groups.forEach(LeanConsumer::expectFaults);

@@ -196,6 +196,7 @@ final class Rounds {
 
   private void measure(Row row, int round, Running own, Map<String, Double> machine)
       throws IOException, InterruptedException {
+    own.broker.forgetMeasurement();
     own.broker.profile(round <= 0 ? null : options.profileOf(own.name));
     try {
       Map<String, Double> figures = row.measure(stage(own, row, round, machine), topic(row, round));
