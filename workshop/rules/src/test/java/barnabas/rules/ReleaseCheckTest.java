@@ -49,6 +49,23 @@ class ReleaseCheckTest {
     assertThat(run("touch New.java; release good", 2)).contains("New.java");
   }
 
+  @Test
+  void splitSeedsFailIfBothPartsMissTheSameCoveragePoint() throws Exception {
+    Files.writeString(
+        folder.resolve("workshop/releases/steps.txt"),
+        """
+        one  printf 'seeds\\nnot covered: a\\nnot covered: b\\n'
+        two  covers_rest_of one ${SIM:-printf} 'seeds\\nnot covered: %s\\n' "${MISSED:-c}"
+        """);
+    run("git commit -qam split", 0);
+
+    assertThat(run("release two", 1)).contains("two | failed");
+    assertThat(run("MISSED=b release", 1)).contains("one | passed", "two | failed");
+    assertThat(run("SIM=false release", 1)).contains("two | failed");
+    assertThat(run("release", 0)).contains("two | passed");
+    assertThat(run("git commit -qm fix --allow-empty; release two", 1)).contains("two | failed");
+  }
+
   private String run(String script, int code) throws Exception {
     Process process =
         new ProcessBuilder(

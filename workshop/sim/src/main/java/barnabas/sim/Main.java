@@ -205,6 +205,7 @@ public final class Main {
     for (Seeds range : Seeds.values()) {
       long scenarios = tally.scenarios(range);
       List<String> unmet = scenarios == 0 ? List.of() : tally.unmet(range);
+      // workshop/releases/check reads these lines.
       unmet.forEach(each -> out.println("not covered: " + each));
       metAll &=
           unmet.isEmpty()
