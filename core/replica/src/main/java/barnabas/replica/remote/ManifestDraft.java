@@ -85,7 +85,7 @@ public final class ManifestDraft {
   /// @param timeMs its retention counts from then if it has no timestamps
   Manifest.Entry put(ObjectContent content, long timeMs) throws IOException {
     ObjectName object = newName(ObjectName.Kind.DATA);
-    store.put(base.prefix().path(object), content);
+    content.put(store, base.prefix(), object);
     return content.entry(object, timeMs);
   }
 
@@ -218,13 +218,18 @@ public final class ManifestDraft {
     if (deferred) {
       return new RemoteLog(base.prefix(), base.name(), manifest);
     }
-    store.put(base.prefix().path(name), RemoteCodec.encode(manifest));
+    putListing(name, manifest);
     return new RemoteLog(base.prefix(), name, manifest);
+  }
+
+  private void putListing(ObjectName object, Manifest listing) throws IOException {
+    Manifest named = listing.withStoredName(base.prefix().storedName(object));
+    store.put(base.prefix().path(object), RemoteCodec.encode(named));
   }
 
   private Manifest.Entry storePage(List<Manifest.Entry> listed) throws IOException {
     ObjectName page = newName(ObjectName.Kind.PAGE);
-    store.put(base.prefix().path(page), RemoteCodec.encode(Manifest.DEFAULT.withObjects(listed)));
+    putListing(page, Manifest.DEFAULT.withObjects(listed));
     return new Manifest.Entry(
         page.number(),
         page.leaderEpoch(),

@@ -39,8 +39,12 @@ public final class ObjectContent implements ObjectStore.Content {
   private final List<Footer.Aborted> aborted;
   private final EpochHistory expectedEpochs;
   private final int batchBytes;
-  private final int footerBytes;
   private final boolean lost;
+  private String storedName = "";
+
+  /// It grows by the name in [#put].
+  private int footerBytes;
+
   private @Nullable Pass pass;
 
   /// Whole batches in a file.
@@ -79,7 +83,7 @@ public final class ObjectContent implements ObjectStore.Content {
                     new Footer.Aborted(each.producerId(), each.firstOffset(), each.lastOffset()))
             .toList();
     this.batchBytes = blocks.stream().mapToInt(Block::size).sum();
-    this.footerBytes = footer(Collections.nCopies(blocks.size(), Footer.Block.DEFAULT)).remaining();
+    this.footerBytes = footerSize();
   }
 
   /// An object that fails each read of the offsets [`from`, `to`), as their damaged batches did.
@@ -110,6 +114,12 @@ public final class ObjectContent implements ObjectStore.Content {
   /// The base offset of the block that is unreadable or damaged; -1 if none is.
   public long damagedOffset() {
     return pass == null ? -1 : pass.damagedOffset;
+  }
+
+  void put(ObjectStore store, RemotePrefix prefix, ObjectName name) throws IOException {
+    storedName = prefix.storedName(name);
+    footerBytes = footerSize();
+    store.put(prefix.path(name), this);
   }
 
   /// The entry of the object, once it is stored.
@@ -155,8 +165,12 @@ public final class ObjectContent implements ObjectStore.Content {
     return last;
   }
 
+  private int footerSize() {
+    return footer(Collections.nCopies(blocks.size(), Footer.Block.DEFAULT)).remaining();
+  }
+
   private ByteBuffer footer(List<Footer.Block> index) {
-    return RemoteCodec.encode(new Footer(baseOffset, index, aborted, lost));
+    return RemoteCodec.encode(new Footer(baseOffset, index, aborted, lost, storedName));
   }
 
   /// One reading from the beginning.

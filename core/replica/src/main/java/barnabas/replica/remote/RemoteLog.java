@@ -162,10 +162,23 @@ public record RemoteLog(RemotePrefix prefix, ObjectName name, Manifest manifest)
           || (content instanceof Manifest listing && !isPossible(listing))) {
         throw damaged(path, entry);
       }
-      return type.cast(content);
+      return type.cast(withoutName(content, path, entry));
     } catch (MissingObject _) {
       throw new DamagedObject(path, "missing", entry.baseOffset(), entry.endOffset());
     }
+  }
+
+  /// Detects an intact object that was put back under another's name. With such a manifest, a sweep
+  /// would delete the partition's records.
+  private static RemoteRecord withoutName(RemoteRecord content, String path, Manifest.Entry entry)
+      throws DamagedObject {
+    return switch (content) {
+      case Manifest listing when path.endsWith(listing.storedName()) -> listing.withStoredName("");
+      case Footer footer when path.endsWith(footer.storedName()) -> footer.withStoredName("");
+      default ->
+          throw new DamagedObject(
+              path, "a copy of another object", entry.baseOffset(), entry.endOffset());
+    };
   }
 
   /// A checksum does not stop crafted content, such as a page that lists itself as an object.

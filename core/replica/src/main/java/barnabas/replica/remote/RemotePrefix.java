@@ -28,6 +28,11 @@ public record RemotePrefix(String clusterId, PartitionId id) {
     return path(ObjectName.of(entry));
   }
 
+  /// The part of its path that an object contains. A rebuilt cluster has another id.
+  String storedName(ObjectName name) {
+    return path(name).substring(clusterId.length() + 1);
+  }
+
   String folder(long folder) {
     return root() + folder + "/";
   }

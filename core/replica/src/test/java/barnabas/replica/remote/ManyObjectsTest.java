@@ -1,6 +1,7 @@
 package barnabas.replica.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.log.file.EpochHistory;
 import barnabas.log.producer.DeletedProducers;
@@ -93,6 +94,42 @@ class ManyObjectsTest {
     late.store("t", 1, Map.of());
 
     assertThat(NewestManifest.find(store, PREFIX).name()).isEqualTo(log.name());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".manifest", ".page", ".data"})
+  void anotherPartitionsObjectCountsAsDamaged(String kind) throws IOException {
+    grow(512);
+    RemoteLog own = log;
+    List<String> paths = List.copyOf(store.objects().keySet());
+    var other = new RemotePrefix("c", new PartitionId(PREFIX.id().topicId(), 1));
+    log = RemoteLog.empty(other, ObjectName.of(RemotePointer.NONE.manifest()));
+    end = 0;
+    grow(512);
+    for (String path : paths) {
+      if (path.endsWith(kind)) {
+        store.objects().put(path, store.objects().get(path.replaceFirst("/0/", "/1/")));
+      }
+    }
+
+    assertThatThrownBy(
+            () -> {
+              var read = RemoteLog.read(store, PREFIX, new RemotePointer(own.summary(), 0, 0));
+              read.object(store, read.objectsFrom(store, 0).getFirst());
+            })
+        .isInstanceOf(DamagedObject.class)
+        .hasMessageContaining(kind + " is a copy of another object");
+  }
+
+  @Test
+  void anOlderManifestCountsAsDamaged() throws IOException {
+    grow(1);
+    byte[] older = store.objects().get(PREFIX.path(log.name()));
+    grow(2);
+
+    store.objects().put(PREFIX.path(log.name()), older);
+
+    assertThatThrownBy(() -> NewestManifest.find(store, PREFIX)).isInstanceOf(DamagedObject.class);
   }
 
   /// Gives each folder as many objects as single uploads would, with fewer manifests.
