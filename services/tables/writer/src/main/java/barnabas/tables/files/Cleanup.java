@@ -47,17 +47,30 @@ public record Cleanup(PinnedTable table) {
   /// Deletes the files that a writer has left before a commit, or in an expiry.
   public void deleteOrphans(long nowMs) {
     Map<String, String> orphans = new HashMap<>();
+    Set<String> listed = new HashSet<>();
     for (String folder :
         List.of(table.table().location() + "/data/", table.table().location() + "/metadata/")) {
-      table.io().list(folder).stream()
-          .filter(name -> FileNames.isOld(name, nowMs))
-          .forEach(name -> orphans.put(name, folder));
+      for (String name : table.io().list(folder)) {
+        listed.add(name);
+        if (FileNames.isOld(name, nowMs)) {
+          orphans.put(name, folder);
+        }
+      }
     }
     if (orphans.isEmpty() || !isAllowed()) {
       return;
     }
-    forEachReachable(location -> orphans.remove(FileNames.of(location)));
-    if (!orphans.isEmpty()) {
+    ReachableFileUtil.metadataFileLocations(table.table(), false)
+        .forEach(location -> orphans.remove(FileNames.of(location)));
+    Set<String> unlisted = new HashSet<>();
+    forEachFileOfSnapshots(
+        location -> {
+          orphans.remove(FileNames.of(location));
+          if (!listed.contains(FileNames.of(location))) {
+            unlisted.add(location);
+          }
+        });
+    if (!orphans.isEmpty() && allExist(unlisted)) {
       // Only a commit proves that no newer snapshot has these files.
       table.table().updateProperties().set("barnabas.swept", UUID.randomUUID().toString()).commit();
       orphans.forEach((name, folder) -> table.io().deleteFile(folder + name));
@@ -65,8 +78,24 @@ public record Cleanup(PinnedTable table) {
     }
   }
 
-  private void forEachReachable(Consumer<String> visitor) {
-    ReachableFileUtil.metadataFileLocations(table.table(), false).forEach(visitor);
+  /// Manifests have no checksum, and a damaged name in one makes a live file look like an orphan.
+  private boolean allExist(Set<String> locations) {
+    Map<String, Set<String>> folders = new HashMap<>();
+    for (String location : locations) {
+      String folder = location.substring(0, location.lastIndexOf('/') + 1);
+      if (!location.startsWith(table.table().location() + "/")
+          || !folders
+              .computeIfAbsent(folder, _ -> Set.copyOf(table.io().list(folder)))
+              .contains(FileNames.of(location))) {
+        LOG.warn(
+            "keeping the orphan files of {}: its folder lacks {}", table.table().name(), location);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void forEachFileOfSnapshots(Consumer<String> visitor) {
     Set<ManifestFile> manifests = new HashSet<>();
     for (Snapshot snapshot : table.metadata().snapshots()) {
       visitor.accept(snapshot.manifestListLocation());

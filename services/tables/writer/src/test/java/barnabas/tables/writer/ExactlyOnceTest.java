@@ -201,6 +201,21 @@ class ExactlyOnceTest {
   }
 
   @Test
+  void noOrphanIsDeletedWhileAManifestNamesAMissingFile() throws IOException {
+    var topic = rig.topic();
+    topic.send(null, "a");
+    Path data = Path.of(URI.create(topic.write().table().table().location())).resolve("data");
+    Path renamed = data.resolve("b1000000000000-x");
+    try (var files = Files.list(data)) {
+      Files.move(files.findAny().orElseThrow(), renamed);
+    }
+
+    new Cleanup(topic.table()).deleteOrphans(1_000_090_000_000L);
+
+    assertThat(renamed).exists();
+  }
+
+  @Test
   void longValuesGetNoBoundsAlsoInAMerge() throws IOException {
     var topic = rig.topic("iceberg.maintenance.enable=false");
     for (int i = 0; i < 3; i++) {
