@@ -104,8 +104,12 @@ class TieredTopicsTest {
     var consuming = CompletableFuture.supplyAsync(() -> run(source, "consume damaged"));
     await(source, "topics describe damaged", "is missing");
     String checks = run(source, "doctor").out();
+    run(source, "queues reset waiting --topic damaged --to-earliest --execute").done();
+    var queue = run(source, "consume damaged --queue waiting -X default.api.timeout.ms=3000");
     Files.move(aside, object);
 
+    assertThat(queue.code()).isOne();
+    assertThat(queue.err()).contains("waiting has records in damaged-0");
     assertThat(checks)
         .containsPattern("warning +damaged-0: offsets \\d+ to \\d+ ")
         .contains(object.getFileName().toString(), "Put the object back");

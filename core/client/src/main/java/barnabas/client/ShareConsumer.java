@@ -85,6 +85,17 @@ public final class ShareConsumer {
     return !byLeader.isEmpty();
   }
 
+  /// The partitions that the coordinator has assigned to it, also those without a leader.
+  public SortedSet<TopicPartition> assignment() {
+    SortedSet<TopicPartition> assigned = new TreeSet<>();
+    for (var topic : member.assignment()) {
+      if (cluster.topology().nameOf(topic.topicId()) instanceof String name) {
+        topic.partitions().forEach(index -> assigned.add(new TopicPartition(name, index)));
+      }
+    }
+    return assigned;
+  }
+
   /// Waits for records. Only one poll may wait at a time.
   ///
   /// @param recordsMax lowers `max.poll.records`

@@ -233,7 +233,8 @@ public final class ConsumeCommand implements Callable<Integer> {
         release
             ? AcknowledgeType.RELEASE
             : reject ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT;
-    try (var admin = connecting.admin()) {
+    try (var admin = connecting.admin();
+        ToolLoop loop = connecting.loop()) {
       if (!Lookups.queueExists(admin, name)
           && !QueueSettings.keysSet(admin, List.of(name))
               .getOrDefault(name, List.of())
@@ -242,11 +243,10 @@ public final class ConsumeCommand implements Callable<Integer> {
             "consume: %s is a new queue; it skips existing records, unless './barnabas queues set %s --from earliest' came first"
                 .formatted(name, name));
       }
-    }
-    try (ToolLoop loop = connecting.loop()) {
       List<String> distinct = topics.stream().distinct().toList();
       reportAbsent(loop, distinct);
-      new QueueRun(loop, settings, printed, terminal).run(distinct, verdict, count, follow);
+      new QueueRun(loop, settings, new QueueBacklog(admin, name), printed, terminal)
+          .run(distinct, verdict, count, follow);
     }
   }
 

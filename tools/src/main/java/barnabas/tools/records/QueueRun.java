@@ -8,26 +8,30 @@ import barnabas.client.AcquiredRecord;
 import barnabas.client.Reply;
 import barnabas.client.ShareConsumer;
 import barnabas.client.ShareConsumerSettings;
+import barnabas.client.TopicPartition;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Prints the records that a member of a share group acquires, and acknowledges each once it is
 /// printed. Owned by the command's thread.
 record QueueRun(
-    ToolLoop loop, ShareConsumerSettings settings, RecordFormat format, Terminal terminal) {
+    ToolLoop loop,
+    ShareConsumerSettings settings,
+    QueueBacklog backlog,
+    RecordFormat format,
+    Terminal terminal) {
   private static final long POLL_MS = 1_000;
+  private static final long LAST_POLL_MS = 200;
   private static final long CLOSE_SECONDS = 5;
 
   /// Polls grow slowly: if the output ends, as with `| head`, the last poll's records lose an
   /// attempt.
   private static final int PRINTED_PER_FETCHED = 10;
-
-  /// The lowest `share.partition.max.record.locks` that brokers allow by default.
-  private static final int LOCKS_MIN = 100;
 
   /// @param follow whether to wait for more when no record is available
   void run(
@@ -54,19 +58,20 @@ record QueueRun(
       ShareConsumer consumer, AcquiredRecord.AcknowledgeType verdict, long count, boolean follow) {
     boolean defers = verdict == AcquiredRecord.AcknowledgeType.RELEASE && !follow;
     List<AcquiredRecord> printed = new ArrayList<>();
-    long beganNanos = System.nanoTime();
+    long progressNanos = System.nanoTime();
     for (long done = 0; done < count; ) {
       boolean assigned = loop.<Boolean>await(promise -> promise.complete(consumer.isAssigned()));
       long wanted = Math.min(count - done, 1 + done / PRINTED_PER_FETCHED);
-      List<AcquiredRecord> records = poll(consumer, (int) Math.min(wanted, Integer.MAX_VALUE));
-      if (records.isEmpty() && !follow) {
-        if (assigned) {
+      List<AcquiredRecord> records = poll(consumer, POLL_MS, wanted);
+      if (records.isEmpty() && !follow && isDrained(consumer, assigned, progressNanos)) {
+        // The last records may have been acquired during that check.
+        records = poll(consumer, LAST_POLL_MS, wanted);
+        if (records.isEmpty()) {
           warnOfLockLimit(printed.size());
           break;
-        } else if (System.nanoTime() - beganNanos > settings.client().apiTimeoutMs() * 1_000_000L) {
-          throw new ToolFailure(
-              "the queue's coordinator, or the leaders of its partitions, can't be reached");
         }
+      } else if (records.isEmpty()) {
+        acknowledge(consumer, printed, AcquiredRecord.AcknowledgeType.RENEW);
       }
       records.forEach(each -> format.print(terminal, each.partition(), each.record()));
       if (terminal.out().checkError()) {
@@ -81,23 +86,44 @@ record QueueRun(
         acknowledge(consumer, printed, verdict);
         printed.clear();
       }
+      progressNanos = records.isEmpty() ? progressNanos : System.nanoTime();
     }
     acknowledge(consumer, printed, verdict);
   }
 
+  /// An empty poll may also mean a slow broker, or a slow remote store.
+  ///
+  /// @throws ToolFailure if it has waited too long since the last record
+  private boolean isDrained(ShareConsumer consumer, boolean assigned, long progressNanos) {
+    String obstacle = "the queue's coordinator, or the leaders of its partitions, can't be reached";
+    if (assigned) {
+      Set<TopicPartition> own = loop.await(promise -> promise.complete(consumer.assignment()));
+      if (!(backlog.findIn(own) instanceof TopicPartition partition)) {
+        return true;
+      }
+      obstacle =
+          "the queue %s has records in %s that were not delivered in time; run './barnabas doctor', or wait with --follow"
+              .formatted(settings.groupId(), partition);
+    }
+    if (System.nanoTime() - progressNanos > settings.client().apiTimeoutMs() * 1_000_000L) {
+      throw new ToolFailure(obstacle);
+    }
+    return false;
+  }
+
   private void warnOfLockLimit(int held) {
-    if (held >= LOCKS_MIN) {
+    if (held >= QueueBacklog.LOCKS_MIN) {
       terminal.message(
           "consume: the queue may have more records: --release holds those it prints until it ends, and share.partition.max.record.locks limits them");
     }
   }
 
-  private List<AcquiredRecord> poll(ShareConsumer consumer, int recordsMax) {
+  private List<AcquiredRecord> poll(ShareConsumer consumer, long timeoutMs, long recordsMax) {
     return loop.await(
         promise ->
             consumer.poll(
-                POLL_MS,
-                recordsMax,
+                timeoutMs,
+                (int) Math.min(recordsMax, Integer.MAX_VALUE),
                 Reply.of(
                     promise::complete,
                     (code, message) ->
