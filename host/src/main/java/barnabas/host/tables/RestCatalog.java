@@ -15,6 +15,7 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.process.Causes;
 import barnabas.tables.catalog.CatalogLog;
+import barnabas.tables.catalog.MetadataChecksum;
 import barnabas.tables.catalog.TableNames;
 import barnabas.tables.catalog.Warehouse;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -209,7 +210,8 @@ public final class RestCatalog implements Endpoint<JettyExchange> {
             + "[^/]{36}/metadata/[^/]+\\.json")) {
       throw new IOException("the entry of " + entry.name() + " names another topic's file");
     }
-    byte[] piece = warehouse.store().get(name, 0, PIECE_BYTES);
+    var checksum = new MetadataChecksum();
+    byte[] piece = piece(warehouse, name, 0, checksum);
     OutputStream out = call.exchange.output();
     out.write(
         "{\"metadata-location\":%s,\"config\":%s,\"metadata\":"
@@ -219,11 +221,22 @@ public final class RestCatalog implements Endpoint<JettyExchange> {
             .getBytes(UTF_8));
     for (long at = PIECE_BYTES; piece.length == PIECE_BYTES; at += PIECE_BYTES) {
       out.write(piece);
-      piece = warehouse.store().get(name, at, PIECE_BYTES);
+      piece = piece(warehouse, name, at, checksum);
     }
     out.write(piece);
     out.write('}');
     out.close();
+  }
+
+  /// Fails at the last piece of a damaged file, so the client gets no complete answer.
+  private static byte[] piece(Warehouse warehouse, String name, long at, MetadataChecksum checksum)
+      throws IOException {
+    byte[] piece = warehouse.store().get(name, at, PIECE_BYTES);
+    checksum.add(piece);
+    if (piece.length < PIECE_BYTES) {
+      checksum.verify(name);
+    }
+    return piece;
   }
 
   private String existing(String namespace) throws IOException {

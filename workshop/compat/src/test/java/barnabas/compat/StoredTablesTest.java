@@ -3,6 +3,7 @@ package barnabas.compat;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.compat.harness.Broker;
 import barnabas.compat.harness.Scenarios;
@@ -74,10 +75,19 @@ final class StoredTablesTest {
           assertThat(rows("kafka_errors", topic)).isEqualTo(2);
           assertThat(tables).anyMatch(metadata("kafka", topic).get("location").asText()::endsWith);
         }
+        assertThatDamagedMetadataIsRefused();
       } finally {
         Files.delete(WAREHOUSE);
       }
     }
+  }
+
+  private void assertThatDamagedMetadataIsRefused() throws IOException {
+    String location = get("v1/namespaces/kafka/tables/fresh").get("metadata-location").asText();
+    Path file = Path.of(URI.create(location));
+    Files.writeString(file, Files.readString(file).replace("\"3\"", "\"2\""));
+
+    assertThatThrownBy(() -> metadata("kafka", "fresh")).hasMessageContaining("code: 503");
   }
 
   private int rows(String namespace, String table) {

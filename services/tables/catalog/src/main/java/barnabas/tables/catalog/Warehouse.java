@@ -33,14 +33,23 @@ public record Warehouse(StoreUrl url, ObjectStore store) implements AutoCloseabl
 
   /// @throws IOException if the location is elsewhere. Others can write the files that name it.
   public String name(String location) throws IOException {
-    // Hadoop spells these schemes differently.
-    String usual = location.replaceFirst("^(file:)?/+", "file:///").replaceFirst("^s3a:", "s3:");
-    String root = location("");
-    if (!usual.startsWith(root)
-        || usual.substring(root.length()).matches("(?s)/.*|(.*/)?\\.\\.(/.*)?")) {
-      throw new IOException(location + " is outside of this broker's iceberg.warehouse, " + root);
+    if (!contains(location)) {
+      throw new IOException(
+          location + " is outside of this broker's iceberg.warehouse, " + location(""));
     }
-    return usual.substring(root.length());
+    return normalized(location).substring(location("").length());
+  }
+
+  public boolean contains(String location) {
+    String usual = normalized(location);
+    String root = location("");
+    return usual.startsWith(root)
+        && !usual.substring(root.length()).matches("(?s)/.*|(.*/)?\\.\\.(/.*)?");
+  }
+
+  /// Hadoop spells these schemes differently.
+  private static String normalized(String location) {
+    return location.replaceFirst("^(file:)?/+", "file:///").replaceFirst("^s3a:", "s3:");
   }
 
   /// The properties with which a reader finds the bucket. It needs credentials of its own.

@@ -2,6 +2,7 @@ package barnabas.tables.files;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -47,11 +48,10 @@ public record Cleanup(PinnedTable table) {
   /// Deletes the files that a writer has left before a commit, or in an expiry.
   public void deleteOrphans(long nowMs) {
     Map<String, String> orphans = new HashMap<>();
-    Set<String> listed = new HashSet<>();
+    Map<String, Set<String>> listings = new HashMap<>();
     for (String folder :
         List.of(table.table().location() + "/data/", table.table().location() + "/metadata/")) {
-      for (String name : table.io().list(folder)) {
-        listed.add(name);
+      for (String name : listings.computeIfAbsent(folder, table.io()::list)) {
         if (FileNames.isOld(name, nowMs)) {
           orphans.put(name, folder);
         }
@@ -62,15 +62,21 @@ public record Cleanup(PinnedTable table) {
     }
     ReachableFileUtil.metadataFileLocations(table.table(), false)
         .forEach(location -> orphans.remove(FileNames.of(location)));
-    Set<String> unlisted = new HashSet<>();
+    List<String> missing = new ArrayList<>();
     forEachFileOfSnapshots(
         location -> {
           orphans.remove(FileNames.of(location));
-          if (!listed.contains(FileNames.of(location))) {
-            unlisted.add(location);
+          if (missing.isEmpty() && !exists(location, listings)) {
+            missing.add(location);
           }
         });
-    if (!orphans.isEmpty() && allExist(unlisted)) {
+    if (!orphans.isEmpty() && !missing.isEmpty()) {
+      // Other engines' manifests have no checksum, and a damaged name makes a live file an orphan.
+      LOG.warn(
+          "keeping the orphan files of {}: the warehouse lacks {}",
+          table.table().name(),
+          missing.getFirst());
+    } else if (!orphans.isEmpty()) {
       // Only a commit proves that no newer snapshot has these files.
       table.table().updateProperties().set("barnabas.swept", UUID.randomUUID().toString()).commit();
       orphans.forEach((name, folder) -> table.io().deleteFile(folder + name));
@@ -78,21 +84,13 @@ public record Cleanup(PinnedTable table) {
     }
   }
 
-  /// Manifests have no checksum, and a damaged name in one makes a live file look like an orphan.
-  private boolean allExist(Set<String> locations) {
-    Map<String, Set<String>> folders = new HashMap<>();
-    for (String location : locations) {
-      String folder = location.substring(0, location.lastIndexOf('/') + 1);
-      if (!location.startsWith(table.table().location() + "/")
-          || !folders
-              .computeIfAbsent(folder, _ -> Set.copyOf(table.io().list(folder)))
-              .contains(FileNames.of(location))) {
-        LOG.warn(
-            "keeping the orphan files of {}: its folder lacks {}", table.table().name(), location);
-        return false;
-      }
-    }
-    return true;
+  private boolean exists(String location, Map<String, Set<String>> listings) {
+    String folder = location.substring(0, location.lastIndexOf('/') + 1);
+    return listings
+        .computeIfAbsent(
+            folder,
+            _ -> table.io().warehouse().contains(folder) ? table.io().list(folder) : Set.of())
+        .contains(FileNames.of(location));
   }
 
   private void forEachFileOfSnapshots(Consumer<String> visitor) {

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.tables.catalog.CatalogLog;
+import barnabas.tables.catalog.MetadataChecksum;
 import java.io.IOException;
 import java.util.Map;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import org.apache.iceberg.CatalogUtil;
 import org.apache.iceberg.LocationProviders;
 import org.apache.iceberg.TableMetadata;
@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A table in the built-in catalog. Owned by one thread.
 final class LogOperations implements TableOperations {
-  private static final String CHECKSUM = "-crc";
-
   private final CatalogLog log;
   private final FileIO io;
   private final String topic;
@@ -91,9 +89,7 @@ final class LogOperations implements TableOperations {
   private TableMetadata read(String file) throws IOException {
     try (var in = io.newInputFile(file).newStream()) {
       byte[] json = in.readAllBytes();
-      if (FileNames.of(file).contains(CHECKSUM) && !file.endsWith(suffix(json))) {
-        throw new IOException(file + " does not match the checksum in its name");
-      }
+      new MetadataChecksum().add(json).verify(file);
       return TableMetadataParser.fromJson(file, new String(json, UTF_8));
     }
   }
@@ -101,17 +97,12 @@ final class LogOperations implements TableOperations {
   private String write(TableMetadata metadata) throws IOException {
     byte[] json = TableMetadataParser.toJson(metadata).getBytes(UTF_8);
     String file =
-        metadata.location() + "/metadata/" + FileNames.dated(UUID.randomUUID() + suffix(json));
+        metadata.location()
+            + "/metadata/"
+            + FileNames.dated(UUID.randomUUID() + new MetadataChecksum().add(json).suffix());
     try (var out = io.newOutputFile(file).create()) {
       out.write(json);
     }
     return file;
-  }
-
-  /// One changed digit of a position would skip or double records.
-  private static String suffix(byte[] json) {
-    var checksum = new CRC32C();
-    checksum.update(json);
-    return "%s%08x.metadata.json".formatted(CHECKSUM, checksum.getValue());
   }
 }

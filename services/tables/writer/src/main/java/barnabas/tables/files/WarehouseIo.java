@@ -31,8 +31,7 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
   /// Only metadata is read without its length.
   @Override
   public InputFile newInputFile(String location) {
-    return new InMemoryInputFile(
-        location, call(() -> warehouse.store().get(warehouse.name(location))));
+    return readWhole(warehouse, location);
   }
 
   @Override
@@ -75,6 +74,15 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
     }
   }
 
+  private static InputFile readWhole(Warehouse warehouse, String location) {
+    byte[] bytes = call(() -> warehouse.store().get(warehouse.name(location)));
+    return new InMemoryInputFile(
+        location,
+        ManifestChecksum.appliesTo(location)
+            ? call(() -> ManifestChecksum.verified(location, bytes))
+            : bytes);
+  }
+
   interface Io<T> {
     T run() throws IOException;
   }
@@ -87,7 +95,15 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
 
     @Override
     public SeekableInputStream newStream() {
-      return new RangeStream(warehouse.store(), call(() -> warehouse.name(location)), getLength);
+      if (!ManifestChecksum.appliesTo(location)) {
+        return new RangeStream(warehouse.store(), call(() -> warehouse.name(location)), getLength);
+      }
+      InputFile whole = readWhole(warehouse, location);
+      if (whole.getLength() != getLength) {
+        throw new UncheckedIOException(
+            new IOException(location + " should have " + getLength + " bytes"));
+      }
+      return whole.newStream();
     }
   }
 
@@ -237,6 +253,9 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
         }
         try {
           out.close();
+          if (ManifestChecksum.appliesTo(location)) {
+            Files.write(file, ManifestChecksum.add(Files.readAllBytes(file)));
+          }
           warehouse.store().put(name, this);
           warehouse.makeReadable(name);
           stored = true;

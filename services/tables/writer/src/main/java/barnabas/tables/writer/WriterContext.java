@@ -99,7 +99,8 @@ record WriterContext(
     } catch (IOException e) {
       throw new IOException(
           "all brokers need the same iceberg.warehouse, in a bucket or a shared folder, but this one can't read "
-              + location,
+              + location
+              + "; if no broker has that file, create an empty one",
           e);
     }
   }

@@ -263,6 +263,27 @@ class ExactlyOnceTest {
     assertThat(topic.run(topic.writer).reason()).contains(file.toString(), "checksum");
   }
 
+  @Test
+  void aFlippedBitInAManifestOrItsListIsRefused() throws IOException {
+    var topic = rig.topic();
+    topic.send(null, "a");
+    var table = topic.write().table().table();
+    var manifest = table.currentSnapshot().allManifests(table.io()).getFirst();
+    for (String location :
+        List.of(manifest.path(), table.currentSnapshot().manifestListLocation())) {
+      Path file = Path.of(URI.create(location));
+      byte[] bytes = Files.readAllBytes(file);
+      for (int at = bytes.length - 1; at >= 0; at -= 101) {
+        bytes[at] ^= 1;
+        Files.write(file, bytes);
+        bytes[at] ^= 1;
+
+        assertThatThrownBy(() -> table.io().newInputFile(location, bytes.length).newStream())
+            .hasMessageContaining(location + " does not match its checksum");
+      }
+    }
+  }
+
   /// They come last, so a long list can be truncated before them.
   @Test
   void noCommitBuildsOnAManifestListWithoutItsDeletes() throws IOException {
