@@ -42,6 +42,9 @@ final class StateUploader {
   private static final int TIMEOUT_MS = 15_000;
   private static final int GROUPS_PER_SLICE = 100;
 
+  /// Unchanged state is copied again, which replaces a damaged or deleted copy: daily by default.
+  private static final int REFRESH_INTERVALS = 288;
+
   private final NodeContext node;
   private final NodeServices services;
   private final Shard shard;
@@ -137,10 +140,11 @@ final class StateUploader {
 
   private boolean isDue(Version now) {
     Stored last = stored.get(now.kind);
-    return last == null
-        || last.version.urgent != now.urgent
-        || (!last.version.equals(now)
-            && (shard.loop().nanos() - last.nanos) / 1_000_000 >= setting(INTERVAL));
+    if (last == null || last.version.urgent != now.urgent) {
+      return true;
+    }
+    long intervals = (shard.loop().nanos() - last.nanos) / 1_000_000 / setting(INTERVAL);
+    return intervals >= (last.version.equals(now) ? REFRESH_INTERVALS : 1);
   }
 
   /// @param failure the last one of this round

@@ -63,6 +63,18 @@ class StateUploaderTest {
   }
 
   @Test
+  void aDamagedCopyOfUnchangedStateIsReplaced() throws IOException {
+    nodes.createTopic("t", 1);
+    nodes.world.runFor(2 * ROUND_MS);
+    store.objects().values().forEach(bytes -> bytes[bytes.length / 2] ^= 1);
+    assertThat(folders().getLast().read(store, _ -> {})).isNull();
+
+    nodes.world.runFor(200 * ROUND_MS);
+
+    assertThat(image().topics()).containsOnlyKeys("t");
+  }
+
+  @Test
   void secretConfigsAreNotStored() throws IOException {
     nodes.configure(ConfigResource.ALL_BROKERS, "plugin.password", "sesame");
     nodes.configure(ConfigResource.broker(1), "plugin.token", "sesame");

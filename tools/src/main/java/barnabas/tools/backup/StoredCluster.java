@@ -37,11 +37,16 @@ record StoredCluster(String clusterId, String origin, StatePart metadata, Cluste
   /// @param wanted a cluster id or a [#name]; null if the store has only one cluster with topics
   static StoredCluster choose(ObjectStore store, @Nullable String wanted, Consumer<String> problems)
       throws IOException {
-    List<StoredCluster> all = all(store, wanted, problems);
+    List<String> damaged = new ArrayList<>();
+    List<StoredCluster> all = all(store, wanted, problems.andThen(damaged::add));
     if (all.stream().anyMatch(StoredCluster::isInUse)) {
       all.removeIf(each -> !each.isInUse());
     }
-    if (all.isEmpty()) {
+    if (!damaged.isEmpty() && all.stream().noneMatch(each -> wanted != null || each.isInUse())) {
+      throw new ToolFailure(
+          "the store has no readable metadata of a cluster with topics: %s; put one of these objects back"
+              .formatted(String.join(", ", damaged)));
+    } else if (all.isEmpty()) {
       throw new ToolFailure(
           "the store has no readable state of "
               + (wanted == null

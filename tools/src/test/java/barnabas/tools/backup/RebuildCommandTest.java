@@ -115,6 +115,18 @@ class RebuildCommandTest {
   }
 
   @Test
+  void damagedMetadataIsNamed() throws Exception {
+    TestCluster old = start("old", 1);
+    old.await("its state", () -> !objects("old", ".last").isEmpty());
+    old.close();
+    for (Path copy : objects("old", ".last")) {
+      Files.writeString(copy, "damage");
+    }
+
+    assertThat(rebuild(start("new", 1), "").refused()).contains(".last is damaged");
+  }
+
+  @Test
   void manifestsThatAreNewerThanTheStateCountAndDamageIsRefused() throws Exception {
     TestCluster old = start("old", 1, REGISTRY, "127.0.0.1:0");
     upload(old, "damaged", "a:1");
