@@ -33,8 +33,9 @@ public sealed class ConnectionOptions permits ChangeOptions {
   /// Short, so that the user quickly learns of an unresponsive broker.
   private static final String REACH_MS = "2000";
 
-  /// With TLS or SASL: a new JVM is slow at cryptography, and may have to fetch a token.
-  private static final String SECURED_REACH_MS = "10000";
+  /// With TLS or SASL, a new JVM is slow at cryptography, and may have to fetch a token. Long
+  /// operations often run unattended, beside a busy broker.
+  private static final String SLOW_REACH_MS = "10000";
 
   /// How long a refused connection is retried, in case the broker is about to start.
   private static final String TRY_AGAIN_MS = "1000";
@@ -91,6 +92,7 @@ public sealed class ConnectionOptions permits ChangeOptions {
   private boolean isSource;
 
   private boolean defaultsApplied;
+  private boolean longRunning;
 
   /// For the source of an import, to which the environment's settings do not apply.
   public static ConnectionOptions ofSource(String servers, @Nullable String path) {
@@ -117,7 +119,13 @@ public sealed class ConnectionOptions permits ChangeOptions {
 
   /// For long operations: once connected, it keeps retrying when nodes fail.
   public BlockingAdmin patientAdmin() {
+    markLongRunning();
     return connect(true, loop -> reach(loop, List.of()));
+  }
+
+  /// Makes all its clients wait longer for a broker's first answer.
+  public void markLongRunning() {
+    longRunning = true;
   }
 
   /// Only for probing nodes by address: it does not contact a bootstrap server.
@@ -210,7 +218,7 @@ public sealed class ConnectionOptions permits ChangeOptions {
   }
 
   private String reachMs() {
-    return isSecured() ? SECURED_REACH_MS : REACH_MS;
+    return longRunning || isSecured() ? SLOW_REACH_MS : REACH_MS;
   }
 
   /// Builds client settings. `-X` overrides `ofCommand`, which overrides the file. The file may
@@ -226,7 +234,7 @@ public sealed class ConnectionOptions permits ChangeOptions {
     settings.put("client.id", "barnabas-tools");
     settings.put("default.api.timeout.ms", "15000");
     settings.put("request.timeout.ms", "10000");
-    settings.put("connection.silence.ms", isSecured() ? SECURED_REACH_MS : "1000");
+    settings.put("connection.silence.ms", isSecured() ? SLOW_REACH_MS : "1000");
     if (servers().contains(",")) {
       // Another bootstrap server may answer.
       settings.put("socket.connection.setup.timeout.ms", reachMs());

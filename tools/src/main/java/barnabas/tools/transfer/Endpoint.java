@@ -65,6 +65,7 @@ public final class Endpoint implements AutoCloseable {
   ///
   /// @param label begins its error messages
   public static Endpoint of(ConnectionOptions options, String label, Consumer<String> warnings) {
+    options.markLongRunning();
     try {
       return new Endpoint(options, label, options.admin(), warnings, null);
     } catch (ToolFailure unreachable) {
