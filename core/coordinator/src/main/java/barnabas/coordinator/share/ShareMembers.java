@@ -336,7 +336,7 @@ public final class ShareMembers {
 
     @Override
     public void stays(String why) {
-      LOG.info("{}: share group {}: member {} {}", context.name(), key.groupId, key.memberId, why);
+      LOG.debug("{}: share group {}: member {} {}", context.name(), key.groupId, key.memberId, why);
     }
 
     @Override

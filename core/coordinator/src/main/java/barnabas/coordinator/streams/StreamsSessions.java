@@ -173,7 +173,7 @@ public final class StreamsSessions {
 
     @Override
     public void stays(String why) {
-      LOG.info("{}: streams group {}: member {} {}", context.name(), groupId, memberId, why);
+      LOG.debug("{}: streams group {}: member {} {}", context.name(), groupId, memberId, why);
     }
 
     @Override
