@@ -80,6 +80,11 @@ public final class ShareConsumer {
     member.subscribe(List.copyOf(topics));
   }
 
+  /// Its id in the group's description.
+  public String memberId() {
+    return memberId;
+  }
+
   /// Whether it knows a partition to fetch from.
   public boolean isAssigned() {
     return !byLeader.isEmpty();

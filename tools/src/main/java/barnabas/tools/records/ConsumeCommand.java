@@ -245,8 +245,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       }
       List<String> distinct = topics.stream().distinct().toList();
       reportAbsent(loop, distinct);
-      new QueueRun(loop, settings, new QueueBacklog(admin, name), printed, terminal)
-          .run(distinct, verdict, count, follow);
+      new QueueRun(loop, settings, admin, printed, terminal).run(distinct, verdict, count, follow);
     }
   }
 

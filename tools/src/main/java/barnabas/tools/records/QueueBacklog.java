@@ -1,50 +1,52 @@
 package barnabas.tools.records;
 
 import barnabas.admin.connection.BlockingAdmin;
-import barnabas.client.Admin;
+import barnabas.client.AcquiredRecord;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.wire.DescribeQueueResponse;
-import barnabas.wire.DescribeQueueResponse.QueuePartition;
 import barnabas.wire.ErrorCode;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
-/// Asks the brokers whether a queue has records that a worker should get now.
-record QueueBacklog(BlockingAdmin admin, String group) {
-  /// The lowest `share.partition.max.record.locks` that brokers allow by default.
-  static final int LOCKS_MIN = 100;
+/// The brokers' view of the records that a member of a queue can still get.
+///
+/// @param partitions those with such records, also in transit, and those whose state is unknown
+/// @param position changes while the brokers skip records, or deliver them to other members
+record QueueBacklog(SortedSet<TopicPartition> partitions, long position) {
+  static final QueueBacklog NONE = new QueueBacklog(new TreeSet<>(), 0);
 
-  /// One of these partitions that has such records, or whose leader does not answer. Null if there
-  /// is none, or if the brokers don't describe the queue, like Apache Kafka.
-  @Nullable TopicPartition findIn(Set<TopicPartition> assigned) {
+  /// @param held the records that it has received, but not acknowledged
+  record Member(String id, Set<TopicPartition> assigned, List<AcquiredRecord> held) {}
+
+  /// [#NONE] if the brokers don't describe the queue, like Apache Kafka.
+  static QueueBacklog ask(BlockingAdmin admin, String group, Member member) {
     DescribeQueueResponse queue =
         admin.probe(
             BlockingAdmin.unless(
                 List.of(ErrorCode.UNSUPPORTED_VERSION, ErrorCode.GROUP_AUTHORIZATION_FAILED),
-                DescribeQueueResponse.DEFAULT,
-                (one, reply) -> new ShareAdmin(one).describeQueue(group, 0, reply)));
-    for (QueuePartition each : queue.partitions()) {
-      var name = new TopicPartition(each.topic(), each.partition());
-      if (assigned.contains(name)
-          && each.acquired() < LOCKS_MIN
-          && (each.ready() > 0 || each.endOffset() < 0 || hasUnread(name, each))) {
-        return name;
-      }
-    }
-    return null;
+                DescribeQueueResponse.DEFAULT.withErrorCode(ErrorCode.UNSUPPORTED_VERSION.code()),
+                (one, reply) -> new ShareAdmin(one).describeQueue(group, 1, reply)));
+    return queue.errorCode() == ErrorCode.NONE.code() ? of(queue, member) : NONE;
   }
 
-  /// Records behind an open transaction don't count.
-  private boolean hasUnread(TopicPartition name, QueuePartition partition) {
-    if (partition.unread() == 0 || partition.full()) {
-      return false;
+  static QueueBacklog of(DescribeQueueResponse queue, Member member) {
+    SortedSet<TopicPartition> partitions = new TreeSet<>(member.assigned);
+    long position = 0;
+    for (var each : queue.partitions()) {
+      var name = new TopicPartition(each.topic(), each.partition());
+      long received = member.held.stream().filter(one -> one.partition().equals(name)).count();
+      boolean inTransit =
+          each.holders().stream()
+              .anyMatch(one -> one.memberId().equals(member.id) && one.records() > received);
+      if (each.endOffset() >= 0 && !each.deliverable() && !inTransit) {
+        partitions.remove(name);
+      } else if (partitions.contains(name)) {
+        position += each.endOffset() - each.unread();
+      }
     }
-    SortedMap<TopicPartition, Long> stable =
-        admin.probe((one, reply) -> one.listStableOffsets(Map.of(name, Admin.LATEST), reply));
-    return partition.endOffset() - partition.unread() < stable.getOrDefault(name, Long.MAX_VALUE);
+    return new QueueBacklog(partitions, position);
   }
 }

@@ -22,12 +22,17 @@ import java.util.concurrent.TimeUnit;
 record QueueRun(
     ToolLoop loop,
     ShareConsumerSettings settings,
-    QueueBacklog backlog,
+    BlockingAdmin admin,
     RecordFormat format,
     Terminal terminal) {
   private static final long POLL_MS = 1_000;
-  private static final long LAST_POLL_MS = 200;
   private static final long CLOSE_SECONDS = 5;
+
+  /// A third of the shortest lock that brokers allow by default.
+  private static final long RENEW_NANOS = 5_000_000_000L;
+
+  /// The lowest `share.partition.max.record.locks` that brokers allow by default.
+  private static final int LOCKS_MIN = 100;
 
   /// Polls grow slowly: if the output ends, as with `| head`, the last poll's records lose an
   /// attempt.
@@ -59,19 +64,27 @@ record QueueRun(
     boolean defers = verdict == AcquiredRecord.AcknowledgeType.RELEASE && !follow;
     List<AcquiredRecord> printed = new ArrayList<>();
     long progressNanos = System.nanoTime();
+    long position = 0;
+    boolean renews = defers;
+    long renewedNanos = progressNanos;
     for (long done = 0; done < count; ) {
       boolean assigned = loop.<Boolean>await(promise -> promise.complete(consumer.isAssigned()));
       long wanted = Math.min(count - done, 1 + done / PRINTED_PER_FETCHED);
       List<AcquiredRecord> records = poll(consumer, POLL_MS, wanted);
-      if (records.isEmpty() && !follow && isDrained(consumer, assigned, progressNanos)) {
-        // The last records may have been acquired during that check.
-        records = poll(consumer, LAST_POLL_MS, wanted);
-        if (records.isEmpty()) {
+      if (records.isEmpty() && !follow) {
+        // An empty poll may also mean a slow broker, or a slow remote store.
+        QueueBacklog backlog = assigned ? backlog(consumer, printed) : QueueBacklog.NONE;
+        if (assigned && backlog.partitions().isEmpty()) {
           warnOfLockLimit(printed.size());
           break;
         }
-      } else if (records.isEmpty()) {
-        acknowledge(consumer, printed, AcquiredRecord.AcknowledgeType.RENEW);
+        progressNanos = backlog.position() == position ? progressNanos : System.nanoTime();
+        position = backlog.position();
+        failIfStalled(backlog, progressNanos);
+      }
+      if (renews && System.nanoTime() - renewedNanos > RENEW_NANOS) {
+        renews = acknowledge(consumer, printed, AcquiredRecord.AcknowledgeType.RENEW);
+        renewedNanos = System.nanoTime();
       }
       records.forEach(each -> format.print(terminal, each.partition(), each.record()));
       if (terminal.out().checkError()) {
@@ -91,28 +104,24 @@ record QueueRun(
     acknowledge(consumer, printed, verdict);
   }
 
-  /// An empty poll may also mean a slow broker, or a slow remote store.
-  ///
-  /// @throws ToolFailure if it has waited too long since the last record
-  private boolean isDrained(ShareConsumer consumer, boolean assigned, long progressNanos) {
-    String obstacle = "the queue's coordinator, or the leaders of its partitions, can't be reached";
-    if (assigned) {
-      Set<TopicPartition> own = loop.await(promise -> promise.complete(consumer.assignment()));
-      if (!(backlog.findIn(own) instanceof TopicPartition partition)) {
-        return true;
-      }
-      obstacle =
-          "the queue %s has records in %s that were not delivered in time; run './barnabas doctor', or wait with --follow"
-              .formatted(settings.groupId(), partition);
-    }
+  private QueueBacklog backlog(ShareConsumer consumer, List<AcquiredRecord> held) {
+    Set<TopicPartition> own = loop.await(promise -> promise.complete(consumer.assignment()));
+    return QueueBacklog.ask(
+        admin, settings.groupId(), new QueueBacklog.Member(consumer.memberId(), own, held));
+  }
+
+  private void failIfStalled(QueueBacklog backlog, long progressNanos) {
     if (System.nanoTime() - progressNanos > settings.client().apiTimeoutMs() * 1_000_000L) {
-      throw new ToolFailure(obstacle);
+      throw new ToolFailure(
+          backlog.partitions().isEmpty()
+              ? "the queue's coordinator, or the leaders of its partitions, can't be reached"
+              : "the queue %s has records in %s that were not delivered in time; run './barnabas doctor', or wait with --follow"
+                  .formatted(settings.groupId(), backlog.partitions().getFirst()));
     }
-    return false;
   }
 
   private void warnOfLockLimit(int held) {
-    if (held >= QueueBacklog.LOCKS_MIN) {
+    if (held >= LOCKS_MIN) {
       terminal.message(
           "consume: the queue may have more records: --release holds those it prints until it ends, and share.partition.max.record.locks limits them");
     }
@@ -131,7 +140,8 @@ record QueueRun(
                             new ToolFailure(code, BlockingAdmin.errorMessage(code, message))))));
   }
 
-  private void acknowledge(
+  /// @return whether all have succeeded
+  private boolean acknowledge(
       ShareConsumer consumer,
       List<AcquiredRecord> records,
       AcquiredRecord.AcknowledgeType verdict) {
@@ -162,6 +172,7 @@ record QueueRun(
           "consume: %s may be delivered again: %s"
               .formatted(Counts.of(failures.size(), "printed record"), failures.getFirst()));
     }
+    return failures.isEmpty();
   }
 
   /// Without an answer, the broker releases the records when the connection ends.

@@ -50,6 +50,20 @@ class QueuesCommandTest {
   }
 
   @Test
+  void releasingEndsAtTheGroupsLockLimit() {
+    queue("limited", "k:a\n".repeat(200));
+    broker
+        .run("configs set --group limited share.partition.max.record.locks=150".split(" "))
+        .done();
+
+    var result = broker.run("consume limited --queue limited --release".split(" "));
+
+    assertThat(result.code()).isZero();
+    assertThat(result.out().lines()).hasSize(150);
+    assertThat(result.err()).contains("may have more records");
+  }
+
+  @Test
   void aReleasedRecordWaitsAndBlocksOnlyItsKey() {
     queue("ordered", "k:a\nk:b\nother:c\n", "--backoff", "1h", "--order-by-key");
 

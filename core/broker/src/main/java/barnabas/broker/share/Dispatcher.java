@@ -90,7 +90,12 @@ final class Dispatcher {
 
   /// Whether a delivery would get records, or make progress in the log.
   boolean hasWork() {
-    return !downloading && mayAcquire() && (pending.count(RecordState.READY) > 0 || mayAdmit());
+    return !downloading && mayAcquire() && isDeliverable();
+  }
+
+  /// The same, once a download has ended and a new leader's high watermark has caught up.
+  boolean isDeliverable() {
+    return isBelowLockLimit() && (pending.count(RecordState.READY) > 0 || mayAdmit());
   }
 
   /// Whether it admits no records for lack of memory.
@@ -368,8 +373,11 @@ final class Dispatcher {
 
   /// A new leader's high watermark may be below what its predecessor has delivered.
   private boolean mayAcquire() {
-    return pending.count(RecordState.ACQUIRED) < scope.settings.locksMax()
-        && nextOffset <= scope.partition.highWatermark();
+    return isBelowLockLimit() && nextOffset <= scope.partition.highWatermark();
+  }
+
+  private boolean isBelowLockLimit() {
+    return pending.count(RecordState.ACQUIRED) < scope.settings.locksMax();
   }
 
   private boolean mayAdmit() {

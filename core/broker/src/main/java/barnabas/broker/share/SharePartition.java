@@ -202,6 +202,7 @@ public final class SharePartition {
     return loaded
         ? PartitionDescription.of(present(state.progress()), pending, locks.open(), recordsMax)
             .withFull(dispatcher.isFull())
+            .withDeliverable(dispatcher.isDeliverable())
         : null;
   }
 

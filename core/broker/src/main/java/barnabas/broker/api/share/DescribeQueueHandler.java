@@ -90,6 +90,7 @@ record DescribeQueueHandler(ShareInspection inspection) implements Handler {
                         each.deliveryCount(),
                         each.lastFailure(),
                         each.dueMs()))
-            .toList());
+            .toList(),
+        leader.deliverable());
   }
 }

@@ -120,6 +120,6 @@ record ShareInspection(ApiContext apis, GroupCalls groups) {
             stored.id,
             stored.topic,
             stored.progress,
-            leader.withHolders(List.of()).withRecords(List.of()));
+            leader.withHolders(List.of()).withRecords(List.of()).withDeliverable(true));
   }
 }
