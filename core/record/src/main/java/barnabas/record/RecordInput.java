@@ -12,6 +12,8 @@ final class RecordInput implements AutoCloseable {
 
   private final ByteBuffer window;
   private final @Nullable InputStream stream;
+  private final byte @Nullable [] array;
+  private final int arrayOffset;
   private int at;
   private int limit;
   private long windowStart;
@@ -19,6 +21,8 @@ final class RecordInput implements AutoCloseable {
   private RecordInput(ByteBuffer window, @Nullable InputStream stream) {
     this.window = window;
     this.stream = stream;
+    this.array = window.hasArray() ? window.array() : null;
+    this.arrayOffset = window.hasArray() ? window.arrayOffset() : 0;
     this.at = window.position();
     this.limit = window.limit();
   }
@@ -63,13 +67,13 @@ final class RecordInput implements AutoCloseable {
     if (at == limit && !fill()) {
       throw new MalformedBatchException("the last record is truncated");
     }
-    return window.get(at++);
+    return byteAt(at++);
   }
 
   /// A zigzag number of at most 32 bits.
   int varint() {
     if (at < limit) {
-      byte b = window.get(at);
+      byte b = byteAt(at);
       if (b >= 0) {
         at++;
         return (b >>> 1) ^ -(b & 1);
@@ -81,13 +85,18 @@ final class RecordInput implements AutoCloseable {
   /// A zigzag number of at most 64 bits.
   long varlong() {
     if (at < limit) {
-      byte b = window.get(at);
+      byte b = byteAt(at);
       if (b >= 0) {
         at++;
         return (b >>> 1) ^ -(b & 1);
       }
     }
     return longVarlong();
+  }
+
+  /// Avoids a virtual call, since a broker reads from several classes of buffers.
+  private byte byteAt(int index) {
+    return array == null ? window.get(index) : array[arrayOffset + index];
   }
 
   private int longVarint() {
