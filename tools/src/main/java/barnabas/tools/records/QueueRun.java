@@ -70,7 +70,7 @@ record QueueRun(
     for (long done = 0; done < count; ) {
       boolean assigned = loop.<Boolean>await(promise -> promise.complete(consumer.isAssigned()));
       long wanted = Math.min(count - done, 1 + done / PRINTED_PER_FETCHED);
-      List<AcquiredRecord> records = poll(consumer, POLL_MS, wanted);
+      List<AcquiredRecord> records = poll(consumer, wanted);
       if (records.isEmpty() && !follow) {
         // An empty poll may also mean a slow broker, or a slow remote store.
         QueueBacklog backlog = assigned ? backlog(consumer, printed) : QueueBacklog.NONE;
@@ -127,11 +127,11 @@ record QueueRun(
     }
   }
 
-  private List<AcquiredRecord> poll(ShareConsumer consumer, long timeoutMs, long recordsMax) {
+  private List<AcquiredRecord> poll(ShareConsumer consumer, long recordsMax) {
     return loop.await(
         promise ->
             consumer.poll(
-                timeoutMs,
+                POLL_MS,
                 (int) Math.min(recordsMax, Integer.MAX_VALUE),
                 Reply.of(
                     promise::complete,
