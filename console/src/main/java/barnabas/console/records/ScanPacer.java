@@ -6,8 +6,8 @@ import java.util.concurrent.locks.LockSupport;
 /// thread or a producer's sync waiting. Owned by one page of a scan.
 final class ScanPacer {
   private static final boolean FEW_CORES = Runtime.getRuntime().availableProcessors() <= 2;
-  private static final long WORK_NANOS = 20_000_000;
-  private static final long PAUSE_NANOS = 14_000_000;
+  private static final long WORK_NANOS = 2_000_000;
+  private static final long PAUSE_NANOS = 1_400_000;
 
   private long resumedNanos = System.nanoTime();
 
