@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.config.ConfigResource;
 import barnabas.record.BatchBuilder;
+import barnabas.wire.DescribeShareGroupOffsetsRequest;
+import barnabas.wire.DescribeShareGroupOffsetsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 
@@ -67,5 +70,19 @@ abstract class ShareFixture {
 
   static ByteBuffer bytes(String text) {
     return UTF_8.encode(text);
+  }
+
+  DescribeShareGroupOffsetsResponse.PartitionOffset offsets() {
+    var request =
+        new DescribeShareGroupOffsetsRequest(
+            List.of(new DescribeShareGroupOffsetsRequest.WantedGroup("g", null)));
+    return node.caller()
+        .call(request, DescribeShareGroupOffsetsResponse.class)
+        .groups()
+        .getFirst()
+        .topics()
+        .getFirst()
+        .partitions()
+        .getFirst();
   }
 }

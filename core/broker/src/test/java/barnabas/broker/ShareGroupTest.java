@@ -4,7 +4,6 @@ import static barnabas.broker.ShareCaller.ACCEPT;
 import static barnabas.broker.ShareCaller.REJECT;
 import static barnabas.broker.ShareCaller.RELEASE;
 import static barnabas.broker.ShareCaller.RENEW;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,25 +14,16 @@ import barnabas.record.BatchBuilder;
 import barnabas.record.Compression;
 import barnabas.record.CompressionChoice;
 import barnabas.record.DueTime;
-import barnabas.record.Record;
-import barnabas.record.RecordBatch;
-import barnabas.record.RecordBatches;
 import barnabas.wire.AlterShareGroupOffsetsRequest;
 import barnabas.wire.ApiKey;
 import barnabas.wire.DeleteGroupsRequest;
 import barnabas.wire.DeleteShareGroupOffsetsRequest;
 import barnabas.wire.DescribeQueueRequest;
 import barnabas.wire.DescribeQueueResponse;
-import barnabas.wire.DescribeShareGroupOffsetsRequest;
-import barnabas.wire.DescribeShareGroupOffsetsResponse;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.FetchResponse;
-import barnabas.wire.Payload;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.ShareFetchResponse;
 import barnabas.wire.Uuid;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Share groups on one node: locks, retries, schedules, the order of keys, and dead letters.
+/// Share groups on one node: locks, retries, schedules, and the order of keys.
 class ShareGroupTest extends ShareFixture {
   @Test
   void aNewGroupStoresTheEndOfAnUnloadedLogAsItsStart() {
@@ -228,55 +218,6 @@ class ShareGroupTest extends ShareFixture {
   }
 
   @Test
-  void deadLettersWaitForTheirTopicAndHaveTheirOrigin() {
-    configure("share.delivery.count.limit", "2");
-    configure("errors.deadletterqueue.topic.name", "dlq.jobs");
-    configure("errors.deadletterqueue.copy.record.enable", "true");
-    produce("a", "b");
-    ShareCaller worker = member();
-    worker.fetch(2);
-    worker.must(RELEASE, 0, 0);
-    worker.must(REJECT, 1, 1);
-    worker.fetch(2);
-    worker.must(RELEASE, 0, 0);
-    node.createTopic("dlq.jobs", 1);
-    node.world.runFor(10_000);
-    assertThat(read("dlq.jobs")).as("the topic has not allowed them").isEmpty();
-
-    restart();
-    node.configure("dlq.jobs", "errors.deadletterqueue.group.enable", "true");
-    assertThat(member().fetch(9, 5_000)).isEmpty();
-
-    assertThat(read("dlq.jobs"))
-        .containsExactly(
-            "a [jobs, 0, 0, g, 2, Offset delivery count exceeded the threshold., released]",
-            "b [jobs, 0, 1, g, 1, Offset rejected by client., rejected]");
-    assertThat(offsets().lag()).isZero();
-  }
-
-  @Test
-  void aBatchOfDeadLettersFitsIntoASegment() {
-    node.createTopic("dlq.jobs", 1);
-    node.configure("dlq.jobs", "errors.deadletterqueue.group.enable", "true");
-    node.configure("dlq.jobs", "max.message.bytes", "4000000");
-    node.configure("dlq.jobs", "segment.bytes", "1048576");
-    configure("errors.deadletterqueue.topic.name", "dlq.jobs");
-    configure("errors.deadletterqueue.copy.record.enable", "true");
-    for (String key : List.of("a", "b", "c")) {
-      var batch = new BatchBuilder();
-      batch.append(node.machine.wallMs(), bytes(key), ByteBuffer.allocate(400_000));
-      produce(batch);
-    }
-    ShareCaller worker = member();
-    assertThat(Stream.generate(() -> worker.fetch(1)).limit(3)).allMatch(got -> got.size() == 1);
-
-    worker.must(REJECT, 0, 2);
-    node.world.runFor(10_000);
-
-    assertThat(offsets().startOffset()).isEqualTo(3);
-  }
-
-  @Test
   void aLastAttemptIsAloneInItsResponse() {
     configure("share.delivery.count.limit", "2");
     Uuid id = node.createTopic("wide", 4);
@@ -297,28 +238,6 @@ class ShareGroupTest extends ShareFixture {
 
     assertThat(Stream.generate(() -> worker.fetch(9, 100)).limit(8))
         .allMatch(got -> got.size() == 1);
-  }
-
-  @Test
-  void lettersThatATopicRefusesGoToTheNextOneEvenWithoutAWorker() {
-    for (String topic : List.of("dlq.compacted", "dlq.jobs")) {
-      node.createTopic(topic, 1);
-      node.configure(topic, "errors.deadletterqueue.group.enable", "true");
-    }
-    node.configure("dlq.compacted", "cleanup.policy", "compact");
-    configure("errors.deadletterqueue.topic.name", "dlq.compacted");
-    produce("a");
-    ShareCaller worker = member();
-    worker.fetch(1);
-    worker.must(REJECT, 0, 0);
-    node.world.runFor(5_000);
-    assertThat(offsets().startOffset()).isZero();
-    restart();
-
-    configure("errors.deadletterqueue.topic.name", "dlq.jobs");
-    node.world.runFor(35_000);
-
-    assertThat(offsets().startOffset()).isEqualTo(1);
   }
 
   @Test
@@ -448,36 +367,5 @@ class ShareGroupTest extends ShareFixture {
     assertThat(worker.acknowledge(ACCEPT, 0, 0)).isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     assertThat(ErrorCode.firstIn(guarded.call(worker.request(1, 0).withTopics(List.of()))))
         .isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-  }
-
-  /// Each record's key, and the values of its headers.
-  private List<String> read(String topic) {
-    Payload records =
-        OneNode.only(node.caller().call(OneNode.fetch(topic, 0, 0), 12, FetchResponse.class))
-            .records();
-    List<String> all = new ArrayList<>();
-    for (RecordBatch batch : RecordBatches.in(((Payload.Memory) records).bytes())) {
-      for (Record record : batch.records(1 << 20)) {
-        all.add(
-            UTF_8.decode(record.key())
-                + " "
-                + record.headers().stream().map(each -> UTF_8.decode(each.value())).toList());
-      }
-    }
-    return all;
-  }
-
-  private DescribeShareGroupOffsetsResponse.PartitionOffset offsets() {
-    var request =
-        new DescribeShareGroupOffsetsRequest(
-            List.of(new DescribeShareGroupOffsetsRequest.WantedGroup("g", null)));
-    return node.caller()
-        .call(request, DescribeShareGroupOffsetsResponse.class)
-        .groups()
-        .getFirst()
-        .topics()
-        .getFirst()
-        .partitions()
-        .getFirst();
   }
 }

@@ -53,6 +53,9 @@ public final class QueueWorkload extends Client {
   private static final long REPEATED_MAX = 30;
   private static final short DEFAULT_REPLICAS = -1;
 
+  /// Letters wait if their headers exceed a segment, which only a simulated broker allows.
+  private static final int EMPTY_LETTER_BYTES_MAX = 600;
+
   private final QueueHistory history;
   private final Queue queue;
   private final Admin admin;
@@ -76,6 +79,10 @@ public final class QueueWorkload extends Client {
     configs.keySet().retainAll(List.of("min.insync.replicas"));
     configs.put("errors.deadletterqueue.group.enable", "true");
     configs.put("retention.ms", "-1");
+    String segmentBytes = stage.cluster().broker(0).shape().keys().get("log.segment.bytes");
+    if (segmentBytes != null && Integer.parseInt(segmentBytes) < EMPTY_LETTER_BYTES_MAX) {
+      configs.put("segment.bytes", "1048576");
+    }
     stage.history().topics().add(queue.deadLetterTopic(), true, false);
     if (isUnsynced()) {
       stage.history().losses().watchUnsynced(queue.topic());
