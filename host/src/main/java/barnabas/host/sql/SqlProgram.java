@@ -22,11 +22,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Starts the SQL server as a child JVM. Owned by the supervisor's loop.
 final class SqlProgram implements Program {
   private static final String MAIN_CLASS = "barnabas.sql.server.Main";
+
+  /// The JVM's usual thresholds, since a lookup calls most methods once and would stay in slow,
+  /// profiling code. Less inlining halves the optimizing compiler's work.
+  private static final List<String> COMPILER_FLAGS =
+      List.of(
+          "-XX:Tier4InvocationThreshold=5000",
+          "-XX:Tier4MinInvocationThreshold=600",
+          "-XX:Tier4CompileThreshold=15000",
+          "-XX:FreqInlineSize=100",
+          "-XX:InlineSmallCode=1000");
 
   private final Path jars;
   private final SqlPlan.Source plans;
@@ -113,7 +124,8 @@ final class SqlProgram implements Program {
     if (Files.exists(cache) && !JavaCommands.chooseCollector(options)) {
       flags.addAll(List.of("-XX:AOTCache=" + cache, "-XX:AOTMode=auto"));
     }
-    flags.addAll(JavaCommands.lasting(options));
+    flags.addAll(
+        JavaCommands.lasting(Stream.concat(COMPILER_FLAGS.stream(), options.stream()).toList()));
     try {
       return JavaCommands.command(flags, JavaCommands.classPath(folder), MAIN_CLASS);
     } catch (NoSuchFileException e) {
