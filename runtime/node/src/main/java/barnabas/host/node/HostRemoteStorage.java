@@ -35,6 +35,7 @@ public final class HostRemoteStorage implements RemoteStorage {
   private static final Logger LOG = LoggerFactory.getLogger(HostRemoteStorage.class);
   private static final int THREAD_IDLE_SECONDS = 60;
   private static final int CLAIM_TIMEOUT_MS = 10_000;
+  private static final int CLOSE_TIMEOUT_MS = 1_000;
 
   private final ThreadPoolExecutor readers = threads("remote-reader-");
   private final ThreadPoolExecutor copiers = threads("remote-copier-");
@@ -71,11 +72,19 @@ public final class HostRemoteStorage implements RemoteStorage {
     return check;
   }
 
-  /// Drops the queued tasks, and does not wait for the running ones. Call after the loops stop.
+  /// Drops the queued tasks, and waits briefly for running writes, so that a test can delete a
+  /// folder store. Call after the loops stop.
   public void close() {
     for (ThreadPoolExecutor pool : List.of(readers, copiers)) {
       pool.getQueue().clear();
       pool.shutdown();
+    }
+    try {
+      if (!copiers.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+        LOG.debug("stopping while a write to remote storage is running");
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
     Thread.ofPlatform().daemon().name("remote-close").start(store::close);
   }
