@@ -35,10 +35,9 @@ final class ManifestChecksum {
   static byte[] verified(String location, byte[] file) throws IOException {
     var bytes = ByteBuffer.wrap(file);
     int last = file.length - MARKER_BYTES;
-    List<Integer> markers = markers(file);
     if (last >= 0
         && bytes.getInt(last) == MAGIC
-        && bytes.getInt(last + CHECKSUM_AT) != checksum(file, markers)) {
+        && bytes.getInt(last + CHECKSUM_AT) != checksum(file, markers(file))) {
       throw new IOException(location + " does not match its checksum");
     }
     return file;
