@@ -66,7 +66,16 @@ record StoredCluster(String clusterId, String origin, StatePart metadata, Cluste
                   Collectors.joining(
                       ", ", "the store has several clusters; give --from with one of ", "")));
     }
-    return all.getFirst();
+    StoredCluster only = all.getFirst();
+    damaged.removeIf(
+        problem ->
+            problem.contains("/" + only.origin + "/") && problem.startsWith(only.clusterId + "/"));
+    if (!damaged.isEmpty()) {
+      throw new ToolFailure(
+          "the store has metadata of another cluster too: %s; put it back, or give --from %s"
+              .formatted(damaged.getFirst(), only.name()));
+    }
+    return only;
   }
 
   static List<StoredCluster> all(

@@ -123,7 +123,13 @@ class RebuildCommandTest {
       Files.writeString(copy, "damage");
     }
 
-    assertThat(rebuild(start("new", 1), "").refused()).contains(".last is damaged");
+    TestCluster other = start("other", 1);
+    assertThat(rebuild(other, "").refused()).contains(".last is damaged");
+
+    other.run("topics create unrelated").done();
+    other.await(
+        "its state", () -> rebuild(other, " --from other --json").out().contains("unrelated"));
+    assertThat(rebuild(other, "").refused()).contains(".last is damaged", "--from other/");
   }
 
   @Test
