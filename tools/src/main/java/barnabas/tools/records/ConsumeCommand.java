@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -201,8 +202,9 @@ public final class ConsumeCommand implements Callable<Integer> {
     RecordFormat printed =
         (json ? RecordFormat.json() : RecordFormat.of(format))
             .with(decoder, keyFormat, valueFormat);
+    BooleanSupplier decodingFailed = () -> decode && schemas.hasRegistryFailed();
     if (queue != null) {
-      work(queue, printed);
+      work(queue, printed, decodingFailed);
       return 0;
     }
     ConsumerSettings settings = settings(start);
@@ -216,14 +218,14 @@ public final class ConsumeCommand implements Callable<Integer> {
       try (var _ = new ShutdownHook(reading::interrupt)) {
         loop.<Boolean>await(reading::begin);
       }
-      if (decode && schemas.hasRegistryFailed()) {
+      if (decodingFailed.getAsBoolean()) {
         throw new ToolFailure("all records were printed, but some could not be decoded");
       }
       return 0;
     }
   }
 
-  private void work(String name, RecordFormat printed) {
+  private void work(String name, RecordFormat printed, BooleanSupplier decodingFailed) {
     var settings =
         connecting.settings(
             Map.of("group.id", name),
@@ -245,7 +247,8 @@ public final class ConsumeCommand implements Callable<Integer> {
       }
       List<String> distinct = topics.stream().distinct().toList();
       reportAbsent(loop, distinct);
-      new QueueRun(loop, settings, admin, printed, terminal).run(distinct, verdict, count, follow);
+      new QueueRun(loop, settings, admin, printed, decodingFailed, terminal)
+          .run(distinct, verdict, count, follow);
     }
   }
 

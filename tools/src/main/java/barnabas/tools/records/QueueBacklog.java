@@ -7,9 +7,11 @@ import barnabas.client.TopicPartition;
 import barnabas.wire.DescribeQueueResponse;
 import barnabas.wire.ErrorCode;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// The brokers' view of the records that a member of a queue can still get.
 ///
@@ -34,10 +36,13 @@ record QueueBacklog(SortedSet<TopicPartition> partitions, long position) {
 
   static QueueBacklog of(DescribeQueueResponse queue, Member member) {
     SortedSet<TopicPartition> partitions = new TreeSet<>(member.assigned);
+    Map<TopicPartition, Long> held =
+        member.held.stream()
+            .collect(Collectors.groupingBy(AcquiredRecord::partition, Collectors.counting()));
     long position = 0;
     for (var each : queue.partitions()) {
       var name = new TopicPartition(each.topic(), each.partition());
-      long received = member.held.stream().filter(one -> one.partition().equals(name)).count();
+      long received = held.getOrDefault(name, 0L);
       boolean inTransit =
           each.holders().stream()
               .anyMatch(one -> one.memberId().equals(member.id) && one.records() > received);

@@ -16,20 +16,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /// Prints the records that a member of a share group acquires, and acknowledges each once it is
 /// printed. Owned by the command's thread.
+///
+/// @param decodingFailed whether the schema registry has failed for a record that had to be decoded
 record QueueRun(
     ToolLoop loop,
     ShareConsumerSettings settings,
     BlockingAdmin admin,
     RecordFormat format,
+    BooleanSupplier decodingFailed,
     Terminal terminal) {
   private static final long POLL_MS = 1_000;
   private static final long CLOSE_SECONDS = 5;
-
-  /// A third of the shortest lock that brokers allow by default.
-  private static final long RENEW_NANOS = 5_000_000_000L;
 
   /// The lowest `share.partition.max.record.locks` that brokers allow by default.
   private static final int LOCKS_MIN = 100;
@@ -65,9 +66,12 @@ record QueueRun(
     List<AcquiredRecord> printed = new ArrayList<>();
     long progressNanos = System.nanoTime();
     long position = 0;
-    boolean renews = defers;
-    long renewedNanos = progressNanos;
+    long deadlineNanos = 0;
     for (long done = 0; done < count; ) {
+      if (!printed.isEmpty() && System.nanoTime() - deadlineNanos >= 0) {
+        throw new ToolFailure(
+            "the queue may have more records, but --release can hold those it has printed only for share.record.lock.duration.ms; write to a file, or use -n");
+      }
       boolean assigned = loop.<Boolean>await(promise -> promise.complete(consumer.isAssigned()));
       long wanted = Math.min(count - done, 1 + done / PRINTED_PER_FETCHED);
       List<AcquiredRecord> records = poll(consumer, wanted);
@@ -82,9 +86,8 @@ record QueueRun(
         position = backlog.position();
         failIfStalled(backlog, progressNanos);
       }
-      if (renews && System.nanoTime() - renewedNanos > RENEW_NANOS) {
-        renews = acknowledge(consumer, printed, AcquiredRecord.AcknowledgeType.RENEW);
-        renewedNanos = System.nanoTime();
+      if (defers && done == 0 && !records.isEmpty()) {
+        deadlineNanos = lastPollNanos(records.getFirst());
       }
       records.forEach(each -> format.print(terminal, each.partition(), each.record()));
       if (terminal.out().checkError()) {
@@ -92,6 +95,10 @@ record QueueRun(
             "consume: the output was closed, which has cost %s an attempt; -n takes an exact number"
                 .formatted(Counts.of(records.size(), "record")));
         break;
+      } else if (decodingFailed.getAsBoolean()) {
+        throw new ToolFailure(
+            "a record could not be decoded, which has cost %s an attempt"
+                .formatted(Counts.of(printed.size() + records.size(), "record")));
       }
       printed.addAll(records);
       done += records.size();
@@ -101,7 +108,16 @@ record QueueRun(
       }
       progressNanos = records.isEmpty() ? progressNanos : System.nanoTime();
     }
-    acknowledge(consumer, printed, verdict);
+    if (!acknowledge(consumer, printed, verdict)) {
+      throw new ToolFailure("locks were lost, so the output may repeat or lack records");
+    }
+  }
+
+  /// A later poll could acquire this new record again, and cost it another attempt.
+  private long lastPollNanos(AcquiredRecord record) {
+    long nowNanos = loop.await(promise -> promise.complete(loop.loop().nanos()));
+    long lockNanos = 2 * (record.source().halfLockNanos() - nowNanos);
+    return System.nanoTime() + lockNanos - 2 * POLL_MS * 1_000_000;
   }
 
   private QueueBacklog backlog(ShareConsumer consumer, List<AcquiredRecord> held) {

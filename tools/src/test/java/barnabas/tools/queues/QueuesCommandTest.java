@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.tools.Broker;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -20,7 +21,7 @@ class QueuesCommandTest {
 
   @BeforeAll
   static void start() throws Exception {
-    broker = new Broker(folder);
+    broker = new Broker(folder, Map.of("group.share.min.record.lock.duration.ms", "1000"));
   }
 
   @Test
@@ -188,6 +189,28 @@ class QueuesCommandTest {
 
     assertThat(run.out().lines()).hasSize(2_000);
     assertThat(run.err()).contains("may have more records");
+  }
+
+  @Test
+  void aRunThatReleasesEndsBeforeItsLocksExpire() {
+    queue("brief", "k:a\nk:b\n");
+    broker.run("configs set --group brief share.record.lock.duration.ms=1000".split(" ")).done();
+
+    var run = broker.run("consume brief --queue brief --release".split(" "));
+
+    assertThat(run.out().lines()).containsExactly("a");
+    assertThat(run.code()).isOne();
+    assertThat(run.err()).contains("share.record.lock.duration.ms");
+  }
+
+  @Test
+  void aRecordIsNotAcceptedIfTheRegistryFails() {
+    queue("encoded", "k:\0\0\0\0\1a\n");
+
+    var run = broker.run("consume encoded --queue encoded --decode -n 1".split(" "));
+
+    assertThat(run.code()).as(run.err()).isOne();
+    assertThat(work("encoded", 1)).hasSize(1);
   }
 
   @Test
