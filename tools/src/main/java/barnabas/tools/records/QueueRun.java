@@ -70,7 +70,7 @@ record QueueRun(
     for (long done = 0; done < count; ) {
       if (!printed.isEmpty() && System.nanoTime() - deadlineNanos >= 0) {
         throw new ToolFailure(
-            "the queue may have more records, but --release can hold those it has printed only for share.record.lock.duration.ms; write to a file, or use -n");
+            "the queue may have more records, but --release can hold those it has printed only for share.record.lock.duration.ms; write to a file, use -n, or raise that config");
       }
       boolean assigned = loop.<Boolean>await(promise -> promise.complete(consumer.isAssigned()));
       long wanted = Math.min(count - done, 1 + done / PRINTED_PER_FETCHED);
