@@ -3,6 +3,7 @@ package barnabas.broker;
 import static barnabas.broker.LostQuorum.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.readiness.Need;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.Mutant;
@@ -52,9 +53,7 @@ final class DeletedRetryTest {
     cluster.commit(TOPIC, "x".repeat(20_000));
     nodes.stop(5);
     nodes.stop(4);
-    String folder = nodes.image().topic(TOPIC).id() + ".0/";
-    cluster.disk(4).revert(folder + "00000000000000000002.producers", SimMedium.Image.EMPTY);
-    cluster.disk(4).flipBit(folder + "00000000000000000000.log", 65, 0);
+    damageFirstBatch(4);
     nodes.start(4);
     nodes.submit(new ElectLeaders(true, null));
     cluster.world.runFor(500);
@@ -62,6 +61,21 @@ final class DeletedRetryTest {
     assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
 
     nodes.start(5);
+    cluster.world.runFor(20_000);
+    assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
+  }
+
+  @Test
+  void aRetryThatLoadsADamagedLogWaitsForItsRepair() throws IOException {
+    cluster.create(TOPIC, 4, 5);
+    assertThat(send(4)).isZero();
+    cluster.commit(TOPIC, "x".repeat(20_000));
+    cluster.world.runFor(200_000);
+    assertThat(nodes.<Boolean>poll(4, TOPIC, 0, each -> each.log().isReady(Need.READ))).isFalse();
+    damageFirstBatch(4);
+
+    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+
     cluster.world.runFor(20_000);
     assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
   }
@@ -99,6 +113,13 @@ final class DeletedRetryTest {
             .create(getClass());
 
     assertThat(Mutant.fails(mutant, test)).isTrue();
+  }
+
+  /// Also empties the snapshot that knows its producer.
+  private void damageFirstBatch(int node) throws IOException {
+    String folder = nodes.image().topic(TOPIC).id() + ".0/";
+    cluster.disk(node).revert(folder + "00000000000000000002.producers", SimMedium.Image.EMPTY);
+    cluster.disk(node).flipBit(folder + "00000000000000000000.log", 65, 0);
   }
 
   private void deleteTwoRecords(int leader) {

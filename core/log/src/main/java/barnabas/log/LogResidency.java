@@ -326,9 +326,6 @@ public final class LogResidency {
     loaded.maintenance().checkSoon();
     age(recovered.producers());
     loaded(loaded);
-    if (!recovered.damages().isEmpty()) {
-      listener.damaged();
-    }
   }
 
   private void loaded(LogContent next) {
@@ -339,6 +336,10 @@ public final class LogResidency {
     content = next;
     storage().loaded(id);
     listener.residencyChanged();
+    // Before the waiters run, since they must not trust a log that will be repaired.
+    if (!next.damages().isEmpty()) {
+      listener.damaged();
+    }
     takeWaiting().forEach(waiter -> load(waiter.withFiles, waiter.then));
   }
 
