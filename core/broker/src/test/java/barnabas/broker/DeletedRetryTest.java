@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A producer retries a batch that the leader can't read, because it is deleted or damaged.
 final class DeletedRetryTest {
-  private final LostQuorum cluster = new LostQuorum(1, 5, Map.of("min.insync.replicas", "1"));
+  private final LostQuorum cluster =
+      new LostQuorum(1, 5, Map.of("min.insync.replicas", "1", "log.segment.bytes", "1048576"));
   private final Nodes nodes = cluster.nodes;
 
   @Test
@@ -59,9 +60,11 @@ final class DeletedRetryTest {
     cluster.world.runFor(500);
 
     assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    cluster.world.runFor(60_000);
+    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
 
     nodes.start(5);
-    cluster.world.runFor(20_000);
+    cluster.world.runFor(40_000);
     assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
   }
 
@@ -76,6 +79,31 @@ final class DeletedRetryTest {
 
     assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
 
+    cluster.world.runFor(20_000);
+    assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
+  }
+
+  @Test
+  void aRetryWaitsForTheRepairOfAMissingFirstSegment() throws IOException {
+    cluster.create(TOPIC, 4, 5);
+    assertThat(send(4)).isZero();
+    cluster.commit(TOPIC, "x".repeat(600_000));
+    cluster.commit(TOPIC, "x".repeat(600_000));
+    nodes.stop(5);
+    nodes.stop(4);
+    String folder = nodes.image().topic(TOPIC).id() + ".0";
+    for (String name : cluster.disk(4).list(folder)) {
+      if (name.endsWith(".producers") || name.startsWith("00000000000000000000.")) {
+        cluster.disk(4).lose(folder + "/" + name);
+      }
+    }
+    nodes.start(4);
+    nodes.submit(new ElectLeaders(true, null));
+    cluster.world.runFor(500);
+
+    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+
+    nodes.start(5);
     cluster.world.runFor(20_000);
     assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
   }

@@ -339,8 +339,8 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   }
 
   @Override
-  public boolean expectsRepair() {
-    return replicator() instanceof Replicator replicator && replicator.repairs().isExpected(this);
+  public RepairState repairState() {
+    return replicator() instanceof Replicator own ? own.repairs().state(this) : RepairState.NONE;
   }
 
   @Override

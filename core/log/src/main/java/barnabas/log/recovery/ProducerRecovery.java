@@ -64,6 +64,7 @@ final class ProducerRecovery {
     ProducerStates states = deleted == null ? new ProducerStates() : deleted.before(startOffset);
     if (firstOffset > startOffset && offset > startOffset) {
       states.lostFrom(startOffset);
+      states.missed(startOffset, Math.min(firstOffset, offset));
     }
     replay(
         states, segments.isEmpty() ? offset : segments.getFirst().baseOffset(), offset, segments);

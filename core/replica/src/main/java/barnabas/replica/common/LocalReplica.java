@@ -62,7 +62,21 @@ public interface LocalReplica {
 
   boolean isDegraded();
 
-  boolean expectsRepair();
+  /// The state of a damaged log's repair.
+  enum RepairState {
+    /// No damage is known, or the repair keeps failing although all replicas answer.
+    NONE,
+    /// It has not been failing for long.
+    EXPECTED,
+    /// It has been failing for long, but a replica that may have the batches is unreachable.
+    AWAITS_DONOR
+  }
+
+  RepairState repairState();
+
+  default boolean expectsRepair() {
+    return repairState() == RepairState.EXPECTED;
+  }
 
   /// See `Followers.match`; none unless this replica leads.
   LogComparison.Match match(int brokerId);

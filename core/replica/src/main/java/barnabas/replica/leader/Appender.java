@@ -289,7 +289,8 @@ final class Appender {
   private boolean awaitsProducerState(RecordBatch batch) {
     return batch.hasProducerId()
         && log.producers().missed() != null
-        && ((commits.leadership().isReplicated() && replica.expectsRepair())
+        && ((commits.leadership().isReplicated()
+                && replica.repairState() != LocalReplica.RepairState.NONE)
             || Tiers.of(replica, log).lacksProducers());
   }
 

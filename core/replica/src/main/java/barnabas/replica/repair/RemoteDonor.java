@@ -25,6 +25,7 @@ final class RemoteDonor implements Donor {
   private final int brokerId;
   private final Loop loop;
   private final @Nullable Caller caller;
+  private boolean callFailed;
 
   /// @param replica the damaged one
   /// @param peer null if the broker is down
@@ -71,9 +72,14 @@ final class RemoteDonor implements Donor {
 
           @Override
           public void failed(String reason, boolean sent) {
+            callFailed = true;
             answer.accept(new Nothing(reason));
           }
         });
+  }
+
+  boolean isUnreachable() {
+    return caller == null || callFailed;
   }
 
   void hangUp() {

@@ -5,6 +5,7 @@ import barnabas.log.file.Damage;
 import barnabas.log.repair.LogRepair;
 import barnabas.replica.common.ClusterLinks;
 import barnabas.replica.common.LocalReplica;
+import barnabas.replica.common.LocalReplica.RepairState;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.world.Loop;
 import java.util.ArrayDeque;
@@ -26,6 +27,9 @@ public final class Repairs {
 
   /// Failures are logged from this backoff on. The first ones are normal after a start.
   private static final long LOGGED_FROM_MS = 8_000;
+
+  /// A donor that has just started may not have opened its log yet.
+  private static final int COMPLETE_ATTEMPTS_MIN = 2;
 
   private static final long LOG_PAUSE_NANOS = 600_000_000_000L;
 
@@ -57,10 +61,14 @@ public final class Repairs {
     return damaged.containsKey(replica);
   }
 
-  /// Whether a replica is being repaired, and that has not been failing for long.
-  public boolean isExpected(LocalReplica replica) {
+  public RepairState state(LocalReplica replica) {
     Job job = damaged.get(replica);
-    return job != null && job.backoffMs < LOGGED_FROM_MS;
+    if (job != null && job.backoffMs < LOGGED_FROM_MS) {
+      return RepairState.EXPECTED;
+    }
+    return job != null && job.completeAttempts < COMPLETE_ATTEMPTS_MIN
+        ? RepairState.AWAITS_DONOR
+        : RepairState.NONE;
   }
 
   private void enqueue(Job job) {
@@ -85,6 +93,10 @@ public final class Repairs {
             log,
             List.copyOf(donors),
             reason -> {
+              job.completeAttempts =
+                  donors.stream().anyMatch(RemoteDonor::isUnreachable)
+                      ? 0
+                      : job.completeAttempts + 1;
               donors.forEach(RemoteDonor::hangUp);
               nextTurn();
               ended(job, damage, reason);
@@ -140,6 +152,10 @@ public final class Repairs {
   private static final class Job {
     private final LocalReplica replica;
     private long backoffMs;
+
+    /// The consecutive attempts in which no donor was unreachable.
+    private int completeAttempts;
+
     private @Nullable Long loggedNanos;
 
     Job(LocalReplica replica) {
