@@ -109,6 +109,24 @@ final class DeletedRetryTest {
   }
 
   @Test
+  void producersContinueOnceDamageWithoutADonorIsTrimmed() throws IOException {
+    cluster.create(TOPIC, 4, 5);
+    assertThat(send(4)).isZero();
+    cluster.commit(TOPIC, "x".repeat(20_000));
+    nodes.stop(5);
+    nodes.stop(4);
+    damageFirstBatch(4);
+    nodes.start(4);
+    nodes.submit(new ElectLeaders(true, null));
+    cluster.world.runFor(60_000);
+    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+
+    deleteTwoRecords(4);
+
+    assertThat(send(4)).isEqualTo(2);
+  }
+
+  @Test
   void aLeaderSkipsDamageThatAllFollowersHaveDeleted() throws IOException {
     cluster.create(TOPIC, 5, 4);
     cluster.commit(TOPIC, "a", "b");

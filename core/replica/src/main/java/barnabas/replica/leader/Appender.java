@@ -2,6 +2,7 @@ package barnabas.replica.leader;
 
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
+import barnabas.log.file.Damage;
 import barnabas.log.producer.ProducerDecision;
 import barnabas.log.producer.ProducerEntry;
 import barnabas.log.readiness.Need;
@@ -288,8 +289,9 @@ final class Appender {
   /// manifest will restore.
   private boolean awaitsProducerState(RecordBatch batch) {
     return batch.hasProducerId()
-        && log.producers().missed() != null
+        && log.producers().missed() instanceof Damage missed
         && ((commits.leadership().isReplicated()
+                && missed.toOffset() > log.startOffset()
                 && replica.repairState() != LocalReplica.RepairState.NONE)
             || Tiers.of(replica, log).lacksProducers());
   }
