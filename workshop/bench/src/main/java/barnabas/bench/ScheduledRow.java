@@ -33,7 +33,7 @@ record ScheduledRow(int waiting, int keys, boolean isCompressed) implements Row 
   private static final int WORKERS = 10;
   private static final int TASK_BYTES = 100;
   private static final int DUE_PER_SECOND = 1_000;
-  private static final int WRITTEN_PER_MS_MIN = 100;
+  private static final int WRITTEN_PER_MS_MIN = 50;
   private static final long HOUR_MS = 3_600_000;
 
   @Override
