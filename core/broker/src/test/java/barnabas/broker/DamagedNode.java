@@ -35,19 +35,38 @@ record DamagedNode(
   /// Clients must see what they saw before: from the damaged node, and from the others.
   private void assertNothingIsLost() throws IOException {
     Nodes nodes = damaged();
-
+    if (kind.equals("LOG/N.log") && seed % 4 < 2) {
+      loseSnapshots(nodes.machine(1).medium(directory));
+    }
     for (char id : order.toCharArray()) {
       nodes.launch(id - '0');
       nodes.world.runFor(6_000);
       followAdvice(nodes);
+      retryBatches(nodes);
     }
 
     awaitInSync(nodes);
     nodes.submit(new ElectLeaders(false, null));
+    retryBatches(nodes);
     assertSameView(nodes, "with node 1");
     nodes.stop(1);
     assertSameView(nodes, "without node 1");
     assertThat(nodes.failures).isEmpty();
+  }
+
+  /// The start must then find the producers in the damaged segments.
+  private static void loseSnapshots(SimMedium disk) throws IOException {
+    for (String path : FileDamage.byKind(disk).getOrDefault("LOG/N.producers", List.of())) {
+      disk.lose(path);
+    }
+  }
+
+  /// A batch that the damaged node stores again changes the view.
+  private void retryBatches(Nodes nodes) {
+    if (nodes.serves(1)) {
+      Caller caller = nodes.caller(1);
+      disks.sent().forEach(request -> caller.send(request, 9));
+    }
   }
 
   /// A single node refuses to start, or names each offset that it has lost.

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.readiness.Need;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.record.BatchBuilder;
+import barnabas.replica.model.Marker;
+import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimMedium;
 import barnabas.wire.DeleteRecordsRequest;
@@ -16,8 +18,10 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,7 +38,7 @@ final class DeletedRetryTest {
     nodes.stop(2);
     assertThat(send(1)).isZero();
     cluster.commit(TOPIC, "deleted", "kept in the same batch");
-    deleteTwoRecords(1);
+    deleteRecords(1, 2);
 
     nodes.start(2);
     cluster.awaitInSync(TOPIC, 3);
@@ -49,38 +53,47 @@ final class DeletedRetryTest {
 
   @Test
   void aRetryWaitsForTheRepairOfItsFirstCopy() throws IOException {
-    cluster.create(TOPIC, 4, 5);
-    assertThat(send(4)).isZero();
-    cluster.commit(TOPIC, "x".repeat(20_000));
-    nodes.stop(5);
-    nodes.stop(4);
-    damageFirstBatch(4);
-    nodes.start(4);
-    nodes.submit(new ElectLeaders(true, null));
-    cluster.world.runFor(500);
-
-    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
-    cluster.world.runFor(60_000);
-    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    startDamagedLeaderWithoutDonor();
+    assertRetryRefusedAfter(500);
+    assertRetryRefusedAfter(62_000);
 
     nodes.start(5);
-    cluster.world.runFor(40_000);
-    assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
+
+    assertRetryIsDuplicateAfter(5_000);
+  }
+
+  @Test
+  void aRetryWaitsForADonorThatCannotOpenItsLog() throws IOException {
+    startDamagedLeaderWithoutDonor();
+    nodes.start(5);
+    String folder = folder();
+    var fault = new DiskFaults.Fails("Too many open files");
+    cluster.disk(5).faults(each -> each.path().startsWith(folder) ? fault : DiskFaults.Fault.NONE);
+    assertRetryRefusedAfter(60_000);
+
+    cluster.disk(5).faults(DiskFaults.NONE);
+
+    assertRetryIsDuplicateAfter(60_000);
+  }
+
+  @Test
+  void aMarkerWaitsForTheRepairOfItsProducersEpoch() throws IOException {
+    startDamagedLeaderWithoutDonor();
+    cluster.world.runFor(500);
+    assertThat(appendFencedMarker()).containsExactly(ErrorCode.NOT_ENOUGH_REPLICAS);
+
+    nodes.start(5);
+    cluster.world.runFor(5_000);
+
+    assertThat(appendFencedMarker()).containsExactly(ErrorCode.INVALID_PRODUCER_EPOCH);
   }
 
   @Test
   void aRetryThatLoadsADamagedLogWaitsForItsRepair() throws IOException {
-    cluster.create(TOPIC, 4, 5);
-    assertThat(send(4)).isZero();
-    cluster.commit(TOPIC, "x".repeat(20_000));
-    cluster.world.runFor(200_000);
-    assertThat(nodes.<Boolean>poll(4, TOPIC, 0, each -> each.log().isReady(Need.READ))).isFalse();
-    damageFirstBatch(4);
+    damageIdleLeader();
 
-    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
-
-    cluster.world.runFor(20_000);
-    assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
+    assertRetryRefusedAfter(0);
+    assertRetryIsDuplicateAfter(5_000);
   }
 
   @Test
@@ -91,37 +104,68 @@ final class DeletedRetryTest {
     cluster.commit(TOPIC, "x".repeat(600_000));
     nodes.stop(5);
     nodes.stop(4);
-    String folder = nodes.image().topic(TOPIC).id() + ".0";
-    for (String name : cluster.disk(4).list(folder)) {
-      if (name.endsWith(".producers") || name.startsWith("00000000000000000000.")) {
-        cluster.disk(4).lose(folder + "/" + name);
-      }
-    }
-    nodes.start(4);
-    nodes.submit(new ElectLeaders(true, null));
-    cluster.world.runFor(500);
-
-    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    loseFiles(4, name -> name.endsWith(".producers") || name.startsWith("00000000000000000000."));
+    startAsLeader();
+    assertRetryRefusedAfter(500);
 
     nodes.start(5);
-    cluster.world.runFor(20_000);
-    assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
+
+    assertRetryIsDuplicateAfter(5_000);
   }
 
   @Test
-  void producersContinueOnceDamageWithoutADonorIsTrimmed() throws IOException {
+  void theProducersOfDeletedDamageComeFromADonor() throws IOException {
+    damageIdleLeader();
+    nodes.stop(5);
+    assertRetryRefusedAfter(0);
+    deleteRecords(4, 2);
+    assertRetryRefusedAfter(0);
+    assertRetryRefusedAfter(60_000);
+
+    nodes.start(5);
+
+    assertRetryIsDuplicateAfter(5_000);
+  }
+
+  @Test
+  void aResetFollowerDoesNotGetIncompleteProducers() throws IOException {
+    damageIdleLeader();
+    nodes.stop(5);
+    cluster.commit(TOPIC, "beyond the follower's log");
+    deleteRecords(4, 3);
+
+    nodes.start(5);
+    cluster.awaitInSync(TOPIC, 2);
+    nodes.stop(4);
+
+    assertRetryIsDuplicateAfter(5_000);
+  }
+
+  @Test
+  void theProducersOfADamagedFileComeFromADonor() throws IOException {
     cluster.create(TOPIC, 4, 5);
     assertThat(send(4)).isZero();
-    cluster.commit(TOPIC, "x".repeat(20_000));
+    cluster.commit(TOPIC, "x".repeat(600_000));
+    cluster.commit(TOPIC, "x".repeat(600_000));
+    deleteRecords(4, 2);
     nodes.stop(5);
     nodes.stop(4);
-    damageFirstBatch(4);
-    nodes.start(4);
-    nodes.submit(new ElectLeaders(true, null));
-    cluster.world.runFor(60_000);
-    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    loseFiles(4, name -> name.endsWith(".producers"));
+    cluster.disk(4).flipBit(folder() + "/deleted-producers", 20, 0);
+    startAsLeader();
 
-    deleteTwoRecords(4);
+    nodes.start(5);
+
+    assertRetryIsDuplicateAfter(10_000);
+  }
+
+  @Test
+  void producersContinueAfterTheRetryWindowIfDamageWithoutADonorIsTrimmed() throws IOException {
+    startDamagedLeaderWithoutDonor();
+    assertRetryRefusedAfter(610_000);
+
+    deleteRecords(4, 2);
+    cluster.world.runFor(2_000);
 
     assertThat(send(4)).isEqualTo(2);
   }
@@ -132,10 +176,9 @@ final class DeletedRetryTest {
     cluster.commit(TOPIC, "a", "b");
     cluster.commit(TOPIC, "x".repeat(20_000));
     nodes.stop(5);
-    deleteTwoRecords(4);
+    deleteRecords(4, 2);
     nodes.stop(4);
-    String folder = nodes.image().topic(TOPIC).id() + ".0/";
-    cluster.disk(5).flipBit(folder + "00000000000000000000.log", 65, 0);
+    cluster.disk(5).flipBit(folder() + "/00000000000000000000.log", 65, 0);
     nodes.start(5);
     nodes.submit(new ElectLeaders(true, null));
 
@@ -161,17 +204,74 @@ final class DeletedRetryTest {
     assertThat(Mutant.fails(mutant, test)).isTrue();
   }
 
-  /// Also empties the snapshot that knows its producer.
-  private void damageFirstBatch(int node) throws IOException {
-    String folder = nodes.image().topic(TOPIC).id() + ".0/";
-    cluster.disk(node).revert(folder + "00000000000000000002.producers", SimMedium.Image.EMPTY);
-    cluster.disk(node).flipBit(folder + "00000000000000000000.log", 65, 0);
+  private void startDamagedLeaderWithoutDonor() throws IOException {
+    cluster.create(TOPIC, 4, 5);
+    assertThat(send(4)).isZero();
+    cluster.commit(TOPIC, "x".repeat(20_000));
+    nodes.stop(5);
+    nodes.stop(4);
+    damageFirstBatch(4);
+    startAsLeader();
   }
 
-  private void deleteTwoRecords(int leader) {
+  private void damageIdleLeader() throws IOException {
+    cluster.create(TOPIC, 4, 5);
+    assertThat(send(4)).isZero();
+    cluster.commit(TOPIC, "x".repeat(20_000));
+    cluster.world.runFor(200_000);
+    assertThat(nodes.<Boolean>poll(4, TOPIC, 0, each -> each.log().isReady(Need.READ))).isFalse();
+    damageFirstBatch(4);
+  }
+
+  private void startAsLeader() {
+    nodes.start(4);
+    nodes.submit(new ElectLeaders(true, null));
+  }
+
+  private void assertRetryRefusedAfter(long ms) {
+    cluster.world.runFor(ms);
+    assertThat(ErrorCode.firstIn(produce(4))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+  }
+
+  private void assertRetryIsDuplicateAfter(long ms) {
+    cluster.world.runFor(ms);
+    assertThat(send(nodes.state(TOPIC, 0).leader())).isZero();
+  }
+
+  private List<ErrorCode> appendFencedMarker() {
+    List<ErrorCode> answers = new ArrayList<>();
+    nodes.poll(
+        4,
+        TOPIC,
+        0,
+        partition -> {
+          partition.appendMarker(new Marker(7, (short) 0, false, 0, false, -1, -1), answers::add);
+          return partition;
+        });
+    cluster.world.runFor(500);
+    return answers;
+  }
+
+  private String folder() {
+    return nodes.image().topic(TOPIC).id() + ".0";
+  }
+
+  private void loseFiles(int node, Predicate<String> names) throws IOException {
+    for (String name : cluster.disk(node).list(folder()).stream().filter(names).toList()) {
+      cluster.disk(node).lose(folder() + "/" + name);
+    }
+  }
+
+  /// Also empties the snapshot that knows its producer.
+  private void damageFirstBatch(int node) throws IOException {
+    cluster.disk(node).revert(folder() + "/00000000000000000002.producers", SimMedium.Image.EMPTY);
+    cluster.disk(node).flipBit(folder() + "/00000000000000000000.log", 65, 0);
+  }
+
+  private void deleteRecords(int leader, long offset) {
     var topic =
         new DeleteRecordsTopic(
-            TOPIC, List.of(new DeleteRecordsPartition(0, 2, List.of())), List.of());
+            TOPIC, List.of(new DeleteRecordsPartition(0, offset, List.of())), List.of());
     nodes
         .caller(leader)
         .call(
@@ -189,7 +289,7 @@ final class DeletedRetryTest {
   private ProduceResponse produce(int leader) {
     var batch =
         new BatchBuilder()
-            .producer(7, (short) 0, 0)
+            .producer(7, (short) 1, 0)
             .append(nodes.machine(leader).wallMs(), null, ByteBuffer.allocate(1))
             .build();
     return nodes

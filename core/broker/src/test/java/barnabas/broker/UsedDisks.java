@@ -13,6 +13,7 @@ import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.ProduceRequest;
 import barnabas.wire.ProduceResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,11 +29,13 @@ import java.util.stream.IntStream;
 /// @param disks by node and log directory
 /// @param older earlier states of the disks of node 1, which was the preferred leader of all topics
 /// @param view what clients saw at the end
+/// @param sent the acknowledged requests of idempotent producers, one for each producer
 record UsedDisks(
     History history,
     List<Map<String, SimMedium.Image>> disks,
     List<Map<String, SimMedium.Image>> older,
     ClientView view,
+    List<ProduceRequest> sent,
     long endMs) {
 
   private static final Map<History, UsedDisks> MADE = new HashMap<>();
@@ -102,6 +105,7 @@ record UsedDisks(
   private static final class Workload {
     private final SimWorld world = new SimWorld(-1, SimTuning.CALM);
     private final List<Map<String, SimMedium.Image>> older = new ArrayList<>();
+    private final List<ProduceRequest> sent = new ArrayList<>();
     private final History history;
     private final Nodes nodes;
     private final List<Integer> ids;
@@ -182,7 +186,7 @@ record UsedDisks(
         ids.forEach(id -> nodes.machine(id).cutPower());
         disks = images();
       }
-      return new UsedDisks(history, disks, older, view, world.nanos() / 1_000_000);
+      return new UsedDisks(history, disks, older, view, sent, world.nanos() / 1_000_000);
     }
 
     private List<Map<String, SimMedium.Image>> images() {
@@ -269,16 +273,21 @@ record UsedDisks(
     private void produce(String topic, int index, String key, int bytes) {
       byte[] value = new byte[Math.max(0, bytes)];
       Arrays.fill(value, (byte) (1 + serial++ % 200));
+      boolean idempotent = bytes == LARGE_BYTES;
       var batch =
-          new BatchBuilder()
+          (idempotent
+                  ? new BatchBuilder().producer(1_000_000L + serial, (short) 0, 0)
+                  : new BatchBuilder())
               .append(
                   nodes.machine(1).wallMs(),
                   key == null ? null : UTF_8.encode(key),
                   bytes < 0 ? null : ByteBuffer.wrap(value));
+      ProduceRequest request = OneNode.produce(topic, index, batch.build().bytes());
+      if (idempotent) {
+        sent.add(request);
+      }
       Caller caller = nodes.caller(nodes.state(topic, index).leader());
-      var answer =
-          caller.call(
-              OneNode.produce(topic, index, batch.build().bytes()), 9, ProduceResponse.class);
+      var answer = caller.call(request, 9, ProduceResponse.class);
       caller.close();
       assertThat(ErrorCode.of(OneNode.only(answer).errorCode())).isEqualTo(ErrorCode.NONE);
     }

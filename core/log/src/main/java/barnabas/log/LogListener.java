@@ -44,7 +44,7 @@ public interface LogListener {
   /// [PartitionLog#isSwitching] is over, whether the log has moved or not.
   default void switchEnded() {}
 
-  /// A range was added to [PartitionLog#damages].
+  /// A range was added to [PartitionLog#damages], or a load has found incomplete producers.
   default void damaged() {}
 
   /// Retention has deleted the log's oldest records.

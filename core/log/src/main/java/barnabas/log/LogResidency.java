@@ -337,7 +337,8 @@ public final class LogResidency {
     storage().loaded(id);
     listener.residencyChanged();
     // Before the waiters run, since they must not trust a log that will be repaired.
-    if (!next.damages().isEmpty()) {
+    if (!next.damages().isEmpty()
+        || (next instanceof SegmentedLog files && files.state().producers().missed() != null)) {
       listener.damaged();
     }
     takeWaiting().forEach(waiter -> load(waiter.withFiles, waiter.then));

@@ -3,6 +3,7 @@ package barnabas.log;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.RepairSwap;
+import barnabas.log.producer.ProducerStates;
 import barnabas.log.recovery.RepairInstall;
 import barnabas.world.Disk;
 import barnabas.world.Outcome;
@@ -42,6 +43,12 @@ public final class RepairAccess {
   /// Runs a task in the log's folder, which is not moved meanwhile.
   public <T> void run(int lane, Disk.Task<T> task, Outcome<T> outcome) {
     segments.runByName(lane, () -> task, outcome);
+  }
+
+  /// Completes and stores a producer state that has missed deleted batches.
+  public void restoreProducers(ProducerStates complete) {
+    state.producers().restoreMissed(complete, environment.loop().nanos());
+    changes.storeProducers();
   }
 
   /// Notes damage.

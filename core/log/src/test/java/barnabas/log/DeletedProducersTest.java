@@ -7,6 +7,7 @@ import barnabas.log.directory.LogWorld;
 import barnabas.log.file.LogFiles;
 import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerDecision;
+import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.DiskFaults;
@@ -66,9 +67,9 @@ class DeletedProducersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"7, 1", "6, 0"})
-  void aLostDeletedBatchOpensItsTransactionUnlessTheMarkerMayBeLost(long start, int open)
-      throws IOException {
+  @CsvSource({"7, 1, null", "6, 0, 5 to 6"})
+  void aLostDeletedBatchOpensItsTransactionUnlessTheMarkerMayBeLost(
+      long start, int open, String missed) throws IOException {
     w.checkpoint();
     w.result(
         new BatchBuilder()
@@ -87,8 +88,32 @@ class DeletedProducersTest {
     w.medium().cut(LogFiles.segment(LogWorld.LOG, 5), 0);
     w.restart();
 
-    assertThat(w.log.producers().missed()).asString().contains("5 to 6");
+    assertThat(String.valueOf(w.log.producers().missed())).contains(missed);
     assertThat(w.log.producers().open()).hasSize(open);
+  }
+
+  @Test
+  void aMissedBatchStaysMissedAfterItsDeletionUntilItsProducerIsRestored() throws IOException {
+    ProducerStates donor = w.log.producers().before(5);
+    w.result(batch(1, 5));
+    w.checkpoint();
+    w.node.kill();
+    w.medium().lose(LogFiles.producers(LogWorld.LOG, 6));
+    w.medium().flipBit(LogFiles.segment(LogWorld.LOG, 0), 65, 0);
+    w.restart();
+    deleteBefore(4);
+    w.restart();
+    assertThat(w.log.producers().missed()).isNotNull();
+    w.appendSynced("x");
+    w.checkpoint();
+
+    w.onLoop(() -> w.log.segmented().repairAccess().restoreProducers(donor));
+    w.world.runFor(100);
+    w.restart();
+
+    assertThat(w.log.producers().missed()).isNull();
+    assertDuplicate(0, 0);
+    assertDuplicate(1, 5);
   }
 
   @Test

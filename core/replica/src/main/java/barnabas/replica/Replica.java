@@ -1,6 +1,7 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.file.Damage;
 import barnabas.log.readiness.Need;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionId;
@@ -18,6 +19,7 @@ import barnabas.replica.model.Leadership;
 import barnabas.replica.model.PartitionCounts;
 import barnabas.replica.model.PartitionListener;
 import barnabas.replica.model.PartitionSettings;
+import barnabas.replica.repair.Repairs;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Invariant;
@@ -329,12 +331,11 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
 
   /// Starts a repair of the log's corrupt records, if there are other replicas.
   void repair() {
-    if (log == null || log.damages().isEmpty()) {
-      return;
-    }
-    context.troubled().add(this);
-    if (replicator() instanceof Replicator replicator) {
-      replicator.repairs().add(this, log.damages().getFirst());
+    if (Repairs.firstDamage(this) instanceof Damage first) {
+      context.troubled().add(this);
+      if (replicator() instanceof Replicator replicator) {
+        replicator.repairs().add(this, first);
+      }
     }
   }
 
@@ -372,6 +373,7 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   public void sweep() {
     if (log != null) {
       log.sweep(log.committedHint(), fullyReplicatedOffset());
+      repair();
     }
   }
 

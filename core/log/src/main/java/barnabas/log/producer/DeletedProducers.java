@@ -1,6 +1,7 @@
 package barnabas.log.producer;
 
 import barnabas.log.file.ChecksummedFile;
+import barnabas.log.file.Damage;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
 import barnabas.world.Folder;
@@ -38,6 +39,28 @@ public final class DeletedProducers {
     } catch (IOException cause) {
       return LogTasks.full(cause);
     }
+  }
+
+  /// For use inside a disk task.
+  public static boolean isDamaged(Folder folder, LogId log) throws IOException {
+    return exists(folder, log) && read(folder, log, 0) == null;
+  }
+
+  /// Completes a recovered state that has missed only deleted batches, unless the file lacks those
+  /// too. Without a file, they had no producers. For use inside a disk task.
+  public static void complete(Folder folder, LogId log, long startOffset, ProducerStates states)
+      throws IOException {
+    if (states.missed() instanceof Damage missed && missed.toOffset() <= startOffset) {
+      ProducerStates deleted =
+          exists(folder, log) ? read(folder, log, missed.toOffset()) : new ProducerStates();
+      if (deleted != null && deleted.missed() == null) {
+        states.restoreMissed(deleted.before(startOffset), 0);
+      }
+    }
+  }
+
+  private static boolean exists(Folder folder, LogId log) throws IOException {
+    return folder.exists(log.folderName() + "/" + NAME);
   }
 
   /// Null if the file is missing, damaged or outdated. For use inside a disk task.

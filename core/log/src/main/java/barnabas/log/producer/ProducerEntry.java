@@ -169,6 +169,20 @@ public final class ProducerEntry {
     return copy;
   }
 
+  /// Takes over the batches of an earlier state of this epoch, which this state may have missed.
+  /// Consumes that state.
+  void mergeEarlier(ProducerEntry earlier) {
+    forEach(
+        (first, last, firstAt, lastAt, timestampMs) -> {
+          if (firstAt >= earlier.endOffset) {
+            earlier.add(first, last, firstAt, lastAt, timestampMs);
+          }
+        });
+    batches = earlier.batches;
+    count = earlier.count;
+    storedSequences = Math.max(storedSequences, earlier.storedSequences);
+  }
+
   void add(BatchHeader batch) {
     // The first segment may repeat batches that came from the state of deleted producers.
     if (batch.nextOffset() <= endOffset) {

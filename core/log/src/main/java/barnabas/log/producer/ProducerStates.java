@@ -71,7 +71,12 @@ public final class ProducerStates {
         earlier.add(copy);
       }
     }
-    return of(earlier);
+    ProducerStates states = of(earlier);
+    // Only the last missed range is known, and others may precede it.
+    if (missed != null && offset > 0) {
+      states.missed(Math.min(missed.fromOffset(), offset - 1), Math.min(missed.toOffset(), offset));
+    }
+    return states;
   }
 
   /// A producer's state; null if it is unknown.
@@ -241,7 +246,8 @@ public final class ProducerStates {
     return missed;
   }
 
-  /// Makes up for the missed batches with the producers of a later stable offset of the same log.
+  /// Makes up for the missed batches with the producers of a later committed offset of the same
+  /// log.
   public void restoreMissed(ProducerStates complete, long nowNanos) {
     for (ProducerEntry entry : complete.entries()) {
       ProducerEntry own = find(entry.producerId);
@@ -249,6 +255,8 @@ public final class ProducerStates {
         entry.usedNanos = nowNanos;
         entries.remove(entry.producerId);
         close(entry);
+      } else if (own.epoch == entry.epoch) {
+        own.mergeEarlier(entry);
       }
     }
     missed = null;

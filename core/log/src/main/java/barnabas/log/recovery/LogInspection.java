@@ -145,8 +145,7 @@ public final class LogInspection {
         && EpochFile.read(folder, log) == null) {
       faults.add("epochs: damaged");
     }
-    if (folder.exists(log.folderName() + "/" + DeletedProducers.NAME)
-        && DeletedProducers.read(folder, log, 0) == null) {
+    if (DeletedProducers.isDamaged(folder, log)) {
       faults.add(DeletedProducers.NAME + ": damaged");
     }
     ProducerStates newest = null;

@@ -22,6 +22,7 @@ import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.file.SegmentSwap;
 import barnabas.log.file.SyncBatch;
+import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.world.DiskFile;
@@ -166,6 +167,7 @@ public final class LogRecovery {
     if (first > facts.startOffset()) {
       damages.addFirst(new Damage(facts.startOffset(), first, "the bytes are missing"));
     }
+    DeletedProducers.complete(folder, log, facts.startOffset(), producers);
     addMissed(producers.missed());
     epochs.cutBefore(facts.startOffset());
     damages.removeIf(damage -> damage.toOffset() <= facts.startOffset());

@@ -56,12 +56,14 @@ final class ProducerRecovery {
         return states;
       }
     }
+    long replayedFrom = Math.min(firstOffset, startOffset);
     ProducerStates deleted =
-        startOffset == 0
-            ? null
-            : DeletedProducers.read(folder, log, Math.min(firstOffset, startOffset));
+        startOffset == 0 ? null : DeletedProducers.read(folder, log, replayedFrom);
     // The file is written before the start offset, so after a crash the file may be ahead.
     ProducerStates states = deleted == null ? new ProducerStates() : deleted.before(startOffset);
+    if (deleted == null && replayedFrom > 0 && DeletedProducers.isDamaged(folder, log)) {
+      states.missed(0, replayedFrom);
+    }
     if (firstOffset > startOffset && offset > startOffset) {
       states.lostFrom(startOffset);
       states.missed(startOffset, Math.min(firstOffset, offset));

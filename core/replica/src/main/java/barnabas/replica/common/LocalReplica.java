@@ -68,7 +68,7 @@ public interface LocalReplica {
     NONE,
     /// It has not been failing for long.
     EXPECTED,
-    /// It has been failing for long, but a replica that may have the batches is unreachable.
+    /// It has been failing for long, but a replica that may have the batches is unavailable.
     AWAITS_DONOR
   }
 

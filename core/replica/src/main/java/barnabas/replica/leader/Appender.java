@@ -2,7 +2,6 @@ package barnabas.replica.leader;
 
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
-import barnabas.log.file.Damage;
 import barnabas.log.producer.ProducerDecision;
 import barnabas.log.producer.ProducerEntry;
 import barnabas.log.readiness.Need;
@@ -10,7 +9,7 @@ import barnabas.record.BatchRules;
 import barnabas.record.BatchVerdict;
 import barnabas.record.RecordBatch;
 import barnabas.replica.common.LocalReplica;
-import barnabas.replica.common.Tiers;
+import barnabas.replica.common.MissedProducers;
 import barnabas.replica.model.AppendAnswer;
 import barnabas.replica.model.AppendRequest;
 import barnabas.replica.model.LeaderSettings;
@@ -285,15 +284,9 @@ final class Appender {
     }
   }
 
-  /// The batch may repeat or follow one that recovery could not read, and that a repair or the
-  /// manifest will restore.
+  /// The batch may repeat or follow one that recovery could not read.
   private boolean awaitsProducerState(RecordBatch batch) {
-    return batch.hasProducerId()
-        && log.producers().missed() instanceof Damage missed
-        && ((commits.leadership().isReplicated()
-                && missed.toOffset() > log.startOffset()
-                && replica.repairState() != LocalReplica.RepairState.NONE)
-            || Tiers.of(replica, log).lacksProducers());
+    return batch.hasProducerId() && new MissedProducers(replica, log).areAwaited();
   }
 
   /// A drain lets transactions pass. A leader change can't lose or double their batches, and a held

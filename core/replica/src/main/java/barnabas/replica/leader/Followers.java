@@ -7,6 +7,7 @@ import barnabas.replica.common.IsrRequests;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.LogComparison;
 import barnabas.replica.common.LogComparison.Match;
+import barnabas.replica.common.MissedProducers;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.common.Tiers;
 import barnabas.replica.model.Leadership;
@@ -191,7 +192,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   private boolean hasProducers() {
-    if (Tiers.of(replica, log).lacksProducers()) {
+    if (new MissedProducers(replica, log).areAwaited()) {
       offerLater();
       return false;
     }

@@ -6,6 +6,7 @@ import barnabas.log.producer.ProducerEntry;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.replica.common.LocalReplica;
+import barnabas.replica.common.MissedProducers;
 import barnabas.replica.model.Marker;
 import barnabas.replica.model.OpenTransaction;
 import barnabas.replica.model.Verifier;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class Transactions {
 
   private static final long NANOS_PER_MS = 1_000_000;
+  private static final Refusal AWAITS_REPAIR =
+      new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, "the producer state is being repaired");
 
   private final Loop loop;
   private final PartitionLog log;
@@ -51,9 +54,8 @@ public final class Transactions {
 
   /// See `Partition.appendMarker`.
   public void appendMarker(Marker marker, Consumer<ErrorCode> answer) {
-    Refusal closed = log.refusal();
-    if (closed != null) {
-      answer.accept(closed.code());
+    if (refusal() instanceof Refusal refusal) {
+      answer.accept(refusal.code());
       return;
     }
     ErrorCode error = decide(marker);
@@ -89,7 +91,15 @@ public final class Transactions {
   }
 
   private @Nullable Refusal decideOwn(long producerId, short epoch) {
-    return log.acceptsAppends() ? log.producers().decideOwn(producerId, epoch) : log.refusal();
+    return refusal() instanceof Refusal refusal
+        ? refusal
+        : log.producers().decideOwn(producerId, epoch);
+  }
+
+  private @Nullable Refusal refusal() {
+    return log.acceptsAppends() && new MissedProducers(replica, log).areAwaited()
+        ? AWAITS_REPAIR
+        : log.refusal();
   }
 
   private ErrorCode decide(Marker marker) {

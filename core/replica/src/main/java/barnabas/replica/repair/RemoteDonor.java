@@ -25,7 +25,7 @@ final class RemoteDonor implements Donor {
   private final int brokerId;
   private final Loop loop;
   private final @Nullable Caller caller;
-  private boolean callFailed;
+  private boolean unavailable;
 
   /// @param replica the damaged one
   /// @param peer null if the broker is down
@@ -53,33 +53,57 @@ final class RemoteDonor implements Donor {
 
   @Override
   public void fetch(long offset, int maxBytes, Consumer<Answer> answer) {
+    call(
+        wanted(offset, maxBytes, 0),
+        given ->
+            answer.accept(
+                given.records() instanceof Payload.Memory records && records.size() > 0
+                    ? new Copy(records.bytes(), given.purgedOffset())
+                    : new Nothing(given.reason())));
+  }
+
+  /// Asks for the producers of an offset after `missedOffset`, and at most `committedOffset`.
+  void fetchProducers(long missedOffset, long committedOffset, Consumer<CopyGiven> answer) {
+    call(wanted(missedOffset, 1, committedOffset), answer);
+  }
+
+  private CopyWanted wanted(long offset, int maxBytes, long producersOffset) {
+    return new CopyWanted(
+        replica.id().topicId(),
+        replica.id().index(),
+        offset,
+        maxBytes,
+        matchedOffset(),
+        producersOffset);
+  }
+
+  private void call(CopyWanted wanted, Consumer<CopyGiven> answer) {
     if (caller == null) {
-      loop.post(() -> answer.accept(new Nothing("it is down")));
+      loop.post(() -> answer.accept(CopyGiven.DEFAULT.withReason("it is down")));
       return;
     }
-    var wanted =
-        new CopyWanted(
-            replica.id().topicId(), replica.id().index(), offset, maxBytes, matchedOffset());
     caller.call(
         wanted::write,
         RemoteDonor::decode,
         TIMEOUT_MS,
         new Caller.Reply<>() {
           @Override
-          public void answered(Answer given) {
+          public void answered(CopyGiven given) {
+            unavailable |= given.reason().startsWith(RepairService.NOT_READY);
             answer.accept(given);
           }
 
           @Override
           public void failed(String reason, boolean sent) {
-            callFailed = true;
-            answer.accept(new Nothing(reason));
+            unavailable = true;
+            answer.accept(CopyGiven.DEFAULT.withReason(reason));
           }
         });
   }
 
-  boolean isUnreachable() {
-    return caller == null || callFailed;
+  /// Whether the broker was unreachable, or its log not open.
+  boolean isUnavailable() {
+    return caller == null || unavailable;
   }
 
   void hangUp() {
@@ -88,12 +112,10 @@ final class RemoteDonor implements Donor {
     }
   }
 
-  private static Answer decode(Reader in) {
+  private static CopyGiven decode(Reader in) {
     if (!(RepairMessage.read(in) instanceof CopyGiven given)) {
       throw new MalformedMessageException("not a repair response");
     }
-    return given.records() instanceof Payload.Memory records && records.size() > 0
-        ? new Copy(records.bytes(), given.purgedOffset())
-        : new Nothing(given.reason());
+    return given;
   }
 }

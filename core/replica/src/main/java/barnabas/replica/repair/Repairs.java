@@ -2,10 +2,12 @@ package barnabas.replica.repair;
 
 import barnabas.log.PartitionLog;
 import barnabas.log.file.Damage;
+import barnabas.log.producer.ProducerStates;
 import barnabas.log.repair.LogRepair;
 import barnabas.replica.common.ClusterLinks;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.LocalReplica.RepairState;
+import barnabas.replica.common.MissedProducers;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.world.Loop;
 import java.util.ArrayDeque;
@@ -14,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,11 +27,12 @@ public final class Repairs {
   private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
   private static final long PAUSE_MS_MIN = 250;
   private static final long PAUSE_MS_MAX = 30_000;
+  private static final long POLL_MS = 1_000;
 
   /// Failures are logged from this backoff on. The first ones are normal after a start.
   private static final long LOGGED_FROM_MS = 8_000;
 
-  /// A donor that has just started may not have opened its log yet.
+  /// A donor that has just started may not know the high watermark yet.
   private static final int COMPLETE_ATTEMPTS_MIN = 2;
 
   private static final long LOG_PAUSE_NANOS = 600_000_000_000L;
@@ -49,11 +53,20 @@ public final class Repairs {
     this.loop = context.loop();
   }
 
+  /// The range that a replica must repair next; null if there is none.
+  public static @Nullable Damage firstDamage(LocalReplica replica) {
+    if (!(replica.log() instanceof PartitionLog log)) {
+      return null;
+    }
+    Damage deleted = new MissedProducers(replica, log).deleted();
+    return deleted != null || log.damages().isEmpty() ? deleted : log.damages().getFirst();
+  }
+
   /// Repairs a replica until no damage is known in it. Begins after this call has returned.
   public void add(LocalReplica replica, Damage first) {
     if (!has(replica)) {
       LOG.warn("{}: {}; repairing from other replicas", replica.name(), first);
-      enqueue(new Job(replica));
+      enqueue(new Job(replica, loop.nanos()));
     }
   }
 
@@ -82,26 +95,37 @@ public final class Repairs {
   private void attempt() {
     Job job = due.getFirst();
     PartitionLog log = job.replica.log();
-    if (log == null || log.damages().isEmpty()) {
+    Damage damage = firstDamage(job.replica);
+    if (log == null || damage == null) {
       damaged.remove(job.replica);
       nextTurn();
       return;
     }
-    Damage damage = log.damages().getFirst();
     List<RemoteDonor> donors = donors(job.replica);
-    new LogRepair(
-            log,
-            List.copyOf(donors),
-            reason -> {
-              job.completeAttempts =
-                  donors.stream().anyMatch(RemoteDonor::isUnreachable)
-                      ? 0
-                      : job.completeAttempts + 1;
-              donors.forEach(RemoteDonor::hangUp);
-              nextTurn();
-              ended(job, damage, reason);
-            })
-        .start();
+    job.activeReplicas = activeReplicas(job.replica);
+    job.fetchesProducers = lacksDeletedProducers(job.replica);
+    Consumer<@Nullable String> ended =
+        reason -> {
+          job.completeAttempts =
+              donors.stream().anyMatch(RemoteDonor::isUnavailable) ? 0 : job.completeAttempts + 1;
+          donors.forEach(RemoteDonor::hangUp);
+          nextTurn();
+          ended(job, damage, reason);
+        };
+    if (job.fetchesProducers) {
+      new ProducerRepair(job.replica, donors, ended).run();
+    } else {
+      new LogRepair(log, List.copyOf(donors), ended).start();
+    }
+  }
+
+  private static boolean lacksDeletedProducers(LocalReplica replica) {
+    return replica.log() instanceof PartitionLog log
+        && new MissedProducers(replica, log).deleted() != null;
+  }
+
+  private List<Integer> activeReplicas(LocalReplica replica) {
+    return replica.leadership().replicas().stream().filter(context.image()::isActive).toList();
   }
 
   private void nextTurn() {
@@ -128,37 +152,71 @@ public final class Repairs {
   }
 
   private void ended(Job job, Damage damage, @Nullable String reason) {
-    if (job.replica.log() == null) {
+    if (!(job.replica.log() instanceof PartitionLog log)) {
       damaged.remove(job.replica);
       return;
     }
     // Its role may have waited while the log took no appends.
     job.replica.proceed();
     if (reason == null) {
-      enqueue(new Job(job.replica));
+      enqueue(new Job(job.replica, loop.nanos()));
       return;
     }
     job.replica.requestHealthCheck();
     job.backoffMs = Math.clamp(2 * job.backoffMs, PAUSE_MS_MIN, PAUSE_MS_MAX);
+    if (job.fetchesProducers
+        && lacksDeletedProducers(job.replica)
+        && log.acceptsAppends()
+        && isHopeless(job)) {
+      LOG.error(
+          "{}: {}; their retries would be stored again: {}", job.replica.name(), damage, reason);
+      log.segmented().repairAccess().restoreProducers(new ProducerStates());
+      enqueue(new Job(job.replica, loop.nanos()));
+      return;
+    }
     if (job.backoffMs >= LOGGED_FROM_MS
         && (job.loggedNanos == null || loop.nanos() - job.loggedNanos >= LOG_PAUSE_NANOS)) {
       job.loggedNanos = loop.nanos();
       LOG.error("{}: {}; repair failed: {}", job.replica.name(), damage, reason);
     }
-    loop.after(job.backoffMs, () -> enqueue(job));
+    backOff(job, job.backoffMs);
+  }
+
+  /// Whether no replica has the producers, or their clients have stopped retrying.
+  private boolean isHopeless(Job job) {
+    return state(job.replica) == RepairState.NONE
+        || loop.nanos() - job.startNanos >= ProducerStates.RETRY_WINDOW_NANOS;
+  }
+
+  /// Ends early if a donor returns, or if the damaged batches are deleted.
+  private void backOff(Job job, long leftMs) {
+    if (!job.activeReplicas.containsAll(activeReplicas(job.replica))) {
+      job.backoffMs = 0;
+      enqueue(job);
+    } else if (leftMs <= 0 || job.fetchesProducers != lacksDeletedProducers(job.replica)) {
+      enqueue(job);
+    } else {
+      loop.after(Math.min(leftMs, POLL_MS), () -> backOff(job, leftMs - POLL_MS));
+    }
   }
 
   /// A replica to repair, with its number of consecutive failures.
   private static final class Job {
     private final LocalReplica replica;
+    private final long startNanos;
     private long backoffMs;
 
-    /// The consecutive attempts in which no donor was unreachable.
+    // As of the last attempt.
+    private List<Integer> activeReplicas = List.of();
+    private boolean fetchesProducers;
+
+    /// The consecutive attempts in which no donor was unavailable.
     private int completeAttempts;
 
     private @Nullable Long loggedNanos;
 
-    Job(LocalReplica replica) {
+    Job(LocalReplica replica, long startNanos) {
+      this.startNanos = startNanos;
       this.replica = replica;
     }
   }

@@ -18,6 +18,7 @@ import barnabas.metadata.image.Topic;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.replica.common.LocalReplica;
+import barnabas.replica.common.MissedProducers;
 import barnabas.replica.remote.DamagedObject;
 import barnabas.replica.remote.ManifestDraft;
 import barnabas.replica.remote.NewestManifest;
@@ -174,7 +175,7 @@ final class TierJob {
   }
 
   private void upload(RemoteLog base, ObjectContent content) {
-    if (policy.tiers().lacksProducers()) {
+    if (new MissedProducers(replica, log).areAwaited()) {
       end(new IOException("the producers of damaged local batches are not restored yet"));
       return;
     }
