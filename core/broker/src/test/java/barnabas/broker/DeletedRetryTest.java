@@ -128,6 +128,24 @@ final class DeletedRetryTest {
   }
 
   @Test
+  void damageIsNotDeletedIfNoFileCanNameIt() throws IOException {
+    damageIdleLeader();
+    nodes.stop(5);
+    assertRetryRefusedAfter(0);
+    cluster
+        .disk(4)
+        .faults(
+            each ->
+                each.path().contains("deleted-producers")
+                    ? DiskFaults.Fault.full()
+                    : DiskFaults.Fault.NONE);
+
+    deleteRecords(4, 2);
+
+    assertThat(nodes.<Long>poll(4, TOPIC, 0, each -> each.log().startOffset())).isZero();
+  }
+
+  @Test
   void aResetFollowerDoesNotGetIncompleteProducers() throws IOException {
     damageIdleLeader();
     nodes.stop(5);
@@ -165,7 +183,8 @@ final class DeletedRetryTest {
     assertRetryRefusedAfter(610_000);
 
     deleteRecords(4, 2);
-    cluster.world.runFor(2_000);
+    assertRetryRefusedAfter(2_000);
+    cluster.world.runFor(10_000);
 
     assertThat(send(4)).isEqualTo(2);
   }

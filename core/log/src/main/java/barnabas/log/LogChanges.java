@@ -113,6 +113,14 @@ final class LogChanges {
     }
   }
 
+  /// Without [DeletedProducers], a crash loses the producers of unsynced batches, and the fact that
+  /// a replica must fetch those of missed batches.
+  private long replayableOffset() {
+    return state.producers().missed() != null && state.listener().isReplicated()
+        ? 0
+        : state.offsets().synced();
+  }
+
   private void moveStartNow(long offset, boolean mayUseReserve, Outcome<Long> moved) {
     if (state.closed() instanceof Refusal closed) {
       // The folder may belong to a new log by now.
@@ -125,9 +133,8 @@ final class LogChanges {
     ByteBuffer producers = DeletedProducers.encode(start, state.producers());
     long firstBase = segments.holding(start).baseOffset();
     boolean deletes = deletesProducers(producers, firstBase);
-    // Without the file, a crash loses the producers of unsynced batches.
     long replayable =
-        producers.hasRemaining() ? Math.clamp(state.offsets().synced(), before, start) : start;
+        producers.hasRemaining() ? Math.clamp(replayableOffset(), before, start) : start;
     environment.run(
         state.id().lane(),
         folder -> {

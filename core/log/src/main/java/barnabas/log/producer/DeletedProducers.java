@@ -24,16 +24,16 @@ public final class DeletedProducers {
     return ProducerSnapshot.of(startOffset, states.before(startOffset));
   }
 
-  /// Replaces the file; a deletion is durable with the folder's next sync. For use inside a disk
-  /// task.
+  /// Durably replaces or deletes the file. For use inside a disk task.
   ///
   /// @return false if the disk was full
   public static boolean write(Folder folder, LogId log, ByteBuffer content) throws IOException {
     try {
       if (content.hasRemaining()) {
         ChecksummedFile.replace(folder, log.folderName(), NAME, content.duplicate());
-      } else {
-        LogTasks.deleteIfThere(folder, log.folderName() + "/" + NAME);
+      } else if (exists(folder, log)) {
+        folder.delete(log.folderName() + "/" + NAME);
+        folder.sync(log.folderName());
       }
       return true;
     } catch (IOException cause) {

@@ -169,9 +169,16 @@ public final class ProducerEntry {
     return copy;
   }
 
-  /// Takes over the batches of an earlier state of this epoch, which this state may have missed.
+  /// Takes over the marker and batches of an earlier state, which this state may have missed.
   /// Consumes that state.
   void mergeEarlier(ProducerEntry earlier) {
+    if (earlier.markerOffset > markerOffset) {
+      markerOffset = earlier.markerOffset;
+      coordinatorEpoch = earlier.coordinatorEpoch;
+    }
+    if (earlier.epoch != epoch) {
+      return;
+    }
     forEach(
         (first, last, firstAt, lastAt, timestampMs) -> {
           if (firstAt >= earlier.endOffset) {

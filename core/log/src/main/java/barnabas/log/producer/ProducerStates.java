@@ -255,7 +255,7 @@ public final class ProducerStates {
         entry.usedNanos = nowNanos;
         entries.remove(entry.producerId);
         close(entry);
-      } else if (own.epoch == entry.epoch) {
+      } else {
         own.mergeEarlier(entry);
       }
     }

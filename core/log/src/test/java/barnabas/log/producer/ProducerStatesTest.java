@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.directory.LogWorld;
 import barnabas.log.file.ChecksummedFile;
 import barnabas.record.BatchBuilder;
+import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.UnknownTag;
@@ -30,6 +31,23 @@ class ProducerStatesTest {
     expect(7, 0, 0, 3, "accept");
     expect(7, 0, 3, 1, "accept");
     expect(7, 0, 4, 2, "accept");
+  }
+
+  @Test
+  void aMissedBatchAndMarkerAreMergedWithLaterBatches() {
+    expect(7, 0, 0, 1, "accept");
+    RecordBatch marker = new ControlMarker(true, 6).batch(7, (short) 0, 0);
+    marker.assign(offset++, 0);
+    states.applyControl(marker, 0);
+    ProducerStates donor = states;
+    states = new ProducerStates();
+    expect(7, 0, 1, 1, "accept");
+
+    states.restoreMissed(donor, 0);
+
+    expect(7, 0, 0, 1, "duplicate of 0 to 0");
+    expect(7, 0, 1, 1, "duplicate of 2 to 2");
+    assertThat(states.find(7).coordinatorEpoch()).isEqualTo(6);
   }
 
   @Test

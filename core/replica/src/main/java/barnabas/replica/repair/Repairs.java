@@ -103,7 +103,11 @@ public final class Repairs {
     }
     List<RemoteDonor> donors = donors(job.replica);
     job.activeReplicas = activeReplicas(job.replica);
-    job.fetchesProducers = lacksDeletedProducers(job.replica);
+    if (job.fetchesProducers != lacksDeletedProducers(job.replica)) {
+      job.fetchesProducers = !job.fetchesProducers;
+      job.backoffMs = 0;
+      job.completeAttempts = 0;
+    }
     Consumer<@Nullable String> ended =
         reason -> {
           job.completeAttempts =
@@ -184,8 +188,11 @@ public final class Repairs {
 
   /// Whether no replica has the producers, or their clients have stopped retrying.
   private boolean isHopeless(Job job) {
-    return state(job.replica) == RepairState.NONE
-        || loop.nanos() - job.startNanos >= ProducerStates.RETRY_WINDOW_NANOS;
+    return switch (state(job.replica)) {
+      case NONE -> true;
+      case EXPECTED -> false;
+      case AWAITS_DONOR -> loop.nanos() - job.startNanos >= ProducerStates.RETRY_WINDOW_NANOS;
+    };
   }
 
   /// Ends early if a donor returns, or if the damaged batches are deleted.
