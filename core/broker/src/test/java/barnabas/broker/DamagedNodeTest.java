@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs [DamagedNode] with each damage of each kind of file that the nodes have written, after a
@@ -35,6 +36,14 @@ final class DamagedNodeTest {
 
   static Stream<DamagedNode> aClusterLosesNothing() {
     return cases(3, ORDERS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"132, 6", "231, 10"})
+  void anOlderCopyOfALogStoresNoDeletedBatchAgain(String order, long seed) throws IOException {
+    UsedDisks disks = UsedDisks.of(History.of(3, End.KILL));
+
+    new DamagedNode(disks, "data", "LOG/", FileDamage.OLDER_COPY, order, seed).run();
   }
 
   @ParameterizedTest

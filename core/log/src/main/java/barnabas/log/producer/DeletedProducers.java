@@ -7,7 +7,10 @@ import barnabas.log.file.LogTasks;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The file `deleted-producers`: the producers' epochs and sequences before a log's start offset. A
 /// replay of the whole log begins with this state, so that the retry of a deleted batch is still a
@@ -17,6 +20,8 @@ public final class DeletedProducers {
 
   /// The content for a log without such producers.
   public static final ByteBuffer NONE = ByteBuffer.allocate(0);
+
+  private static final Logger LOG = LoggerFactory.getLogger(DeletedProducers.class);
 
   private DeletedProducers() {}
 
@@ -59,7 +64,25 @@ public final class DeletedProducers {
     }
   }
 
-  private static boolean exists(Folder folder, LogId log) throws IOException {
+  /// Records that the producers before a start offset are unknown, unless the file is current. For
+  /// a folder that has lost that offset, as an older copy has. For use inside a disk task.
+  ///
+  /// @param bases the base offsets of the segments
+  public static void markOutdated(
+      Folder folder, LogId log, long startOffset, NavigableSet<Long> bases) throws IOException {
+    if (startOffset > 0 && read(folder, log, startOffset) == null) {
+      ProducerStates older =
+          bases.floor(startOffset) instanceof Long first ? read(folder, log, first) : null;
+      ProducerStates states = older == null ? new ProducerStates() : older;
+      states.missed(0, startOffset);
+      if (!write(folder, log, encode(startOffset, states))) {
+        LOG.error("log {}: the disk is full; retries of deleted batches may be stored again", log);
+      }
+    }
+  }
+
+  /// For use inside a disk task.
+  public static boolean exists(Folder folder, LogId log) throws IOException {
     return folder.exists(log.folderName() + "/" + NAME);
   }
 

@@ -133,6 +133,9 @@ public final class LogRecovery {
     Invariant.check(segments.isEmpty(), "a repeated recovery must use a new instance", log);
     sortFiles(names);
     LogMetadata facts = found != null ? found.facts().upTo(known) : guessMetadata(known);
+    if (found == null || found.facts().startOffset() < facts.startOffset()) {
+      DeletedProducers.markOutdated(folder, log, facts.startOffset(), bases);
+    }
     boolean proven = evidence.clean() || known != null && known.agreesWith(facts);
     if (!proven || found == null || !found.whole()) {
       facts.store(folder, log);

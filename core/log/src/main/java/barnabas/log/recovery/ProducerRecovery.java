@@ -61,7 +61,7 @@ final class ProducerRecovery {
         startOffset == 0 ? null : DeletedProducers.read(folder, log, replayedFrom);
     // The file is written before the start offset, so after a crash the file may be ahead.
     ProducerStates states = deleted == null ? new ProducerStates() : deleted.before(startOffset);
-    if (deleted == null && replayedFrom > 0 && DeletedProducers.isDamaged(folder, log)) {
+    if (deleted == null && replayedFrom > 0 && DeletedProducers.exists(folder, log)) {
       states.missed(0, replayedFrom);
     }
     if (firstOffset > startOffset && offset > startOffset) {
