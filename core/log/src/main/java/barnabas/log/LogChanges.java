@@ -2,6 +2,7 @@ package barnabas.log;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.log.file.Damage;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
@@ -116,9 +117,12 @@ final class LogChanges {
   /// Without [DeletedProducers], a crash loses the producers of unsynced batches, and the fact that
   /// a replica must fetch those of missed batches.
   private long replayableOffset() {
-    return state.producers().missed() != null && state.listener().isReplicated()
-        ? 0
-        : state.offsets().synced();
+    long synced = state.offsets().synced();
+    return state.producers().missed() instanceof Damage missed && state.listener().isReplicated()
+        ? state.damages().from(state.offsets().start()).stream()
+            .mapToLong(Damage::fromOffset)
+            .reduce(Math.min(synced, missed.fromOffset()), Math::min)
+        : synced;
   }
 
   private void moveStartNow(long offset, boolean mayUseReserve, Outcome<Long> moved) {

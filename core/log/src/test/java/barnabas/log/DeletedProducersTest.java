@@ -9,6 +9,7 @@ import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerDecision;
 import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchBuilder;
+import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.Mutant;
@@ -114,6 +115,35 @@ class DeletedProducersTest {
     assertThat(w.log.producers().missed()).isNull();
     assertDuplicate(0, 0);
     assertDuplicate(1, 5);
+  }
+
+  @Test
+  void anOlderCopyOfTheFolderReopensNoTransaction() {
+    w.result(
+        new BatchBuilder()
+            .baseOffset(5)
+            .leaderEpoch(0)
+            .producer(2, (short) 0, 0)
+            .transactional()
+            .append(1_000, null, null)
+            .build());
+    w.appendSynced("x");
+    deleteBefore(6);
+    w.checkpoint();
+    var older = w.medium().image();
+    RecordBatch marker = new ControlMarker(true, 0).batch(2, (short) 0, 1_000);
+    marker.assign(7, 0);
+    w.result(marker);
+    w.appendSynced("x");
+    deleteBefore(9);
+    w.checkpoint();
+
+    w.node.kill();
+    w.medium().revert(LogWorld.LOG.folderName(), older);
+    w.restart();
+
+    assertThat(w.log.producers().missed()).isNotNull();
+    assertThat(w.log.producers().open()).isEmpty();
   }
 
   @Test

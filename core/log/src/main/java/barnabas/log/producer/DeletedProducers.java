@@ -74,6 +74,7 @@ public final class DeletedProducers {
       ProducerStates older =
           bases.floor(startOffset) instanceof Long first ? read(folder, log, first) : null;
       ProducerStates states = older == null ? new ProducerStates() : older;
+      states.lostFrom(startOffset);
       states.missed(0, startOffset);
       if (!write(folder, log, encode(startOffset, states))) {
         LOG.error("log {}: the disk is full; retries of deleted batches may be stored again", log);
