@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A producer retries a batch that the leader can't read, because it is deleted or damaged.
 final class DeletedRetryTest {
@@ -159,8 +160,9 @@ final class DeletedRetryTest {
     assertRetryIsDuplicateAfter(5_000);
   }
 
-  @Test
-  void theProducersOfADamagedFileComeFromADonor() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {".producers", "producers"})
+  void theProducersOfADamagedOrMissingFileComeFromADonor(String lostSuffix) throws IOException {
     cluster.create(TOPIC, 4, 5);
     assertThat(send(4)).isZero();
     cluster.commit(TOPIC, "x".repeat(600_000));
@@ -168,8 +170,8 @@ final class DeletedRetryTest {
     deleteRecords(4, 2);
     nodes.stop(5);
     nodes.stop(4);
-    loseFiles(4, name -> name.endsWith(".producers"));
     cluster.disk(4).flipBit(folder() + "/deleted-producers", 20, 0);
+    loseFiles(4, name -> name.endsWith(lostSuffix));
     startAsLeader();
 
     nodes.start(5);

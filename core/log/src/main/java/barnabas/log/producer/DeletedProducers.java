@@ -65,7 +65,7 @@ public final class DeletedProducers {
   }
 
   /// Records that the producers before a start offset are unknown, unless the file is current. For
-  /// a folder that has lost that offset, as an older copy has. For use inside a disk task.
+  /// a folder that has lost files, or is an older copy. For use inside a disk task.
   ///
   /// @param bases the base offsets of the segments
   public static void markOutdated(

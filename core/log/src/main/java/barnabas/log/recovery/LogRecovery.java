@@ -332,11 +332,12 @@ public final class LogRecovery {
       EpochHistory epochs)
       throws IOException {
     long first = bases.isEmpty() ? Long.MAX_VALUE : bases.first();
-    if (first <= point.offset() && current != null && !current.hasProducers()) {
+    boolean checkpointed = first <= point.offset() && current != null;
+    if (current != null && checkpointed && !current.hasProducers()) {
       return new ProducerStates();
     }
     return new ProducerRecovery(folder, log, startOffset, epochs)
-        .at(point.offset(), first, snapshots, before(point));
+        .at(point.offset(), first, snapshots, before(point), checkpointed);
   }
 
   /// The segments before the recovery point.

@@ -16,6 +16,7 @@ import barnabas.log.producer.ProducerStates;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +47,13 @@ final class ProducerRecovery {
   /// @param firstOffset the base offset of the log's first segment
   /// @param snapshots the offsets of the log's snapshots
   /// @param segments the log's segments
+  /// @param checkpointed whether a checkpoint has stored a snapshot at the offset
   ProducerStates at(
-      long offset, long firstOffset, SortedSet<Long> snapshots, List<SegmentExtent> segments)
+      long offset,
+      long firstOffset,
+      SortedSet<Long> snapshots,
+      List<SegmentExtent> segments,
+      boolean checkpointed)
       throws IOException {
     for (long from : snapshots.tailSet(firstOffset).reversed()) {
       @Nullable ProducerStates states = from > offset ? null : snapshot(from, segments);
@@ -57,6 +63,10 @@ final class ProducerRecovery {
       }
     }
     long replayedFrom = Math.min(firstOffset, startOffset);
+    if (checkpointed && replayedFrom > 0 && !DeletedProducers.exists(folder, log)) {
+      // The file may have been lost together with the snapshot.
+      DeletedProducers.markOutdated(folder, log, startOffset, Collections.emptyNavigableSet());
+    }
     ProducerStates deleted =
         startOffset == 0 ? null : DeletedProducers.read(folder, log, replayedFrom);
     // The file is written before the start offset, so after a crash the file may be ahead.

@@ -17,12 +17,14 @@ import org.slf4j.LoggerFactory;
 /// inside a disk task.
 final class ProducerReplay {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerReplay.class);
+  private static final int WARNINGS_MAX = 10;
 
   private final Folder folder;
   private final LogId log;
   private final ProducerStates states;
   private final long startOffset;
   private long nextOffset;
+  private int warnings;
 
   /// False once the disk was full: pages stay in memory until the next checkpoint then.
   private boolean hasSpace = true;
@@ -83,7 +85,7 @@ final class ProducerReplay {
   }
 
   private void lostFrom(long offset) {
-    if (!states.open().isEmpty()) {
+    if (!states.open().isEmpty() && ++warnings <= WARNINGS_MAX) {
       LOG.warn(
           "log {}: transaction markers may be lost at offset {}; rejecting read_committed"
               + " fetches between offset {} and that offset",
