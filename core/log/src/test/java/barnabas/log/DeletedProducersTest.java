@@ -20,9 +20,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A producer's batch at offset 0 is deleted with its segment, before any checkpoint.
 class DeletedProducersTest {
+  private static final String FILE = LogWorld.LOG.folderName() + "/" + DeletedProducers.NAME;
+
   private final LogWorld w = LogWorld.calm();
 
   DeletedProducersTest() {
@@ -115,6 +118,47 @@ class DeletedProducersTest {
     assertThat(w.log.producers().missed()).isNull();
     assertDuplicate(0, 0);
     assertDuplicate(1, 5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStartReplacesAMissingOrDamagedFile(boolean missing) throws IOException {
+    killAfterDeletionAndCheckpoint();
+    w.medium().flipBit(FILE, 20, 0);
+    if (missing) {
+      w.medium().lose(FILE);
+    }
+    w.restart();
+
+    w.onLoop(() -> w.log.truncate(4, () -> true, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.until(() -> w.log.endOffset() == 4);
+
+    assertDuplicate(0, 0);
+  }
+
+  /// A repair of the segments rebuilds the producers from this file.
+  @Test
+  void aFileThatWasLostWithAllSegmentsIsStoredAsIncomplete() throws IOException {
+    killAfterDeletionAndCheckpoint();
+    w.medium().lose(FILE);
+    w.medium().lose(LogFiles.segment(LogWorld.LOG, 4));
+
+    w.restart();
+
+    assertThat(w.medium().list(LogWorld.LOG.folderName())).contains(DeletedProducers.NAME);
+    assertThat(w.log.producers().before(4).missed()).isNotNull();
+  }
+
+  @Test
+  void aFileThatWasLostWithTheSnapshotIsMissedOnAFullDisk() throws IOException {
+    killAfterDeletionAndCheckpoint();
+    w.medium().lose(FILE);
+    w.medium().lose(LogFiles.producers(LogWorld.LOG, 5));
+    denySpaceFor(DeletedProducers.NAME + ".unfinished");
+
+    w.restart();
+
+    assertThat(w.log.producers().missed()).isNotNull();
   }
 
   @Test
@@ -311,6 +355,12 @@ class DeletedProducersTest {
     Object mutant = new Mutant("log." + type, method, "log").create(getClass());
 
     assertThat(Mutant.fails(mutant, test)).isTrue();
+  }
+
+  private void killAfterDeletionAndCheckpoint() {
+    deleteBefore(4);
+    w.checkpoint();
+    w.node.kill();
   }
 
   private void denySpaceFor(String file) {

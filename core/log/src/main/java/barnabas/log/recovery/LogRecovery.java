@@ -155,7 +155,8 @@ public final class LogRecovery {
     EpochHistory epochs =
         epochFile.at(point.offset(), found == null ? null : facts, current, before(point));
     dropSnapshotsAfter(point.offset());
-    ProducerStates producers = producers(facts.startOffset(), point, current, epochs);
+    var producerRecovery = new ProducerRecovery(folder, log, facts.startOffset(), epochs);
+    ProducerStates producers = producers(producerRecovery, point, current);
     epochFile.noteMissedIn(producers);
     committed = committed(point, current, facts, evidence);
     sought = evidence.pointsLost() ? Long.MAX_VALUE : committed;
@@ -166,15 +167,9 @@ public final class LogRecovery {
     RecoveryPoint end = scan(point, epochs, replay);
     Invariant.ordered(committed, end.offset(), "acknowledged offsets must not be reused", log);
     replay.reach(end.offset());
-    long first = segments.getFirst().baseOffset();
-    if (first > facts.startOffset()) {
-      damages.addFirst(new Damage(facts.startOffset(), first, "the bytes are missing"));
-    }
-    DeletedProducers.complete(folder, log, facts.startOffset(), producers);
-    addMissed(producers.missed());
+    producerRecovery.finish(producers);
     epochs.cutBefore(facts.startOffset());
-    damages.removeIf(damage -> damage.toOffset() <= facts.startOffset());
-    damages.forEach(damage -> LOG.error("log {}: {}", log, damage));
+    reportDamages(facts.startOffset(), producers.missed());
     return new RecoveredLog(
         log,
         facts,
@@ -187,12 +182,18 @@ public final class LogRecovery {
         purged ? PurgedFile.read(folder, log, end.offset()) : 0);
   }
 
-  /// Damage that an earlier start has found is still there: a repair rebuilds the producers.
-  private void addMissed(@Nullable Damage missed) {
+  private void reportDamages(long startOffset, @Nullable Damage missed) {
+    long first = segments.getFirst().baseOffset();
+    if (first > startOffset) {
+      damages.addFirst(new Damage(startOffset, first, "the bytes are missing"));
+    }
+    // Damage that an earlier start has found is still there: a repair rebuilds the producers.
     if (missed != null
         && damages.stream().noneMatch(each -> each.toOffset() >= missed.toOffset())) {
       damages.add(missed);
     }
+    damages.removeIf(damage -> damage.toOffset() <= startOffset);
+    damages.forEach(damage -> LOG.error("log {}: {}", log, damage));
   }
 
   /// The offset below which everything is known to have been acknowledged.
@@ -326,18 +327,13 @@ public final class LogRecovery {
   /// may be stale, for example with a transaction still open. Without a snapshot, every transaction
   /// with a remaining record is still found.
   private ProducerStates producers(
-      long startOffset,
-      RecoveryPoint point,
-      Checkpoint.@Nullable Entry current,
-      EpochHistory epochs)
+      ProducerRecovery recovery, RecoveryPoint point, Checkpoint.@Nullable Entry current)
       throws IOException {
     long first = bases.isEmpty() ? Long.MAX_VALUE : bases.first();
-    boolean checkpointed = first <= point.offset() && current != null;
-    if (current != null && checkpointed && !current.hasProducers()) {
-      return new ProducerStates();
-    }
-    return new ProducerRecovery(folder, log, startOffset, epochs)
-        .at(point.offset(), first, snapshots, before(point), checkpointed);
+    Checkpoint.@Nullable Entry usable = first <= point.offset() ? current : null;
+    return usable != null && !usable.hasProducers()
+        ? new ProducerStates()
+        : recovery.at(point.offset(), first, snapshots, before(point), usable != null);
   }
 
   /// The segments before the recovery point.

@@ -16,7 +16,6 @@ import barnabas.log.producer.ProducerStates;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +33,9 @@ final class ProducerRecovery {
   private final LogId log;
   private final long startOffset;
   private final EpochHistory epochs;
+
+  /// Whether a replay has needed the [DeletedProducers], and could not read them.
+  private boolean lacksDeleted;
 
   /// @param epochs which epochs wrote the log
   ProducerRecovery(Folder folder, LogId log, long startOffset, EpochHistory epochs) {
@@ -63,15 +65,16 @@ final class ProducerRecovery {
       }
     }
     long replayedFrom = Math.min(firstOffset, startOffset);
-    if (checkpointed && replayedFrom > 0 && !DeletedProducers.exists(folder, log)) {
-      // The file may have been lost together with the snapshot.
-      DeletedProducers.markOutdated(folder, log, startOffset, Collections.emptyNavigableSet());
-    }
     ProducerStates deleted =
         startOffset == 0 ? null : DeletedProducers.read(folder, log, replayedFrom);
     // The file is written before the start offset, so after a crash the file may be ahead.
     ProducerStates states = deleted == null ? new ProducerStates() : deleted.before(startOffset);
-    if (deleted == null && replayedFrom > 0 && DeletedProducers.exists(folder, log)) {
+    // A missing file may have been lost together with the checkpoint's snapshot.
+    lacksDeleted =
+        deleted == null
+            && replayedFrom > 0
+            && (checkpointed || DeletedProducers.exists(folder, log));
+    if (lacksDeleted) {
       states.missed(0, replayedFrom);
     }
     if (firstOffset > startOffset && offset > startOffset) {
@@ -81,6 +84,19 @@ final class ProducerRecovery {
     replay(
         states, segments.isEmpty() ? offset : segments.getFirst().baseOffset(), offset, segments);
     return states;
+  }
+
+  /// Reconciles the state at the log's end with the [DeletedProducers]. A repair or a truncation
+  /// may delete the snapshots, so an unusable file is replaced now.
+  void finish(ProducerStates states) throws IOException {
+    if (!lacksDeleted) {
+      DeletedProducers.complete(folder, log, startOffset, states);
+    }
+    if (startOffset > 0
+        && DeletedProducers.read(folder, log, startOffset) == null
+        && !DeletedProducers.write(folder, log, DeletedProducers.encode(startOffset, states))) {
+      LOG.warn("log {}: the disk is too full to replace {}", log, DeletedProducers.NAME);
+    }
   }
 
   /// A snapshot is valid only with all the files of aborted transactions that it names.

@@ -36,7 +36,7 @@ final class ProducerRepair {
     this.replica = replica;
     this.access = log.segmented().repairAccess();
     this.missedOffset = Objects.requireNonNull(log.producers().missed()).toOffset() - 1;
-    this.committedOffset = Math.max(log.startOffset(), log.committedHint());
+    this.committedOffset = log.committedHint();
     this.donors = new ArrayDeque<>(donors);
     this.ended = ended;
   }
