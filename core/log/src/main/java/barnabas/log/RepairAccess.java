@@ -36,6 +36,11 @@ public final class RepairAccess {
     this.generation = state.metadata().generation();
   }
 
+  /// For a log whose files are loaded.
+  public static RepairAccess of(PartitionLog log) {
+    return log.segmented().repairAccess();
+  }
+
   public LogEnvironment environment() {
     return environment;
   }

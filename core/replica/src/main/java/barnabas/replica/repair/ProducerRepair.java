@@ -34,7 +34,7 @@ final class ProducerRepair {
   ProducerRepair(LocalReplica replica, List<RemoteDonor> donors, Consumer<@Nullable String> ended) {
     PartitionLog log = Objects.requireNonNull(replica.log());
     this.replica = replica;
-    this.access = log.segmented().repairAccess();
+    this.access = RepairAccess.of(log);
     this.missedOffset = Objects.requireNonNull(log.producers().missed()).toOffset() - 1;
     this.committedOffset = log.committedHint();
     this.donors = new ArrayDeque<>(donors);

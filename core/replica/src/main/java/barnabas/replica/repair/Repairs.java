@@ -1,6 +1,7 @@
 package barnabas.replica.repair;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.RepairAccess;
 import barnabas.log.file.Damage;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.repair.LogRepair;
@@ -174,7 +175,7 @@ public final class Repairs {
         && isHopeless(job)) {
       LOG.error(
           "{}: {}; their retries would be stored again: {}", job.replica.name(), damage, reason);
-      log.segmented().repairAccess().restoreProducers(new ProducerStates());
+      RepairAccess.of(log).restoreProducers(new ProducerStates());
       enqueue(new Job(job.replica, loop.nanos()));
       return;
     }
