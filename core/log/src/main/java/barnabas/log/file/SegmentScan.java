@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentScan {
 
   private final long segmentBase;
+  private final int size;
   private final FileWindow window;
   private final BlockBuilder blocks;
   private final List<Damage> damages = new ArrayList<>();
@@ -29,6 +30,7 @@ public final class SegmentScan {
   public SegmentScan(
       DiskFile file, long segmentBase, int size, BlockBuilder blocks, SegmentEpochs epochs) {
     this.segmentBase = segmentBase;
+    this.size = size;
     this.window = new FileWindow(file, size);
     this.blocks = blocks;
     this.epochs = epochs;
@@ -49,6 +51,16 @@ public final class SegmentScan {
         return;
       }
     }
+  }
+
+  /// The size of the file without its unacknowledged tail, after [#run]. Damaged bytes below
+  /// `committedOffset` are kept, but no later batch, because its offsets will be assigned again.
+  public int retainedBytes(long committedOffset) throws IOException {
+    if (endOffset() >= committedOffset) {
+      return blocks.endPosition();
+    }
+    int tail = window.next(blocks.endPosition(), committedOffset + 1, Long.MAX_VALUE);
+    return tail < 0 ? size : tail;
   }
 
   /// The offset after the last batch.

@@ -38,6 +38,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Recovers one log: trusts the data up to the recovery point and scans the rest. Incomplete data
 /// after the last committed record is truncated; data missing before it is recorded as damage, and
@@ -149,8 +150,9 @@ public final class LogRecovery {
     }
     dropBefore(facts.startOffset());
     if (current == null && facts.wasEmptied()) {
-      finishEmptying(facts.startOffset(), evidence);
+      finishEmptying(facts.startOffset(), evidence, names);
     }
+    LogRestart.deleteMarker(folder, log, names);
     takeSealed(point);
     EpochHistory epochs =
         epochFile.at(point.offset(), found == null ? null : facts, current, before(point));
@@ -274,7 +276,7 @@ public final class LogRecovery {
         CompactedFile.checkVersion(folder, log);
       } else if (name.equals(PurgedFile.NAME)) {
         purged = true;
-      } else if (name.endsWith(ChecksummedFile.UNFINISHED)) {
+      } else if (name.endsWith(ChecksummedFile.UNFINISHED) && !name.equals(LogRestart.MARKER)) {
         folder.delete(log.folderName() + "/" + name);
       }
     }
@@ -306,9 +308,10 @@ public final class LogRecovery {
 
   /// Deletes the segments that an interrupted restart of the log left behind. The new first segment
   /// is created last.
-  private void finishEmptying(long startOffset, Evidence evidence) throws IOException {
-    boolean begun =
-        bases.contains(startOffset) || evidence.pointsLost() || evidence.durableEnd() > startOffset;
+  private void finishEmptying(long startOffset, Evidence evidence, List<String> names)
+      throws IOException {
+    boolean unknown = evidence.pointsLost() && !names.contains(LogRestart.MARKER);
+    boolean begun = bases.contains(startOffset) || unknown || evidence.durableEnd() > startOffset;
     for (long base : List.copyOf(begun ? bases.headSet(startOffset) : bases)) {
       deleteSegment(base);
     }
@@ -410,7 +413,7 @@ public final class LogRecovery {
         new SegmentScan(
             file, base, size, blocks, new SegmentEpochs(folder, log, epochs, point.offset()));
     scan.run(
-        sought,
+        bases.higher(base) instanceof Long next ? Math.min(next - 1, sought) : sought,
         batch -> {
           if (batch.baseOffset() >= point.offset()) {
             epochs.wrote(batch.partitionLeaderEpoch(), batch.baseOffset());
@@ -422,13 +425,14 @@ public final class LogRecovery {
       syncs.skip(file);
       return new SegmentExtent(base, size, syncedOffset);
     }
-    if (blocks.endPosition() < size && scan.endOffset() >= committed) {
-      LOG.debug("log {}: truncating {} at position {}", log, file.path(), blocks.endPosition());
+    int retained = scan.retainedBytes(committed);
+    if (retained < size) {
+      LOG.atLevel(scan.endOffset() < committed ? Level.WARN : Level.DEBUG)
+          .log("log {}: truncating {} at position {}", log, file.path(), retained);
     }
-    // Even if nothing is truncated: an earlier recovery may have failed to sync the same
-    // truncation.
-    if (scan.endOffset() >= committed) {
-      file.resize(blocks.endPosition());
+    // Even at the same size: an earlier recovery may have failed to sync its truncation.
+    if (retained < size || scan.endOffset() >= committed) {
+      file.resize(retained);
     }
     LogTasks.writeAgain(file, (int) trusted, blocks.endPosition());
     ByteBuffer entries = BlockFile.unstored(log, base, table);

@@ -1,5 +1,6 @@
 package barnabas.log.recovery;
 
+import barnabas.log.file.ChecksummedFile;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
@@ -20,6 +21,11 @@ import java.util.List;
 public record LogRestart(
     LogId log, LogMetadata facts, long offset, ByteBuffer producers, long journalFloor)
     implements LogRebuild {
+
+  /// An empty file that exists while the old segments are deleted. Without a checkpoint, nothing
+  /// else distinguishes them from the later segments of a log that has lost its first one.
+  static final String MARKER = "restart" + ChecksummedFile.UNFINISHED;
+
   @Override
   public RecoveredLog run(Folder folder) throws IOException {
     // Deleted first, because they would be trusted for the empty log. The old log is recoverable
@@ -37,6 +43,12 @@ public record LogRestart(
   }
 
   private LogMetadata emptyAt(Folder folder, long start) throws IOException {
+    try {
+      folder.open(log.folderName() + "/" + MARKER).close();
+    } catch (IOException cause) {
+      // A full disk must not prevent the deletion that frees space.
+      LogTasks.full(cause);
+    }
     folder.sync(log.folderName());
     return new LogCut(
             log,
@@ -46,5 +58,16 @@ public record LogRestart(
             journalFloor,
             List.of())
         .cutFiles(folder);
+  }
+
+  /// Deletes the [#MARKER], once the deletion of the old segments is durable.
+  ///
+  /// @param names the names in the log's folder
+  static void deleteMarker(Folder folder, LogId log, List<String> names) throws IOException {
+    if (names.contains(MARKER)) {
+      folder.sync(log.folderName());
+      folder.delete(log.folderName() + "/" + MARKER);
+      folder.sync(log.folderName());
+    }
   }
 }
