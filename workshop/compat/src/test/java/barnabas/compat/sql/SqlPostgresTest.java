@@ -150,7 +150,6 @@ final class SqlPostgresTest {
   void refusalsHaveTheirStatesAndLeaveTheConnectionOpen() throws SQLException {
     Map<String, String> states =
         Map.of(
-            "SELECT * FROM orders EMIT CHANGES", "57014",
             "SELECT * FROM nowhere", "42P01",
             "SELECT nothing FROM orders", "42703",
             "SELECT nothing(id) FROM orders", "42883",
@@ -159,6 +158,11 @@ final class SqlPostgresTest {
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
       statement.setQueryTimeout(1);
+      assertThatExceptionOfType(SQLException.class)
+          .isThrownBy(() -> statement.execute("SELECT * FROM orders EMIT CHANGES"))
+          .extracting(SQLException::getSQLState)
+          .isEqualTo("57014");
+      statement.setQueryTimeout(0);
 
       states.forEach(
           (query, state) ->

@@ -7,6 +7,7 @@ import barnabas.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,11 @@ final class SqlStoredFolder {
   /// Each key gets a second event of amount 1, and the keys without a reply get one.
   static void goOn(Path archive, SqlUser user) {
     int keys = archive.endsWith("4c8392b.zip") ? 5_000 : 200;
+    // These topics' records are counted below, including those that compaction would remove.
+    for (String topic : List.of("kept-totals", "kept-hours")) {
+      user.setTopicConfig(
+          topic, "min.compaction.lag.ms", Long.toString(Duration.ofDays(100 * 365).toMillis()));
+    }
     user.produce("kept-events", records(1, keys, ",\"amount\":1"));
     user.produce("kept-replies", records(101, keys, ""));
 

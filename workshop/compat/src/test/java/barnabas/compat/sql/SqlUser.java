@@ -22,10 +22,13 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Somebody with ksqlDB's REST API and Kafka's Java client. Any thread may use it.
@@ -107,6 +110,13 @@ final class SqlUser implements AutoCloseable {
     try (Stream<String> rows = open(query, "earliest")) {
       return rows.toList();
     }
+  }
+
+  void setTopicConfig(String topic, String key, String value) {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+    assertThat(admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all())
+        .succeedsWithin(PATIENCE);
   }
 
   /// Asks until the answer has these rows, in any order.
