@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.Cli;
 import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.DynamicConfigs;
 import barnabas.harness.Wait;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -22,8 +23,6 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -114,9 +113,7 @@ final class SqlUser implements AutoCloseable {
 
   void setTopicConfig(String topic, String key, String value) {
     var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-    assertThat(admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all())
-        .succeedsWithin(PATIENCE);
+    assertThat(DynamicConfigs.set(admin, resource, Map.of(key, value))).succeedsWithin(PATIENCE);
   }
 
   /// Asks until the answer has these rows, in any order.
