@@ -161,6 +161,10 @@ public final class DirectoryRecovery {
       }
       syncs.sync();
     }
+    if (!stopped) {
+      // A power cut must not restore a segment that an interrupted recovery or truncation deleted.
+      folder.syncAll(List.of(), logs.keySet().stream().map(LogId::folderName).toList());
+    }
     return logs;
   }
 
