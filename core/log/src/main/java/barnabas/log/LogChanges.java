@@ -131,10 +131,12 @@ final class LogChanges {
       moved.failed(new IOException(closed.reason()));
       return;
     }
-    long before = state.metadata().startOffset();
+    LogMetadata previous = state.metadata();
+    long before = previous.startOffset();
     long start = Math.max(before, Math.min(offset, state.offsets().safe()));
-    LogMetadata facts = state.metadata().withStartOffset(start);
     ByteBuffer producers = DeletedProducers.encode(start, state.producers());
+    LogMetadata facts =
+        previous.withStartOffset(start).withDeletedProducers(producers.hasRemaining());
     long firstBase = segments.holding(start).baseOffset();
     boolean deletes = deletesProducers(producers, firstBase);
     long replayable =
@@ -142,6 +144,10 @@ final class LogChanges {
     environment.run(
         state.id().lane(),
         folder -> {
+          if (previous.hasDeletedProducers() && !facts.hasDeletedProducers()) {
+            // Otherwise the deleted file would look lost after a crash.
+            previous.withDeletedProducers(false).store(folder, state.id());
+          }
           boolean hadSpace = DeletedProducers.write(folder, state.id(), producers);
           long covered = hadSpace ? start : replayable;
           if (!hadSpace && deletes) {

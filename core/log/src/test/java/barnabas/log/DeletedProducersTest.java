@@ -4,7 +4,10 @@ import static barnabas.log.LogSettingsBuilder.changing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.directory.LogWorld;
+import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogMetadata;
+import barnabas.log.file.RecoveryPoint;
 import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerDecision;
 import barnabas.log.producer.ProducerStates;
@@ -159,6 +162,92 @@ class DeletedProducersTest {
     w.restart();
 
     assertThat(w.log.producers().missed()).isNotNull();
+  }
+
+  @Test
+  void aFileThatWasLostBeforeAnyCheckpointIsMissed() throws IOException {
+    deleteBefore(4);
+    w.node.kill();
+    w.medium().lose(FILE);
+
+    w.restart();
+
+    assertThat(w.log.producers().missed()).isNotNull();
+  }
+
+  @Test
+  void aFileThatWasLostAfterAResetIsMissed() throws IOException {
+    ByteBuffer producers = DeletedProducers.encode(9, w.log.producers());
+    w.onLoop(() -> w.log.restartAt(9, producers, () -> true, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.until(() -> w.log.startOffset() == 9);
+    w.node.kill();
+    w.medium().lose(FILE);
+    w.medium().lose(LogFiles.producers(LogWorld.LOG, 9));
+
+    w.restart();
+
+    assertThat(w.log.producers().missed()).isNotNull();
+  }
+
+  @Test
+  void aFileThatAFullDiskRefusedIsMissedWithoutACheckpoint() throws IOException {
+    w.checkpoint();
+    denySpaceFor(DeletedProducers.NAME + ".unfinished");
+    deleteBefore(4);
+    w.node.kill();
+    w.medium().lose(Checkpoint.NAME);
+
+    w.restart();
+
+    assertThat(w.log.producers().missed()).isNotNull();
+  }
+
+  /// Release 0.3 writes neither the file nor its tag, and `facts` of release 0.1 have no tags.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFileThatAnUpgradeWroteIsMissedOnceLost(boolean firstVersion) throws IOException {
+    killAfterDeletionAndCheckpoint();
+    w.medium().lose(FILE);
+    var untagged = new LogMetadata(0, 4, 0, RecoveryPoint.start(0)).newFile(LogWorld.LOG);
+    w.medium().overwrite(LogMetadata.path(LogWorld.LOG), 0, untagged.array());
+    if (firstVersion) {
+      w.medium().cut(LogMetadata.path(LogWorld.LOG), 4_200);
+    }
+    w.restart();
+    w.node.kill();
+    w.medium().lose(FILE);
+    w.medium().lose(Checkpoint.NAME);
+
+    w.restart();
+
+    assertThat(w.log.producers().missed()).isNotNull();
+  }
+
+  @Test
+  void aFileThatWasLostWithTheMetadataIsMissedOnAFullDisk() throws IOException {
+    killAfterDeletionAndCheckpoint();
+    w.medium().lose(Checkpoint.NAME);
+    w.medium().lose(FILE);
+    w.medium().lose(LogMetadata.path(LogWorld.LOG));
+    denySpaceFor(DeletedProducers.NAME + ".unfinished");
+
+    w.restart();
+
+    assertThat(w.log.producers().missed()).isNotNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 6, 8, 10, 12, 100})
+  void expiredProducersAreNotMissedAfterACrashDuringTheDeletion(int diskOperations) {
+    deleteBefore(3);
+    w.onLoop(() -> w.log.producers().forgetOldest(1));
+    w.onLoop(() -> w.log.deleteRecordsBefore(4, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.node.killAfter(diskOperations);
+    w.world.runFor(100);
+
+    w.restart();
+
+    assertThat(w.log.producers().missed()).isNull();
   }
 
   @Test

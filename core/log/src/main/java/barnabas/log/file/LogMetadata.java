@@ -7,6 +7,7 @@ import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +21,20 @@ import org.jspecify.annotations.Nullable;
 /// @param journalFloor entries of earlier journal groups are ignored for this log
 /// @param cut where the log began or was last truncated, or a later point before which segments may
 ///   have been rewritten; the log is synced up to here
+/// @param hasDeletedProducers whether the log has producers before its start offset. This
+///   distinguishes a lost or unwritten `deleted-producers` from a log that needs none
 /// @param tags tagged fields written by a later release
 public record LogMetadata(
-    int generation, long startOffset, long journalFloor, RecoveryPoint cut, List<UnknownTag> tags) {
+    int generation,
+    long startOffset,
+    long journalFloor,
+    RecoveryPoint cut,
+    boolean hasDeletedProducers,
+    List<UnknownTag> tags) {
 
   private static final int MAGIC = 0x42464143;
+
+  private static final int DELETED_PRODUCERS_TAG = 0;
 
   /// Where the second copy begins.
   private static final int SECOND_COPY = Folder.BLOCK_BYTES;
@@ -33,11 +43,15 @@ public record LogMetadata(
   private static final int FILE_BYTES = 2 * Folder.BLOCK_BYTES;
 
   public LogMetadata(int generation, long startOffset, long journalFloor, RecoveryPoint cut) {
-    this(generation, startOffset, journalFloor, cut, List.of());
+    this(generation, startOffset, journalFloor, cut, false, List.of());
   }
 
   public LogMetadata withStartOffset(long offset) {
-    return new LogMetadata(generation, offset, journalFloor, cut, tags);
+    return new LogMetadata(generation, offset, journalFloor, cut, hasDeletedProducers, tags);
+  }
+
+  public LogMetadata withDeletedProducers(boolean present) {
+    return new LogMetadata(generation, startOffset, journalFloor, cut, present, tags);
   }
 
   /// A copy whose start offset is at least that of a checkpoint entry of the same generation.
@@ -50,7 +64,12 @@ public record LogMetadata(
   /// The metadata after a truncation to `point`.
   public LogMetadata truncated(long floor, RecoveryPoint point) {
     return new LogMetadata(
-        generation + 1, Math.min(startOffset, point.offset()), floor, point, tags);
+        generation + 1,
+        Math.min(startOffset, point.offset()),
+        floor,
+        point,
+        hasDeletedProducers,
+        tags);
   }
 
   /// Whether the last cut left the log empty, with a new segment at its start offset.
@@ -61,7 +80,12 @@ public record LogMetadata(
   /// A copy that allows the segments that start before an offset to be rewritten.
   public LogMetadata freedBefore(long offset) {
     return new LogMetadata(
-        generation, startOffset, journalFloor, RecoveryPoint.start(offset), tags);
+        generation,
+        startOffset,
+        journalFloor,
+        RecoveryPoint.start(offset),
+        hasDeletedProducers,
+        tags);
   }
 
   /// The metadata as read from disk.
@@ -105,12 +129,14 @@ public record LogMetadata(
     if (!log.equals(LogId.read(in))) {
       return null;
     }
-    return new LogMetadata(
-        in.int32(),
-        in.int64(),
-        in.int64(),
-        RecoveryPoint.read(in),
-        ChecksummedFile.tail(version, in));
+    int generation = in.int32();
+    long startOffset = in.int64();
+    long journalFloor = in.int64();
+    RecoveryPoint cut = RecoveryPoint.read(in);
+    List<UnknownTag> tags = ChecksummedFile.tail(version, in);
+    boolean tagged = !tags.isEmpty() && tags.getFirst().tag() == DELETED_PRODUCERS_TAG;
+    List<UnknownTag> others = tagged ? List.copyOf(tags.subList(1, tags.size())) : tags;
+    return new LogMetadata(generation, startOffset, journalFloor, cut, tagged, others);
   }
 
   private boolean isNewerThan(LogMetadata other) {
@@ -122,8 +148,8 @@ public record LogMetadata(
         : cut.offset() > other.cut.offset();
   }
 
-  /// Durably stores the metadata. An existing file keeps its version: a version 1 file has no space
-  /// for tagged fields, and a full disk may not let it grow.
+  /// Durably stores the metadata. A version 1 file has no space for tags. It grows if there are
+  /// any, but keeps its version on a full disk.
   public void store(Folder folder, LogId log) throws IOException {
     if (!folder.exists(path(log))) {
       ChecksummedFile.replace(folder, log.folderName(), LogFiles.METADATA, newFile(log));
@@ -131,7 +157,7 @@ public record LogMetadata(
     }
     DiskFile file = folder.open(path(log));
     try {
-      boolean roomy = file.size() >= FILE_BYTES;
+      boolean roomy = file.size() >= FILE_BYTES || (hasDeletedProducers && grow(file));
       ByteBuffer copy =
           encode(roomy ? ChecksummedFile.VERSION : ChecksummedFile.FIRST_VERSION, log);
       file.write(0, copy.duplicate());
@@ -140,6 +166,16 @@ public record LogMetadata(
       file.sync();
     } finally {
       file.close();
+    }
+  }
+
+  /// Returns false if the disk is full.
+  private static boolean grow(DiskFile file) throws IOException {
+    try {
+      file.resize(FILE_BYTES);
+      return true;
+    } catch (IOException cause) {
+      return LogTasks.full(cause);
     }
   }
 
@@ -161,7 +197,11 @@ public record LogMetadata(
     out.int64(startOffset);
     out.int64(journalFloor);
     cut.write(out);
-    ChecksummedFile.tail(version, out, tags);
+    List<UnknownTag> all = new ArrayList<>(tags);
+    if (hasDeletedProducers) {
+      all.addFirst(new UnknownTag(DELETED_PRODUCERS_TAG, Reader.NO_BYTES));
+    }
+    ChecksummedFile.tail(version, out, all);
   }
 
   public static String path(LogId log) {
@@ -176,6 +216,7 @@ public record LogMetadata(
         && startOffset == facts.startOffset
         && journalFloor == facts.journalFloor
         && cut.equals(facts.cut)
+        && hasDeletedProducers == facts.hasDeletedProducers
         && tags.equals(facts.tags);
   }
 

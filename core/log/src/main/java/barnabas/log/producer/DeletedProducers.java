@@ -3,6 +3,7 @@ package barnabas.log.producer;
 import barnabas.log.file.ChecksummedFile;
 import barnabas.log.file.Damage;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.world.Folder;
 import java.io.IOException;
@@ -51,15 +52,23 @@ public final class DeletedProducers {
     return exists(folder, log) && read(folder, log, 0) == null;
   }
 
-  /// Completes a recovered state that has missed only deleted batches, unless the file lacks those
-  /// too. Without a file, they had no producers. For use inside a disk task.
-  public static void complete(Folder folder, LogId log, long startOffset, ProducerStates states)
+  /// Whether a deleted batch may have had a producer. For use inside a disk task.
+  public static boolean areExpected(Folder folder, LogId log, LogMetadata facts)
       throws IOException {
-    if (states.missed() instanceof Damage missed && missed.toOffset() <= startOffset) {
+    return facts.hasDeletedProducers() || exists(folder, log);
+  }
+
+  /// Completes a recovered state that has missed only deleted batches, unless the file lacks those
+  /// too. For use inside a disk task.
+  public static void complete(Folder folder, LogId log, LogMetadata facts, ProducerStates states)
+      throws IOException {
+    if (states.missed() instanceof Damage missed && missed.toOffset() <= facts.startOffset()) {
       ProducerStates deleted =
-          exists(folder, log) ? read(folder, log, missed.toOffset()) : new ProducerStates();
+          areExpected(folder, log, facts)
+              ? read(folder, log, missed.toOffset())
+              : new ProducerStates();
       if (deleted != null && deleted.missed() == null) {
-        states.restoreMissed(deleted.before(startOffset), 0);
+        states.restoreMissed(deleted.before(facts.startOffset()), 0);
       }
     }
   }
@@ -82,8 +91,7 @@ public final class DeletedProducers {
     }
   }
 
-  /// For use inside a disk task.
-  public static boolean exists(Folder folder, LogId log) throws IOException {
+  private static boolean exists(Folder folder, LogId log) throws IOException {
     return folder.exists(log.folderName() + "/" + NAME);
   }
 

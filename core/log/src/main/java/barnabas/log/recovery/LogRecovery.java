@@ -136,6 +136,7 @@ public final class LogRecovery {
     LogMetadata facts = found != null ? found.facts().upTo(known) : guessMetadata(known);
     if (found == null || found.facts().startOffset() < facts.startOffset()) {
       DeletedProducers.markOutdated(folder, log, facts.startOffset(), bases);
+      facts = facts.withDeletedProducers(facts.startOffset() > 0);
     }
     boolean proven = evidence.clean() || known != null && known.agreesWith(facts);
     if (!proven || found == null || !found.whole()) {
@@ -157,7 +158,7 @@ public final class LogRecovery {
     EpochHistory epochs =
         epochFile.at(point.offset(), found == null ? null : facts, current, before(point));
     dropSnapshotsAfter(point.offset());
-    var producerRecovery = new ProducerRecovery(folder, log, facts.startOffset(), epochs);
+    var producerRecovery = new ProducerRecovery(folder, log, facts, epochs);
     ProducerStates producers = producers(producerRecovery, point, current);
     epochFile.noteMissedIn(producers);
     committed = committed(point, current, facts, evidence);
@@ -169,7 +170,7 @@ public final class LogRecovery {
     RecoveryPoint end = scan(point, epochs, replay);
     Invariant.ordered(committed, end.offset(), "acknowledged offsets must not be reused", log);
     replay.reach(end.offset());
-    producerRecovery.finish(producers);
+    facts = producerRecovery.finish(producers);
     epochs.cutBefore(facts.startOffset());
     reportDamages(facts.startOffset(), producers.missed());
     return new RecoveredLog(

@@ -34,15 +34,17 @@ public record LogRestart(
     LogTasks.deleteIfThere(folder, LogFiles.producers(log, offset));
     if (!DeletedProducers.write(folder, log, producers)) {
       // Frees space, but does not pass the offset of the stored producers.
-      emptyAt(folder, Math.min(offset, facts.startOffset()));
+      empty(folder, facts.withStartOffset(Math.min(offset, facts.startOffset())));
       if (!DeletedProducers.write(folder, log, producers)) {
         throw new ResourceExhaustion.DiskFull(log.folderName());
       }
     }
-    return LogRecovery.of(folder, log, emptyAt(folder, offset), List.of());
+    LogMetadata restarted =
+        facts.withStartOffset(offset).withDeletedProducers(producers.hasRemaining());
+    return LogRecovery.of(folder, log, empty(folder, restarted), List.of());
   }
 
-  private LogMetadata emptyAt(Folder folder, long start) throws IOException {
+  private LogMetadata empty(Folder folder, LogMetadata restarted) throws IOException {
     try {
       folder.open(log.folderName() + "/" + MARKER).close();
     } catch (IOException cause) {
@@ -50,13 +52,8 @@ public record LogRestart(
       LogTasks.full(cause);
     }
     folder.sync(log.folderName());
-    return new LogCut(
-            log,
-            facts.withStartOffset(start),
-            RecoveryPoint.start(start),
-            Long.MAX_VALUE,
-            journalFloor,
-            List.of())
+    RecoveryPoint start = RecoveryPoint.start(restarted.startOffset());
+    return new LogCut(log, restarted, start, Long.MAX_VALUE, journalFloor, List.of())
         .cutFiles(folder);
   }
 

@@ -6,6 +6,8 @@ import barnabas.log.file.BlockTable;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
+import barnabas.log.file.LogTasks;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentScan;
@@ -16,6 +18,7 @@ import barnabas.log.producer.ProducerStates;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,7 @@ final class ProducerRecovery {
 
   private final Folder folder;
   private final LogId log;
+  private final LogMetadata facts;
   private final long startOffset;
   private final EpochHistory epochs;
 
@@ -38,10 +42,11 @@ final class ProducerRecovery {
   private boolean lacksDeleted;
 
   /// @param epochs which epochs wrote the log
-  ProducerRecovery(Folder folder, LogId log, long startOffset, EpochHistory epochs) {
+  ProducerRecovery(Folder folder, LogId log, LogMetadata facts, EpochHistory epochs) {
     this.folder = folder;
     this.log = log;
-    this.startOffset = startOffset;
+    this.facts = facts;
+    this.startOffset = facts.startOffset();
     this.epochs = epochs;
   }
 
@@ -69,11 +74,11 @@ final class ProducerRecovery {
         startOffset == 0 ? null : DeletedProducers.read(folder, log, replayedFrom);
     // The file is written before the start offset, so after a crash the file may be ahead.
     ProducerStates states = deleted == null ? new ProducerStates() : deleted.before(startOffset);
-    // A missing file may have been lost together with the checkpoint's snapshot.
+    // Release 0.3 keeps the producers of deleted batches only in the checkpoint's snapshot.
     lacksDeleted =
         deleted == null
             && replayedFrom > 0
-            && (checkpointed || DeletedProducers.exists(folder, log));
+            && (checkpointed || DeletedProducers.areExpected(folder, log, facts));
     if (lacksDeleted) {
       states.missed(0, replayedFrom);
     }
@@ -88,15 +93,34 @@ final class ProducerRecovery {
 
   /// Reconciles the state at the log's end with the [DeletedProducers]. A repair or a truncation
   /// may delete the snapshots, so an unusable file is replaced now.
-  void finish(ProducerStates states) throws IOException {
+  ///
+  /// @return the log's metadata, with the current [LogMetadata#hasDeletedProducers]
+  LogMetadata finish(ProducerStates states) throws IOException {
     if (!lacksDeleted) {
-      DeletedProducers.complete(folder, log, startOffset, states);
+      DeletedProducers.complete(folder, log, facts, states);
     }
-    if (startOffset > 0
-        && DeletedProducers.read(folder, log, startOffset) == null
-        && !DeletedProducers.write(folder, log, DeletedProducers.encode(startOffset, states))) {
+    boolean hasDeleted =
+        startOffset > 0
+            && (DeletedProducers.read(folder, log, startOffset) != null || replaceDeleted(states));
+    LogMetadata current = facts.withDeletedProducers(hasDeleted);
+    if (hasDeleted != facts.hasDeletedProducers()) {
+      try {
+        current.store(folder, log);
+      } catch (IOException cause) {
+        LogTasks.full(cause);
+        LOG.warn("log {}: the disk is too full to update {}", log, LogFiles.METADATA);
+      }
+    }
+    return current;
+  }
+
+  /// Returns whether the log has deleted producers.
+  private boolean replaceDeleted(ProducerStates states) throws IOException {
+    ByteBuffer content = DeletedProducers.encode(startOffset, states);
+    if (!DeletedProducers.write(folder, log, content)) {
       LOG.warn("log {}: the disk is too full to replace {}", log, DeletedProducers.NAME);
     }
+    return content.hasRemaining();
   }
 
   /// A snapshot is valid only with all the files of aborted transactions that it names.

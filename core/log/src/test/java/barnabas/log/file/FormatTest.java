@@ -71,7 +71,7 @@ class FormatTest {
 
     LogMetadata facts = LogMetadata.read(folder, LOG).facts();
     new LogMetadata(
-            facts.generation(), facts.startOffset(), facts.journalFloor(), facts.cut(), TAGS)
+            facts.generation(), facts.startOffset(), facts.journalFloor(), facts.cut(), false, TAGS)
         .store(folder, LOG);
 
     EpochFile.Content epochs = EpochFile.read(folder, LOG);
