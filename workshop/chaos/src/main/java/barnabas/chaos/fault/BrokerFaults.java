@@ -19,6 +19,7 @@ public final class BrokerFaults {
 
   private static final int FULL_MS_MAX = 8_000;
   private static final int READ_ONLY_MS_MAX = 5_000;
+  private static final int DROP_RESPONSES_MS = 300;
 
   private final SingleBroker killer;
   private final RecordingProxy wiretap;
@@ -48,6 +49,8 @@ public final class BrokerFaults {
     all.add(new WeightedFault("stop", 8, killer::stopAndStart));
     all.add(new WeightedFault("pause", 14, killer::pause));
     all.add(new WeightedFault("reset", 8, this::reset));
+    all.add(new WeightedFault("unanswered kill", 10, () -> dropResponses(killer::killAndStart)));
+    all.add(new WeightedFault("unanswered stop", 15, () -> dropResponses(killer::stopAndStart)));
     switch (ground) {
       case Storage.Folder(Path data) -> all.add(new WeightedFault("rot", 10, () -> rot(data)));
       case Storage.SmallDisk disk -> {
@@ -80,6 +83,17 @@ public final class BrokerFaults {
     witness.logFault("every connection is reset");
     figures.count("times that every connection was reset");
     wiretap.reset();
+  }
+
+  /// Makes clients retry, after a restart, requests that the broker has already stored. A restart
+  /// alone rarely falls between a write and its response.
+  private void dropResponses(WeightedFault.Injection restart)
+      throws IOException, InterruptedException {
+    witness.logFault("responses are dropped");
+    figures.count("restarts after dropped responses");
+    wiretap.dropResponses();
+    Pause.ms(DROP_RESPONSES_MS);
+    restart.strike();
   }
 
   /// Corrupts files that recovery can rebuild, while the broker is down.

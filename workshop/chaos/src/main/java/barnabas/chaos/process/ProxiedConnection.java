@@ -57,6 +57,7 @@ final class ProxiedConnection {
   private final Frames requests = new Frames();
   private final Frames answers = new Frames();
   private final Queue<PendingRequest> asked = new ConcurrentLinkedQueue<>();
+  private volatile boolean dropsResponses;
 
   ProxiedConnection(
       long number,
@@ -109,6 +110,9 @@ final class ProxiedConnection {
     byte[] bytes = new byte[BUFFER_BYTES];
     try {
       for (int count; (count = from.getInputStream().read(bytes)) >= 0; ) {
+        if (dropsResponses && from.equals(broker)) {
+          continue;
+        }
         frames.take(ByteBuffer.wrap(bytes, 0, count));
         for (ByteBuffer frame; (frame = frames.next()) != null; ) {
           ear.heard(frame);
@@ -129,6 +133,11 @@ final class ProxiedConnection {
     } catch (IOException gone) {
       // It was closed before.
     }
+  }
+
+  /// Discards all further responses. Requests still reach the broker.
+  void dropResponses() {
+    dropsResponses = true;
   }
 
   /// Ends it with RST, so that data in flight is lost.

@@ -83,6 +83,11 @@ public final class RecordingProxy implements AutoCloseable {
     open.values().forEach(ProxiedConnection::reset);
   }
 
+  /// Discards all further responses on the connections that are open now.
+  public void dropResponses() {
+    open.values().forEach(ProxiedConnection::dropResponses);
+  }
+
   @Override
   public void close() throws IOException {
     for (ServerSocket server : servers) {
