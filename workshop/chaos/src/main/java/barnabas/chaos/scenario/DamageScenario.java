@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Tests recovery from corrupt files. After some kills, each round corrupts files in a fresh copy
@@ -100,14 +101,35 @@ public record DamageScenario(
     workloads.ledger().audit();
   }
 
-  /// After a kill the segments' files have all that the journal has.
+  /// After a kill, the journal has the only copy of the batches that were in the write cache. Those
+  /// may be reported and rejected. A flip anywhere else must make no difference.
   private void journal(FileCorrupter rot, ClusterSnapshot before)
       throws IOException, InterruptedException {
     Path ring = data.resolve("journal.ring");
     context.witness().logFault(rot.flip(ring, FileCorrupter.RING_BEGIN, ring.toFile().length()));
     context.figures().count("journals damaged");
     killer.serve();
-    requireAsBefore(before);
+    List<JournalLoss> losses = JournalLoss.verified(killer.broker().node().output(), backup);
+    if (losses.isEmpty()) {
+      requireAsBefore(before);
+      return;
+    }
+    context.figures().count("journals damaged at the only copy of a batch");
+    for (ScenarioContext.Topic topic : context.topics()) {
+      ClusterSnapshot.Topic was = Objects.requireNonNull(before.topics().get(topic.name()));
+      for (var partition : was.partitions().entrySet()) {
+        String log = was.id() + "." + partition.getKey();
+        List<JournalLoss> own = losses.stream().filter(loss -> loss.log().equals(log)).toList();
+        TopicPartition place = new TopicPartition(topic.name(), partition.getKey());
+        own.forEach(loss -> context.witness().rot(place, loss.from(), loss.to()));
+        LongPredicate lost =
+            offset -> own.stream().anyMatch(loss -> offset >= loss.from() && offset < loss.to());
+        long end = scan(place, lost, partition.getValue());
+        if (!own.isEmpty()) {
+          append(place, end);
+        }
+      }
+    }
   }
 
   /// What is read must be as before; else it is refused.
@@ -147,7 +169,8 @@ public record DamageScenario(
       long segmentEnd = segment.end(segments, was.end());
       context.witness().rot(segment.place(), segment.base(), segmentEnd);
       killer.serve();
-      scan(segment, segmentEnd, was);
+      LongPredicate damaged = offset -> offset >= segment.base() && offset < segmentEnd;
+      append(segment.place(), scan(segment.place(), damaged, was));
     }
   }
 
@@ -190,9 +213,9 @@ public record DamageScenario(
         .orElse(null);
   }
 
-  private void scan(Segment segment, long segmentEnd, ClusterSnapshot.Content was)
+  /// Requires each record to be as before, or damaged and rejected. Returns the end offset.
+  private long scan(TopicPartition place, LongPredicate damaged, ClusterSnapshot.Content was)
       throws InterruptedException {
-    TopicPartition place = segment.place();
     long end = finalState.ends(List.of(place.topic())).getOrDefault(place, -1L);
     if (end < was.end()) {
       throw new Violation(
@@ -208,8 +231,7 @@ public record DamageScenario(
               }
             });
     for (long offset = was.start(); offset < was.end(); offset++) {
-      boolean damaged = offset >= segment.base() && offset < segmentEnd;
-      if (!damaged && !snapshot.values().containsKey(offset)) {
+      if (!damaged.test(offset) && !snapshot.values().containsKey(offset)) {
         throw new Violation(
             "intact records stay readable", place + " " + offset + " can't be read");
       }
@@ -220,7 +242,7 @@ public record DamageScenario(
     }
     context.figures().count("offsets rejected as corrupt", snapshot.refused().size());
     context.witness().logFault(snapshot.refused().size() + " offsets of " + place + " are refused");
-    append(place, end);
+    return end;
   }
 
   private void append(TopicPartition place, long end) throws InterruptedException {
