@@ -39,6 +39,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /// Fills the memory for TLS records, waiting fetches, client metrics, compaction and recompression.
 /// Its connections stay open until it is closed.
 final class BufferLoads implements AutoCloseable {
+  /// More than the concurrent loads open.
+  private static final int LOAD_CONNECTIONS = 64;
+
   private final LoadedBroker broker;
   private final List<AutoCloseable> connections = new ArrayList<>();
 
@@ -191,9 +194,11 @@ final class BufferLoads implements AutoCloseable {
     for (Socket socket : sockets) {
       socket.getOutputStream().write(record);
     }
-    sockets.getFirst().setSoTimeout(60_000);
-    // The broker closes the oldest.
-    sockets.getFirst().getInputStream().readAllBytes();
+    // The broker closes the oldest. Until then, it rejects the connections of the other loads.
+    for (Socket socket : sockets.subList(0, LOAD_CONNECTIONS)) {
+      socket.setSoTimeout(60_000);
+      socket.getInputStream().readAllBytes();
+    }
   }
 
   private Link connect() throws IOException {
