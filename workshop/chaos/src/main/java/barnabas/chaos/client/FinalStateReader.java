@@ -53,6 +53,12 @@ public final class FinalStateReader implements AutoCloseable {
     for (Map.Entry<String, TopicDescription> topic : described.entrySet()) {
       topics.put(topic.getKey(), topic(topic.getValue()));
     }
+    return new ClusterSnapshot(topics, committed(groups));
+  }
+
+  /// The committed offsets of the groups that have any.
+  public SortedMap<String, SortedMap<TopicPartition, Long>> committed(Collection<String> groups)
+      throws InterruptedException {
     SortedMap<String, SortedMap<TopicPartition, Long>> offsets = new TreeMap<>();
     for (String group : groups) {
       SortedMap<TopicPartition, Long> committed = committed(group);
@@ -60,13 +66,18 @@ public final class FinalStateReader implements AutoCloseable {
         offsets.put(group, committed);
       }
     }
-    return new ClusterSnapshot(topics, offsets);
+    return offsets;
   }
 
   private Map<String, TopicDescription> described() throws InterruptedException {
     List<String> names =
         got(admin.listTopics().names()).stream().filter(name -> name.startsWith(prefix)).toList();
     return new TreeMap<>(got(admin.describeTopics(names).allTopicNames()));
+  }
+
+  public String topicId(String topic) throws InterruptedException {
+    var described = got(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic);
+    return Objects.requireNonNull(described).topicId().toString();
   }
 
   /// Where each partition of a topic ends.

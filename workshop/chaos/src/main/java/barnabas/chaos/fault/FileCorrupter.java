@@ -14,6 +14,9 @@ public record FileCorrupter(Path data, SplittableRandom random) {
   /// Behind the journal's two heads.
   public static final long RING_BEGIN = 8192;
 
+  /// The bits of one flip lie within so many consecutive bytes.
+  public static final int FLIP_BYTES_MAX = 15;
+
   private static final int PAGE_BYTES = 4096;
   private static final String SEGMENT = ".log";
 
@@ -94,7 +97,7 @@ public record FileCorrupter(Path data, SplittableRandom random) {
         int was = open.read();
         open.seek(position);
         open.write(was ^ 1 << random.nextInt(8));
-        position = Math.min(to - 1, position + random.nextInt(8));
+        position = Math.min(to - 1, position + random.nextInt(FLIP_BYTES_MAX / 2 + 1));
       }
     }
     return "bits are flipped near byte " + position + " of " + data.relativize(file);

@@ -12,10 +12,12 @@ import barnabas.harness.Program;
 import barnabas.sim.check.ClusterSnapshot;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -108,13 +110,22 @@ public record DamageScenario(
     Path ring = data.resolve("journal.ring");
     context.witness().logFault(rot.flip(ring, FileCorrupter.RING_BEGIN, ring.toFile().length()));
     context.figures().count("journals damaged");
+    Path intact = backup.resolve(ring.getFileName());
+    var frames = JournalFrames.read(intact, Files.mismatch(intact, ring));
     killer.serve();
-    List<JournalLoss> losses = JournalLoss.verified(killer.broker().node().output(), backup);
+    List<JournalLoss> losses =
+        JournalLoss.verified(killer.broker().node().output(), backup, frames);
     if (losses.isEmpty()) {
       requireAsBefore(before);
       return;
     }
     context.figures().count("journals damaged at the only copy of a batch");
+    if (isIntact(workloads.ledger().name(), losses)) {
+      workloads.ledger().audit();
+    }
+    if (isIntact("__consumer_offsets", losses)) {
+      requireCommittedOffsets(before);
+    }
     for (ScenarioContext.Topic topic : context.topics()) {
       ClusterSnapshot.Topic was = Objects.requireNonNull(before.topics().get(topic.name()));
       for (var partition : was.partitions().entrySet()) {
@@ -130,6 +141,17 @@ public record DamageScenario(
         }
       }
     }
+  }
+
+  private boolean isIntact(String topic, List<JournalLoss> losses) throws InterruptedException {
+    String id = finalState.topicId(topic);
+    return losses.stream().noneMatch(loss -> loss.isInTopic(id));
+  }
+
+  private void requireCommittedOffsets(ClusterSnapshot before) throws InterruptedException {
+    var was = new ClusterSnapshot(new TreeMap<>(), before.groups());
+    var is = new ClusterSnapshot(new TreeMap<>(), finalState.committed(workloads.groups()));
+    context.witness().restarted("damaged", was, is);
   }
 
   /// What is read must be as before; else it is refused.

@@ -1,6 +1,9 @@
 package barnabas.chaos.scenario;
 
 import barnabas.chaos.fault.FileCorrupter;
+import barnabas.chaos.scenario.JournalFrames.Frame;
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -17,30 +22,23 @@ import java.util.stream.Stream;
 /// @param log the name of the log's folder
 /// @param to exclusive
 record JournalLoss(String log, long from, long to) {
+  private static final String PROMISE = "intact records stay readable";
   private static final Pattern REPORT =
       Pattern.compile("log (\\S+): offsets (\\d+) to (\\d+) are damaged");
 
-  /// Bits that are a few bytes apart lie in at most two frames.
-  private static final int LOSSES_MAX = 2;
-
-  // Positions in a record batch.
-  private static final int LENGTH = 8;
-  private static final int LENGTH_END = 12;
-  private static final int LAST_OFFSET_DELTA = 23;
-  private static final int HEADER_BYTES = 61;
-
-  /// Reads the losses from a start's output, and checks that the journal had their only copy.
+  /// Reads the losses from a start's output, and checks that a flipped frame had their only copy.
   ///
   /// @param intact the log directory as it was before the flip
-  static List<JournalLoss> verified(String output, Path intact) throws IOException {
+  static List<JournalLoss> verified(String output, Path intact, List<Frame> frames)
+      throws IOException {
     List<JournalLoss> losses =
         REPORT.matcher(output).results().map(JournalLoss::of).distinct().toList();
-    if (losses.size() > LOSSES_MAX) {
-      throw new Violation("intact records stay readable", "one flip has cost " + losses);
-    }
     for (JournalLoss loss : losses) {
+      if (!loss.isWithinFlipped(frames)) {
+        throw new Violation(PROMISE, loss + " has offsets outside the flipped frames");
+      }
       if (loss.isInSegment(intact)) {
-        throw new Violation("intact records stay readable", loss + " has a copy in its segment");
+        throw new Violation(PROMISE, loss + " has a copy in its segment");
       }
     }
     return losses;
@@ -51,23 +49,35 @@ record JournalLoss(String log, long from, long to) {
         report.group(1), Long.parseLong(report.group(2)), Long.parseLong(report.group(3)) + 1);
   }
 
+  boolean isInTopic(String topicId) {
+    return log.startsWith(topicId + ".");
+  }
+
+  /// A frame's offsets end where the next frame of its log begins.
+  private boolean isWithinFlipped(List<Frame> frames) {
+    TreeMap<Long, Boolean> flipped = new TreeMap<>();
+    frames.stream()
+        .filter(frame -> frame.log().equals(log))
+        .forEach(frame -> flipped.put(frame.baseOffset(), frame.flipped()));
+    Long first = flipped.floorKey(from);
+    return first != null && !flipped.subMap(first, to).containsValue(false);
+  }
+
   /// Whether a segment has the whole batch with the first lost offset.
   private boolean isInSegment(Path directory) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(0);
+    Optional<Path> segment;
     try (Stream<Path> files = Files.list(directory.resolve(log))) {
-      var segment =
+      segment =
           files
               .filter(file -> FileCorrupter.segmentBase(file) >= 0)
               .filter(file -> FileCorrupter.segmentBase(file) <= from)
               .max(Comparator.comparingLong(FileCorrupter::segmentBase));
-      if (segment.isPresent()) {
-        bytes = ByteBuffer.wrap(Files.readAllBytes(segment.get()));
-      }
     }
-    for (int at = 0; at + HEADER_BYTES <= bytes.limit(); ) {
-      long lastOffset = bytes.getLong(at) + bytes.getInt(at + LAST_OFFSET_DELTA);
-      at += LENGTH_END + bytes.getInt(at + LENGTH);
-      if (at <= bytes.limit() && lastOffset >= from) {
+    if (segment.isEmpty()) {
+      return false;
+    }
+    for (RecordBatch batch : RecordBatches.in(ByteBuffer.wrap(Files.readAllBytes(segment.get())))) {
+      if (batch.nextOffset() > from) {
         return true;
       }
     }

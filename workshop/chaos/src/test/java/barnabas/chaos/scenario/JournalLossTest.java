@@ -3,11 +3,16 @@ package barnabas.chaos.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.chaos.scenario.JournalFrames.Frame;
+import barnabas.record.BatchBuilder;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,37 +23,49 @@ class JournalLossTest {
   /// The segment has offsets 0 to 9, and a part of the batch with offsets 10 to 19.
   @BeforeEach
   void writeSegment() throws IOException {
-    ByteBuffer segment = ByteBuffer.allocate(180);
-    segment.putLong(0, 0).putInt(8, 88).putInt(23, 9);
-    segment.putLong(100, 10).putInt(108, 88).putInt(123, 9);
+    ByteBuffer segment = ByteBuffer.allocate(1024).put(batch(0)).put(batch(10));
     Path log = Files.createDirectory(directory.resolve("id.0"));
-    Files.write(log.resolve("00000000000000000000.log"), segment.array());
+    Files.write(
+        log.resolve("00000000000000000000.log"),
+        Arrays.copyOf(segment.array(), segment.position() - 1));
   }
 
   @Test
-  void acceptsTheLossOfABatchThatNoSegmentHasWhole() throws IOException {
-    assertThat(JournalLoss.verified(report(10, 19), directory))
-        .containsExactly(new JournalLoss("id.0", 10, 20));
+  void acceptsTheLossOfAFlippedBatchThatNoSegmentHasWhole() throws IOException {
+    assertThat(verified(10, 19, 10)).containsExactly(new JournalLoss("id.0", 10, 20));
   }
 
   @Test
   void rejectsTheLossOfABatchThatASegmentHas() {
-    assertThatThrownBy(() -> JournalLoss.verified(report(0, 19), directory))
+    assertThatThrownBy(() -> verified(0, 9, 0))
         .isInstanceOf(Violation.class)
         .hasMessageContaining("has a copy in its segment");
   }
 
   @Test
-  void rejectsMoreLossesThanOneFlipCanCause() {
-    String output = report(10, 19) + report(30, 39) + report(50, 59);
-
-    assertThatThrownBy(() -> JournalLoss.verified(output, directory))
-        .isInstanceOf(Violation.class)
-        .hasMessageContaining("one flip has cost");
+  void rejectsALossThatIncludesAnIntactFrame() {
+    for (long[] range : new long[][] {{20, 30}, {19, 29}, {30, 39}}) {
+      assertThatThrownBy(() -> verified(range[0], range[1], 20))
+          .isInstanceOf(Violation.class)
+          .hasMessageContaining("outside the flipped frames");
+    }
   }
 
-  private static String report(long first, long last) {
-    return "ERROR LogRecovery - log id.0: offsets %d to %d are damaged: no valid batch%n"
-        .formatted(first, last);
+  /// The journal has frames at offsets 0, 10, 20 and 30, of which one is flipped.
+  private List<JournalLoss> verified(long first, long last, long flipped) throws IOException {
+    String output =
+        "ERROR LogRecovery - log id.0: offsets %d to %d are damaged: no valid batch%n"
+            .formatted(first, last);
+    List<Frame> frames =
+        LongStream.of(0, 10, 20, 30).mapToObj(at -> new Frame("id.0", at, at == flipped)).toList();
+    return JournalLoss.verified(output, directory, frames);
+  }
+
+  private static ByteBuffer batch(long baseOffset) {
+    BatchBuilder batch = new BatchBuilder().baseOffset(baseOffset);
+    for (int i = 0; i < 10; i++) {
+      batch.append(0, null, ByteBuffer.allocate(1));
+    }
+    return batch.build().bytes();
   }
 }
