@@ -16,8 +16,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -75,9 +77,10 @@ public final class FinalStateReader implements AutoCloseable {
     return new TreeMap<>(got(admin.describeTopics(names).allTopicNames()));
   }
 
-  public String topicId(String topic) throws InterruptedException {
-    var described = got(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic);
-    return Objects.requireNonNull(described).topicId().toString();
+  /// The ids of all topics, by name.
+  public Map<String, String> topicIds() throws InterruptedException {
+    return got(admin.listTopics(new ListTopicsOptions().listInternal(true)).listings()).stream()
+        .collect(Collectors.toMap(TopicListing::name, topic -> topic.topicId().toString()));
   }
 
   /// Where each partition of a topic ends.

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -104,7 +105,8 @@ public record DamageScenario(
   }
 
   /// After a kill, the journal has the only copy of the batches that were in the write cache. Those
-  /// may be reported and rejected. A flip anywhere else must make no difference.
+  /// may be reported and rejected or, at the end of their log, reported and dropped. A flip
+  /// anywhere else must make no difference.
   private void journal(FileCorrupter rot, ClusterSnapshot before)
       throws IOException, InterruptedException {
     Path ring = data.resolve("journal.ring");
@@ -113,17 +115,18 @@ public record DamageScenario(
     Path intact = backup.resolve(ring.getFileName());
     var frames = JournalFrames.read(intact, Files.mismatch(intact, ring));
     killer.serve();
+    Map<String, String> ids = finalState.topicIds();
     List<JournalLoss> losses =
-        JournalLoss.verified(killer.broker().node().output(), backup, frames);
+        JournalLoss.verified(killer.broker().node().output(), backup, frames, ids);
     if (losses.isEmpty()) {
       requireAsBefore(before);
       return;
     }
     context.figures().count("journals damaged at the only copy of a batch");
-    if (isIntact(workloads.ledger().name(), losses)) {
+    if (losses.stream().noneMatch(loss -> loss.isInTopic(ids.get(workloads.ledger().name())))) {
       workloads.ledger().audit();
     }
-    if (isIntact("__consumer_offsets", losses)) {
+    if (losses.stream().noneMatch(loss -> loss.isInTopic(ids.get("__consumer_offsets")))) {
       requireCommittedOffsets(before);
     }
     for (ScenarioContext.Topic topic : context.topics()) {
@@ -131,21 +134,29 @@ public record DamageScenario(
       for (var partition : was.partitions().entrySet()) {
         String log = was.id() + "." + partition.getKey();
         List<JournalLoss> own = losses.stream().filter(loss -> loss.log().equals(log)).toList();
-        TopicPartition place = new TopicPartition(topic.name(), partition.getKey());
-        own.forEach(loss -> context.witness().rot(place, loss.from(), loss.to()));
-        LongPredicate lost =
-            offset -> own.stream().anyMatch(loss -> offset >= loss.from() && offset < loss.to());
-        long end = scan(place, lost, partition.getValue());
-        if (!own.isEmpty()) {
-          append(place, end);
-        }
+        requireOnlyLost(
+            own, new TopicPartition(topic.name(), partition.getKey()), partition.getValue());
       }
     }
   }
 
-  private boolean isIntact(String topic, List<JournalLoss> losses) throws InterruptedException {
-    String id = finalState.topicId(topic);
-    return losses.stream().noneMatch(loss -> loss.isInTopic(id));
+  private void requireOnlyLost(
+      List<JournalLoss> losses, TopicPartition place, ClusterSnapshot.Content was)
+      throws InterruptedException {
+    long keptEnd = was.end();
+    for (JournalLoss loss : losses) {
+      if (loss.isEnd()) {
+        keptEnd = loss.from();
+      } else {
+        context.witness().rot(place, loss.from(), loss.to());
+      }
+    }
+    LongPredicate lost =
+        offset -> losses.stream().anyMatch(loss -> offset >= loss.from() && offset < loss.to());
+    long end = scan(place, lost, new ClusterSnapshot.Content(was.start(), keptEnd, was.values()));
+    if (!losses.isEmpty()) {
+      append(place, end);
+    }
   }
 
   private void requireCommittedOffsets(ClusterSnapshot before) throws InterruptedException {

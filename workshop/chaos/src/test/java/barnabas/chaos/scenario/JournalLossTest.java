@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,14 +52,30 @@ class JournalLossTest {
     }
   }
 
-  /// The journal has frames at offsets 0, 10, 20 and 30, of which one is flipped.
+  @Test
+  void acceptsALostEndOnlyAtAFlippedLastFrame() throws IOException {
+    String output =
+        "Any records from these offsets on are lost, unless other replicas have them: a-1 at 7, t-0 at %d";
+
+    assertThat(verified(output.formatted(30), 30))
+        .containsExactly(new JournalLoss("id.0", 30, Long.MAX_VALUE));
+    assertThat(verified(output.formatted(30), 20)).isEmpty();
+    assertThatThrownBy(() -> verified(output.formatted(20), 20))
+        .hasMessageContaining("outside the flipped frames");
+  }
+
   private List<JournalLoss> verified(long first, long last, long flipped) throws IOException {
     String output =
         "ERROR LogRecovery - log id.0: offsets %d to %d are damaged: no valid batch%n"
             .formatted(first, last);
+    return verified(output, flipped);
+  }
+
+  /// The journal has frames at offsets 0, 10, 20 and 30, of which one is flipped.
+  private List<JournalLoss> verified(String output, long flipped) throws IOException {
     List<Frame> frames =
         LongStream.of(0, 10, 20, 30).mapToObj(at -> new Frame("id.0", at, at == flipped)).toList();
-    return JournalLoss.verified(output, directory, frames);
+    return JournalLoss.verified(output, directory, frames, Map.of("t", "id"));
   }
 
   private static ByteBuffer batch(long baseOffset) {
