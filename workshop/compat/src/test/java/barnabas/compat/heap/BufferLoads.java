@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import barnabas.compat.answers.Link;
 import barnabas.compat.harness.Scenarios;
 import barnabas.compat.heap.LoadedBroker.Load;
+import barnabas.harness.Wait;
 import barnabas.record.BatchBuilder;
 import barnabas.record.Compression;
 import barnabas.record.CompressionChoice;
@@ -23,7 +24,9 @@ import barnabas.wire.Payload;
 import barnabas.wire.ProduceRequest;
 import barnabas.wire.PushTelemetryRequest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,10 +197,26 @@ final class BufferLoads implements AutoCloseable {
     for (Socket socket : sockets) {
       socket.getOutputStream().write(record);
     }
-    // The broker closes the oldest. Until then, it rejects the connections of the other loads.
-    for (Socket socket : sockets.subList(0, LOAD_CONNECTIONS)) {
-      socket.setSoTimeout(60_000);
+    // The broker closes those that it read first. Until then, it rejects the other loads.
+    int openMax = sockets.size() - LOAD_CONNECTIONS;
+    Wait.until(
+        "the broker to close stalled connections",
+        Duration.ofSeconds(60),
+        () -> {
+          sockets.removeIf(BufferLoads::isClosedByBroker);
+          return sockets.size() <= openMax;
+        });
+  }
+
+  private static boolean isClosedByBroker(Socket socket) {
+    try {
+      socket.setSoTimeout(1);
       socket.getInputStream().readAllBytes();
+      return true;
+    } catch (SocketTimeoutException _) {
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
