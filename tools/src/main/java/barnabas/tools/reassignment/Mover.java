@@ -19,14 +19,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Executes reassignments, and waits until none is left in the cluster. Owned by one command; the
 /// Ctrl-C handler only sets a stop flag.
@@ -40,9 +37,7 @@ final class Mover {
   private final Terminal terminal;
   private final MoveThrottle throttle;
   private final String reason;
-
-  /// The unfinished moves that this command started.
-  private final SortedMap<TopicPartition, Move> begun = new TreeMap<>();
+  private final StartedMoves started = new StartedMoves();
 
   private volatile boolean interrupted;
 
@@ -84,13 +79,11 @@ final class Mover {
 
   private void follow(MoveQueue queue, MoveProgress progress) {
     DiskSnapshot disks = null;
-    Topology before = null;
     long measuredNanos = System.nanoTime();
     long pauseMs = BACKOFF.firstMs();
     while (!interrupted) {
-      Assignments now = observe(before);
-      before = now.topology();
-      begun.keySet().retainAll(now.moves().keySet());
+      Assignments now = observe();
+      started.retain(now);
       if (now.moves().isEmpty() && queue.waiting().isEmpty()) {
         return;
       }
@@ -105,7 +98,7 @@ final class Mover {
       List<Move> next =
           queue.take(underWay).stream().filter(move -> isAsPlanned(move, now)).toList();
       throttle.cover(joined(underWay, next));
-      begin(next);
+      begin(next, now.topology());
       pauseMs = next.isEmpty() ? BACKOFF.nextMs(pauseMs) : BACKOFF.firstMs();
       admin.pause(pauseMs);
     }
@@ -116,28 +109,13 @@ final class Mover {
     return admin.ask((one, reply) -> new ReassignmentAdmin(one).assignments(true, reply));
   }
 
-  /// Deleting a topic ends its moves. A recreated topic of that name is left to the next plan.
-  private void forgetRecreated(Topology before, Topology now) {
-    begun
-        .keySet()
-        .removeIf(
-            name -> {
-              Topology.Topic was = before.topic(name.topic());
-              Topology.Topic is = now.topic(name.topic());
-              return was != null && is != null && !was.id().equals(is.id());
-            });
-  }
-
   /// Fetches the assignments, and fails if another client cancelled or changed a move, so that no
   /// further moves start. A deleted topic looks the same while the broker's metadata lags, so they
   /// are fetched once more first.
-  private Assignments observe(@Nullable Topology before) {
+  private Assignments observe() {
     for (int attempt = 1; ; attempt++) {
       Assignments now = fetchAssignments();
-      if (before != null) {
-        forgetRecreated(before, now.topology());
-      }
-      Move disturbed = firstDisturbed(now);
+      Move disturbed = started.firstDisturbed(now);
       if (disturbed == null) {
         return now;
       }
@@ -149,25 +127,15 @@ final class Mover {
     }
   }
 
-  private @Nullable Move firstDisturbed(Assignments now) {
-    for (Move move : begun.values()) {
-      List<Integer> target = now.target(move.partition());
-      if (!target.isEmpty() && !move.leadsTo(target)) {
-        return move;
-      }
-    }
-    return null;
-  }
-
   private static boolean isAsPlanned(Move move, Assignments now) {
     return now.target(move.partition()).equals(move.from());
   }
 
-  private void begin(List<Move> moves) {
+  private void begin(List<Move> moves, Topology topology) {
     if (moves.isEmpty()) {
       return;
     }
-    moves.forEach(move -> begun.put(move.partition(), move));
+    moves.forEach(move -> started.add(move, topology));
     Map<TopicPartition, List<Integer>> targets =
         moves.stream().collect(Collectors.toMap(Move::partition, Move::to));
     requireAccepted(
@@ -184,9 +152,9 @@ final class Mover {
     }
     try {
       Assignments now = fetchAssignments();
-      begun.values().removeIf(move -> !move.leadsTo(now.target(move.partition())));
-      cancel(admin, begun.keySet(), reason + " has stopped");
-      if (!begun.keySet().containsAll(now.moves().keySet())) {
+      Set<TopicPartition> own = started.undisturbed(now);
+      cancel(admin, own, reason + " has stopped");
+      if (!own.containsAll(now.moves().keySet())) {
         return "; the throttle stays for the moves of other commands: see './barnabas cluster moves'";
       }
       throttle.remove();
