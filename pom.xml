@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.barnabas</groupId>
   <artifactId>barnabas</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Barnabas</name>
   <description>An event streaming platform that speaks the Apache Kafka protocol</description>
@@ -333,7 +333,7 @@
               </configuration>
             </execution>
             <execution>
-              <!-- Existing projects ask for 0.1.0-SNAPSHOT or 0.3.0. Gradle would not follow a relocation. -->
+              <!-- Existing projects ask for 0.1.0-SNAPSHOT or a released version. Gradle would not follow a relocation. -->
               <id>artifact-as-snapshot</id>
               <phase>${artifact.install.phase}</phase>
               <goals><goal>install-file</goal></goals>
@@ -353,6 +353,17 @@
                 <sources>${artifact.folder}/sources.jar</sources>
                 <javadoc>${artifact.folder}/javadoc.jar</javadoc>
                 <pomFile>${artifact.folder}/0.3.0.pom</pomFile>
+              </configuration>
+            </execution>
+            <execution>
+              <id>artifact-as-0.4.0</id>
+              <phase>${artifact.install.phase}</phase>
+              <goals><goal>install-file</goal></goals>
+              <configuration>
+                <file>${artifact.jar}</file>
+                <sources>${artifact.folder}/sources.jar</sources>
+                <javadoc>${artifact.folder}/javadoc.jar</javadoc>
+                <pomFile>${artifact.folder}/0.4.0.pom</pomFile>
               </configuration>
             </execution>
           </executions>
@@ -451,6 +462,22 @@
                   <argument>${project.basedir}/src/main/artifact/pom.xml</argument>
                 </arguments>
                 <outputFile>${project.build.directory}/earlier-poms/0.3.0.pom</outputFile>
+              </configuration>
+            </execution>
+            <execution>
+              <id>0.4.0-pom</id>
+              <phase>${prelink.phase}</phase>
+              <goals><goal>exec</goal></goals>
+              <configuration>
+                <executable>${jdk.tools}java</executable>
+                <arguments>
+                  <argument>-cp</argument>
+                  <argument>${maven.multiModuleProjectDirectory}/workshop/prelink/target/classes</argument>
+                  <argument>barnabas.prelink.PomVersion</argument>
+                  <argument>0.4.0</argument>
+                  <argument>${project.basedir}/src/main/artifact/pom.xml</argument>
+                </arguments>
+                <outputFile>${project.build.directory}/earlier-poms/0.4.0.pom</outputFile>
               </configuration>
             </execution>
             <execution>

@@ -152,7 +152,7 @@ lint() {
 install_artifacts() {
   local module
   for module in application testkit testkit-schemas; do
-    mvn -B -ntp -q -pl ":$module" install:install-file@artifact{,-as-snapshot,-as-0.3.0} || return
+    mvn -B -ntp -q -pl ":$module" install:install-file@artifact{,-as-snapshot,-as-0.3.0,-as-0.4.0} || return
   done
 }
 

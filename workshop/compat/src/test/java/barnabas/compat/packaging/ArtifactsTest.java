@@ -117,7 +117,7 @@ class ArtifactsTest {
     Path folder = Checkout.ROOT.resolve("sdk/" + module).resolve("target/artifact");
     String pom = Files.readString(folder.resolve("pom.xml"));
 
-    for (String version : List.of("0.1.0-SNAPSHOT", "0.3.0")) {
+    for (String version : List.of("0.1.0-SNAPSHOT", "0.3.0", "0.4.0")) {
       assertThat(Files.readString(folder.resolve(version + ".pom")))
           .isEqualTo(pom.replaceFirst("<version>[^<]+", "<version>" + version));
     }
