@@ -44,8 +44,8 @@ public final class Features {
   /// The feature that gates Barnabas's stored formats and its messages between nodes. Level 1:
   /// brokers are fenced. Level 2: replicas move. Level 3: ACLs and SCRAM users. Level 4: SQL of
   /// language version 2 with fail-over, dynamic TLS and SASL configs, and the schema registry.
-  /// Level 5: automatic balancing and unloaded logs. Level 6: elections by the ends of logs. It is
-  /// never lowered.
+  /// Level 5: automatic balancing and unloaded logs. Level 6: elections by the ends of logs. Level
+  /// 7: stores have owners. It is never lowered.
   public static final String BARNABAS_VERSION = "barnabas.version";
 
   /// The level of [#BARNABAS_VERSION] from which replicas move between brokers and directories.
@@ -119,6 +119,9 @@ public final class Features {
   /// Topics may have the configs of Iceberg tables.
   public static final short TABLES_LEVEL = 6;
 
+  /// From this level on, only the owner of a store changes it; see [Ownership].
+  public static final short OWNERSHIP_LEVEL = 7;
+
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
       List.of(
@@ -130,7 +133,7 @@ public final class Features {
   public static final String LEVEL_MAX_KEY = "barnabas.version.max";
 
   /// The features that are fully implemented here, by name. Clients rely on what is advertised.
-  public static final List<Feature> SUPPORTED = upTo(LOG_ENDS_LEVEL);
+  public static final List<Feature> SUPPORTED = upTo(OWNERSHIP_LEVEL);
 
   private Features() {}
 
