@@ -26,6 +26,8 @@ class LoadedCluster(Cluster):  # type: ignore[misc]
         self.http_port = {(service, node): next(PORTS) for service in SERVICES for node in self.nodes}
         self.servers = ",".join(f"127.0.0.1:{port}" for port in self.port.values())
         self.installed = self.root / "installed"
+        (self.root / "store").mkdir()
+        self.common = {"remote.log.storage.url": self.root / "store", "iceberg.warehouse": self.root / "warehouse"}
 
     def install(self, home: pathlib.Path) -> None:
         self.installed.unlink(missing_ok=True)
@@ -84,7 +86,7 @@ class LoadedCluster(Cluster):  # type: ignore[misc]
         return run((home or self.installed) / "barnabas", *words.split(), *more, "-b", self.servers, cwd=self.root,
                    **options)
 
-    def http(self, service: str, path: str, body: Any = None, node: int = 0, refused: bool = False) -> Any:
+    def http(self, service: str, path: str, body: Any = None, node: int = 0) -> Any:
         """By default asks the last node, which is upgraded first. Waits while the service starts."""
         def ask() -> tuple[int, bytes] | None:
             port = self.http_port[service, node or self.nodes[-1]]
@@ -97,7 +99,7 @@ class LoadedCluster(Cluster):  # type: ignore[misc]
                 answer = connection.getresponse()
                 return None if answer.status == 503 else (answer.status, answer.read())
         status, text = self.until(f"{service} answers {path} {body}", ask)
-        assert status // 100 == (4 if refused else 2), f"{service} {path} {body}: {status} {text}"
+        assert status // 100 == 2, f"{service} {path} {body}: {status} {text}"
         return json.loads(text)
 
     def sql(self, statements: str) -> Any:

@@ -14,13 +14,10 @@ from loaded_cluster import LoadedCluster
 from releases import built
 from rig import HOME, say
 
-PREVIOUS, LEVEL_BEFORE, LEVEL_AFTER = "0.3", 5, 6
+PREVIOUS, LEVEL_BEFORE, LEVEL_AFTER = "0.4", 6, 7
 READ_ALL = r"read events|copies_.*|lines_.*|dlq\..*|PAIRS|TOTALS_.*"
 COPY = ("copy classic", "copy consumer")
 STRINGS = "org.apache.kafka.connect.storage.StringConverter"
-NEWER_SCHEMA = {"schemaType": "JSON", "schema": json.dumps({"type": "object", "id": "x"})}
-TIER = ("configs set --topic events remote.storage.enable=true local.retention.ms=1000",)
-TABLE = ("tables create events --interval 1s --columns", "ID INT")
 
 
 def totals(name, source, window=""):
@@ -72,6 +69,8 @@ class Upgrade(unittest.TestCase):
         cluster.begin(built(PREVIOUS))
         for topic in self.outputs:
             cluster.tool(f"topics create {topic} --partitions 3")
+        cluster.tool("configs set --topic events remote.storage.enable=true local.retention.ms=1000")
+        cluster.tool("tables create events --interval 1s --columns", "ID INT")
         cluster.load("write events", *COPY, READ_ALL)
         cluster.tool("configs set --all-brokers sql.node=1")
         cluster.tool("connect plugins add org.apache.kafka:connect-file:4.3.1")
@@ -93,8 +92,6 @@ class Upgrade(unittest.TestCase):
 
     def upgrade(self):
         self.cluster.tool("cluster upgrade --execute")
-        refusal = self.cluster.http("schema.registry", "/subjects/newer/versions", NEWER_SCHEMA, refused=True)
-        self.assertIn("finalize", refusal["message"])
         self.phase("upgraded", upgraded=(1, 2, 3))
 
     def roll_back(self):
@@ -108,22 +105,12 @@ class Upgrade(unittest.TestCase):
         self.saved_work = {name: cluster.seen(name) for name in self.outputs if name.startswith("queue")}
 
     def upgrade_again(self):
-        cluster = self.cluster
-        (cluster.root / "store").mkdir()
-        cluster.common = {"remote.log.storage.url": cluster.root / "store",
-                          "iceberg.warehouse": cluster.root / "warehouse"}
-        cluster.write_settings()
-        cluster.install(HOME)
-        cluster.tool("cluster upgrade --execute")
-        for command in (TIER, TABLE):
-            self.assertIn("finalize", cluster.tool(*command, code=1))
+        self.cluster.install(HOME)
+        self.cluster.tool("cluster upgrade --execute")
         self.phase("again", upgraded=(1, 2, 3))
 
     def finalize(self):
         self.cluster.tool("cluster finalize --execute")
-        for command in (TIER, TABLE):
-            self.cluster.tool(*command)
-        self.cluster.http("schema.registry", "/subjects/newer/versions", NEWER_SCHEMA)
         self.phase("finalized", upgraded=(1, 2, 3), level=LEVEL_AFTER)
 
     def phase(self, name, upgraded, level=LEVEL_BEFORE):
@@ -229,8 +216,7 @@ class Upgrade(unittest.TestCase):
                 first = copy.tool(f"consume events --isolation-level read_committed --partition {partition} -n 1")
                 self.assertNotIn(json.loads(first), copy.seen(queue), f"{queue} has started {partition} over")
 
-        # Queries can't continue from a backup of 0.3. They must say so, and new ones must work on its streams.
-        copy.until("the queries have failed", lambda: ["ERROR"] * (2 + len(self.saved_phases)) == [
-            query["state"] for query in copy.sql("SHOW QUERIES;")[0]["queries"]])
+        # The queries continue too, and new ones work on the restored streams.
         copy.sql(totals("restored", "events"))
-        await_events(copy, ["TOTALS_RESTORED"], self.written, exactly=True)
+        await_events(copy, ["PAIRS", *(f"TOTALS_{name.upper()}" for name in (*self.saved_phases, "restored"))],
+                     self.written, exactly=True)

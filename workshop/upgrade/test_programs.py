@@ -99,3 +99,7 @@ class Release03(Programs, unittest.TestCase):
     def test_programs_of_the_testkit_with_schemas_run_on_todays_jars(self):
         self.junit(r"barnabas\.testkit\.schemas\.\w+Test", published("sdk/testkit", "testkit"),
                    published("services/schemas/testkit", "testkit-schemas"), *self.old_jars.parent.glob("jackson-*"))
+
+
+class Release04(Release03):
+    version = "0.4"
