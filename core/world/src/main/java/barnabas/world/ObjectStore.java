@@ -20,7 +20,8 @@ public interface ObjectStore extends AutoCloseable {
     }
   }
 
-  /// As [#put], but an existing object stays as it is.
+  /// As [#put], but an existing object stays as it is, whichever writers compete. Use a name only
+  /// once: a store without conditional writes keeps the first content in the folder `NAME.claims`.
   void putIfAbsent(String name, ByteBuffer bytes) throws IOException;
 
   /// @throws MissingObject if there is no such object

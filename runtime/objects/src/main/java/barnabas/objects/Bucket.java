@@ -18,8 +18,9 @@ public interface Bucket {
   /// The length of a whole object, from position 0.
   int WHOLE = -1;
 
-  /// @param ifAbsent whether an existing object stays
-  void put(String name, ObjectStore.Content content, boolean ifAbsent) throws IOException;
+  /// @param ifAbsent asks the server to keep an existing object; some servers replace it anyway
+  /// @return false if the server has kept an existing object
+  boolean put(String name, ObjectStore.Content content, boolean ifAbsent) throws IOException;
 
   /// Writes the bytes that an object has within a range.
   ///

@@ -4,16 +4,31 @@ import barnabas.world.ObjectStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// An [ObjectStore] on a vendor's SDK, whose operations have time limits and stream their bytes.
-public record BucketStore(StoreUrl.InBucket url, Bucket bucket) implements ObjectStore {
+public final class BucketStore implements ObjectStore {
   private static final String DEFAULT_TIMEOUT_MS = "60000";
 
   /// A store without bulk deletion needs a request for each, within one time limit.
   private static final int DELETIONS_MAX = 100;
+
+  private final StoreUrl.InBucket url;
+  private final Bucket bucket;
+
+  /// Null until it is tested.
+  private volatile @Nullable Boolean honoursCondition;
+
+  public BucketStore(StoreUrl.InBucket url, Bucket bucket) {
+    this.url = url;
+    this.bucket = bucket;
+  }
 
   @Override
   public void put(String name, ByteBuffer bytes) throws IOException {
@@ -27,7 +42,11 @@ public record BucketStore(StoreUrl.InBucket url, Bucket bucket) implements Objec
 
   @Override
   public void putIfAbsent(String name, ByteBuffer bytes) throws IOException {
-    upload(name, new BufferContent(bytes), true);
+    if (honoursCondition(name + WriterElection.FOLDER_SUFFIX + "test-" + UUID.randomUUID())) {
+      upload(name, new BufferContent(bytes), true);
+    } else {
+      new WriterElection(this, name).putIfAbsent(bytes);
+    }
   }
 
   @Override
@@ -62,12 +81,16 @@ public record BucketStore(StoreUrl.InBucket url, Bucket bucket) implements Objec
   @Override
   public SortedMap<String, Long> list(String folder) throws IOException {
     SortedMap<String, Long> sizes = new TreeMap<>();
+    Set<String> tokens = new HashSet<>();
     String next = null;
     do {
       String token = next;
       Bucket.Page page = await(new BucketCall(), folder, () -> bucket.list(folder, token));
       page.sizes().forEach((name, size) -> sizes.merge(name.replace("/", ""), size, Math::max));
       next = page.token();
+      if (next != null && !tokens.add(next)) {
+        throw new IOException(url + folder + ": the server repeats a page of its listing");
+      }
     } while (next != null && !next.isEmpty());
     // Consoles create an empty object for a folder.
     sizes.remove("");
@@ -92,10 +115,28 @@ public record BucketStore(StoreUrl.InBucket url, Bucket bucket) implements Objec
     bucket.close();
   }
 
-  private void upload(String name, Content content, boolean ifAbsent) throws IOException {
+  /// Tests the server once. Google Cloud Storage, for example, accepts a PUT with `If-None-Match`,
+  /// and replaces the object.
+  private boolean honoursCondition(String testName) throws IOException {
+    if (honoursCondition instanceof Boolean known) {
+      return known;
+    }
+    var content = new BufferContent(ByteBuffer.allocate(1));
+    upload(testName, content, false);
+    boolean honours = !upload(testName, content, true);
+    honoursCondition = honours;
+    try {
+      delete(testName);
+    } catch (StoreRefusal _) {
+      // A backup needs no permission to delete, and nothing reads the object.
+    }
+    return honours;
+  }
+
+  private boolean upload(String name, Content content, boolean ifAbsent) throws IOException {
     var call = new BucketCall();
     Content shared = call.share(content);
-    run(call, name, () -> bucket.put(name, shared, ifAbsent));
+    return await(call, name, () -> bucket.put(name, shared, ifAbsent));
   }
 
   private void run(BucketCall call, String name, IoCall.Action operation) throws IOException {

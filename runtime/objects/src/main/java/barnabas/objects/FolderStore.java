@@ -58,11 +58,10 @@ record FolderStore(Path root) implements ObjectStore {
       Files.createLink(file, unfinished);
     } catch (FileSystemException | UnsupportedOperationException _) {
       // Either the file exists, or its file system has no hard links.
-      if (!Files.exists(file)) {
-        Files.move(unfinished, file);
-      }
+      new WriterElection(this, name).putIfAbsent(bytes);
+    } finally {
+      Files.deleteIfExists(unfinished);
     }
-    Files.deleteIfExists(unfinished);
     syncFoldersOf(file);
   }
 

@@ -58,7 +58,8 @@ public final class AzureContainer implements Bucket {
   }
 
   @Override
-  public void put(String name, ObjectStore.Content content, boolean ifAbsent) throws IOException {
+  public boolean put(String name, ObjectStore.Content content, boolean ifAbsent)
+      throws IOException {
     byte[] md5 = Bucket.md5(content);
     var options =
         new BlockBlobSimpleUploadOptions(
@@ -66,7 +67,7 @@ public final class AzureContainer implements Bucket {
             .setContentMd5(md5)
             .setRequestConditions(
                 new BlobRequestConditions().setIfNoneMatch(ifAbsent ? "*" : null));
-    run(
+    return run(
         name,
         "write",
         () -> blob(name).uploadWithResponse(options, null, Context.NONE),
@@ -171,21 +172,23 @@ public final class AzureContainer implements Bucket {
     return client.getBlobClient(prefix + name).getBlockBlobClient();
   }
 
-  private void run(
+  /// @return false after a failure that counts as a success
+  private boolean run(
       String name, String permission, Runnable request, Predicate<BlobStorageException> isSuccess)
       throws IOException {
-    call(
+    return call(
         name,
         permission,
         () -> {
           try {
             request.run();
+            return true;
           } catch (BlobStorageException e) {
             if (!isSuccess.test(e)) {
               throw e;
             }
+            return false;
           }
-          return name;
         });
   }
 

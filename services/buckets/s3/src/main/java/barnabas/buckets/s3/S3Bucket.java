@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,15 @@ public final class S3Bucket implements Bucket {
   private static final String PUT = "s3:PutObject";
   private static final String LIST = "s3:ListBucket";
   private static final String DELETE = "s3:DeleteObject";
+
+  /// The prefixes of a page's token: for the server's own token, and for the key to start after.
+  private static final String TOKEN = "token:";
+
+  private static final String KEY = "key:";
+  private static final String LAST_CHARACTER = Character.toString(Character.MAX_CODE_POINT);
+
+  /// The default size of a listing's page.
+  private static final int PAGE_NAMES = 1_000;
 
   private final StoreUrl.InBucket url;
   private final boolean isOtherServer;
@@ -114,18 +124,18 @@ public final class S3Bucket implements Bucket {
   }
 
   @Override
-  public void put(String name, ObjectStore.Content content, boolean ifAbsent) throws IOException {
+  public boolean put(String name, ObjectStore.Content content, boolean ifAbsent)
+      throws IOException {
     try {
       upload(name, content, ifAbsent ? "*" : null);
+      return true;
     } catch (IOException e) {
-      if (ifAbsent && hasStatus(e, NOT_IMPLEMENTED)) {
-        // Without conditional writes, only a writer between these two requests is overwritten.
-        if (!exists(name)) {
-          upload(name, content, null);
-        }
-      } else if (!ifAbsent || !hasStatus(e, PRECONDITION_FAILED)) {
-        throw e;
+      if (ifAbsent && hasStatus(e, PRECONDITION_FAILED)) {
+        return false;
+      } else if (ifAbsent && hasStatus(e, NOT_IMPLEMENTED)) {
+        return put(name, content, false);
       }
+      throw e;
     }
   }
 
@@ -160,11 +170,24 @@ public final class S3Bucket implements Bucket {
                         list.bucket(url.bucket())
                             .prefix(start)
                             .delimiter("/")
-                            .continuationToken(token)));
+                            .continuationToken(after(TOKEN, token))
+                            .startAfter(after(KEY, token))));
+    if (page.isTruncated() == null && page.name() == null && !page.hasContents()) {
+      throw new IOException(url + folder + ": the server's answer is no listing");
+    }
     Map<String, Long> sizes = new HashMap<>();
     page.contents().forEach(each -> sizes.put(each.key().substring(start.length()), each.size()));
     page.commonPrefixes().forEach(each -> sizes.put(each.prefix().substring(start.length()), 0L));
-    return new Page(sizes, page.nextContinuationToken());
+    if (page.nextContinuationToken() instanceof String next && !next.isEmpty()) {
+      return new Page(sizes, TOKEN + next);
+    } else if (!Objects.requireNonNullElse(page.isTruncated(), sizes.size() >= PAGE_NAMES)) {
+      return new Page(sizes, null);
+    } else if (sizes.isEmpty()) {
+      throw new IOException(url + folder + ": the server has cut its listing before any name");
+    }
+    // Some servers cut a listing and send no token. A subfolder's keys follow its name.
+    String last = Collections.max(sizes.keySet());
+    return new Page(sizes, KEY + start + last + (last.endsWith("/") ? LAST_CHARACTER : ""));
   }
 
   @Override
@@ -189,6 +212,10 @@ public final class S3Bucket implements Bucket {
   @Override
   public void close() {
     client.close();
+  }
+
+  private static @Nullable String after(String prefix, @Nullable String token) {
+    return token != null && token.startsWith(prefix) ? token.substring(prefix.length()) : null;
   }
 
   /// Returns the names that may be left. Google Cloud Storage lacks this request.
@@ -216,15 +243,6 @@ public final class S3Bucket implements Bucket {
         return names;
       }
       throw e;
-    }
-  }
-
-  private boolean exists(String name) throws IOException {
-    try {
-      get(name, 0, 1, OutputStream::nullOutputStream);
-      return true;
-    } catch (MissingObject _) {
-      return false;
     }
   }
 

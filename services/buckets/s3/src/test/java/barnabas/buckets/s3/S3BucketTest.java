@@ -85,23 +85,14 @@ class S3BucketTest {
 
   @Test
   void aConditionalWriteIsRetriedAfterAConflict() throws IOException {
-    errors.addAll(List.of(409, 412));
+    // The first three requests test the condition.
+    errors.addAll(List.of(200, 412, 200, 409, 412));
 
-    put();
+    try (var store = open("")) {
+      store.putIfAbsent("a", UTF_8.encode("b"));
+    }
 
-    assertThat(requests).hasSize(2);
-  }
-
-  @Test
-  void withoutConditionalWritesOnlyAMissingObjectIsWritten() throws IOException {
-    errors.addAll(List.of(501, 200, 501, 404));
-
-    put();
-    put();
-
-    assertThat(requests)
-        .map(each -> each.substring(0, 3))
-        .containsExactly("PUT", "GET", "PUT", "GET", "PUT");
+    assertThat(requests).hasSize(5).endsWith("PUT /bucket/a b", "PUT /bucket/a b");
   }
 
   @Test
@@ -216,7 +207,7 @@ class S3BucketTest {
 
   private void put() throws IOException {
     try (var store = open("")) {
-      store.putIfAbsent("a", ByteBuffer.wrap("content".getBytes(UTF_8)));
+      store.put("a", ByteBuffer.wrap("content".getBytes(UTF_8)));
     }
   }
 
