@@ -281,7 +281,8 @@ add_options() {
 }
 
 # Kafka's users set the JDK's security properties in KAFKA_OPTS; ignoring them would accept revoked certificates.
-# The broker reads the JMX options there itself; the rest is meant for Kafka. Passwords stay off the command line.
+# The broker reads the JMX options there itself; the rest is meant for Kafka. Passwords stay off the command line:
+# barnabas.process.PasswordOptions reads them.
 add_security_options() {
   local word words=()
   [ -n "${KAFKA_OPTS:-}" ] || return 0
@@ -315,6 +316,8 @@ launch() {
   for stream in 0 1 2; do [ -t $stream ] && screens+=$stream; done
   flags+=(-Dbarnabas.screens="$screens" -Dbarnabas.lib="$lib")
   add_security_options
+  # By default, the JDK sends no password to a proxy for HTTPS.
+  [[ ${HTTPS_PROXY:-}${https_proxy:-}${HTTP_PROXY:-}${http_proxy:-} != *@* ]] || flags+=(-Djdk.http.auth.tunneling.disabledSchemes=)
   if [[ $1 =~ ^(start|demo)$ ]]; then
     local main=barnabas.host.Main
     [ "$1" = start ] || main=barnabas.console.demo.Demo

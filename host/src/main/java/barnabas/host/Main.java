@@ -13,6 +13,7 @@ import barnabas.host.linux.ProcessAge;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.process.PasswordOptions;
 import barnabas.process.text.LauncherName;
 import barnabas.quorum.NodeFailure;
 import barnabas.world.LogLevels;
@@ -60,6 +61,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    PasswordOptions.apply();
     try {
       CommandLine commandLine = CommandLine.parse(Arrays.asList(arguments));
       if (commandLine.help()) {

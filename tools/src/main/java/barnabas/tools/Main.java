@@ -4,6 +4,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.connect.PrintableText;
 import barnabas.host.node.Release;
 import barnabas.metadata.config.NameSuggestion;
+import barnabas.process.PasswordOptions;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.MessageStreams;
 import barnabas.tools.output.Terminal;
@@ -43,6 +44,7 @@ public final class Main {
   private static final String VERSION = "Barnabas " + Release.RUNNING.name();
 
   public static void main(String[] args) {
+    PasswordOptions.apply();
     // Commands print their own messages; the modules below them log only errors.
     System.setProperty("barnabas.logging.level", "error");
     System.exit(run(Terminal.standard(), args));

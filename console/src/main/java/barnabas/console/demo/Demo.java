@@ -9,6 +9,7 @@ import barnabas.host.config.StartRefused;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
 import barnabas.process.FileTrees;
+import barnabas.process.PasswordOptions;
 import barnabas.process.text.LauncherName;
 import barnabas.world.LogLevels;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class Demo implements Callable<Integer> {
   boolean help;
 
   public static void main(String[] arguments) {
+    PasswordOptions.apply();
     Loggers.OF_PROCESS.begin(LogLayout.TEXT, LogLevels.Level.ERROR);
     System.exit(
         new CommandLine(new Demo())

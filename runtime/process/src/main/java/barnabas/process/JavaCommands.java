@@ -38,11 +38,11 @@ public final class JavaCommands {
           "-XX:CompileCommand=quiet",
           "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01");
 
-  /// Passwords stay off the command line.
+  /// Passwords stay off the command line; see [PasswordOptions].
   private static final String INHERITED =
       "(?!.*Password$)((https?|socks)\\.?(non)?[pP]roxy|javax\\.net\\.ssl\\.|java\\.net\\.prefer"
           + "|java\\.security\\.(krb5|properties)|java\\.io\\.tmpdir|user\\.timezone"
-          + "|java\\.library\\.path|org\\.xerial\\.snappy\\.|ZstdNativePath).*";
+          + "|jdk\\.http\\.auth\\.|java\\.library\\.path|org\\.xerial\\.snappy\\.|ZstdNativePath).*";
 
   private JavaCommands() {}
 

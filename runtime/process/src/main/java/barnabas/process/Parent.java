@@ -38,6 +38,7 @@ public final class Parent {
   /// Reads the startup messages up to `BEGIN`. From then on this process exits when the broker
   /// does, for whatever reason.
   public static Parent listen() throws IOException {
+    PasswordOptions.apply();
     var parent = new Parent();
     for (Message next = parent.read(); next.kind() != Kind.BEGIN; next = parent.read()) {
       parent.orders.add(next);

@@ -36,6 +36,7 @@ public final class PipedProcess {
   /// @param unsentMax writes that may wait for the process to read them; further ones are dropped
   public PipedProcess(ProcessBuilder builder, int unsentMax) throws IOException {
     builder.environment().keySet().removeAll(JVM_VARIABLES);
+    PasswordOptions.passOn(builder.environment());
     this.process = builder.start();
     this.writer =
         new ThreadPoolExecutor(

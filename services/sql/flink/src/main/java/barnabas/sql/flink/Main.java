@@ -3,6 +3,7 @@ package barnabas.sql.flink;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import barnabas.process.PasswordOptions;
 import barnabas.process.SqlStartup;
 import barnabas.sql.engine.Signal;
 import barnabas.sql.udf.FunctionJars;
@@ -43,6 +44,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    PasswordOptions.apply();
     PrintStream out = System.out;
     System.setOut(System.err);
     Consumer<Signal> server =
