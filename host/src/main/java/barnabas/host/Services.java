@@ -132,7 +132,9 @@ record Services(
           remote
               .check()
               .thenAcceptAsync(
-                  found -> answer.accept(new StoreStatus(found.id(), found.fault())), asking::post);
+                  found ->
+                      answer.accept(new StoreStatus(found.id(), found.fault(), found.warnings())),
+                  asking::post);
     }
   }
 

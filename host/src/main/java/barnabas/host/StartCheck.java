@@ -280,12 +280,15 @@ final class StartCheck {
     if (found.refused()) {
       throw StartRefused.of(TierConfigs.URL, TierConfigs.URL + ": " + found.fault()).located(given);
     }
-    return List.of(
+    List<String> lines = new ArrayList<>();
+    lines.add(
         found.fault().isEmpty()
             ? url
                 + ": put, get, list and delete work; "
                 + (found.id().isEmpty() ? "no cluster has used it" : "its id is " + found.id())
             : "WARNING: uploads and remote reads would fail now: " + found.fault());
+    found.warnings().forEach(each -> lines.add("WARNING: " + each));
+    return lines;
   }
 
   private List<String> warnings() {

@@ -36,6 +36,11 @@ public interface Bucket {
   /// Ignores missing objects.
   void delete(List<String> names) throws IOException;
 
+  /// The bucket's settings that keep deleted objects, or remove others, each with its remedy.
+  ///
+  /// @param name of an existing object
+  List<String> lifecycleWarnings(String name) throws IOException;
+
   void close();
 
   /// The value of `Content-MD5`, by which a server detects damage in transit.

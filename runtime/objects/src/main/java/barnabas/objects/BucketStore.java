@@ -110,6 +110,13 @@ public final class BucketStore implements ObjectStore {
     }
   }
 
+  /// See [Bucket#lifecycleWarnings]. A folder has none.
+  public static List<String> lifecycleWarnings(ObjectStore store, String name) throws IOException {
+    return store instanceof BucketStore remote
+        ? remote.await(new BucketCall(), name, () -> remote.bucket.lifecycleWarnings(name))
+        : List.of();
+  }
+
   @Override
   public void close() {
     bucket.close();

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /// The remaining bytes of a buffer, whose position stays.
-record BufferContent(ByteBuffer bytes) implements ObjectStore.Content {
+public record BufferContent(ByteBuffer bytes) implements ObjectStore.Content {
   @Override
   public long size() {
     return bytes.remaining();

@@ -15,8 +15,21 @@ import java.util.concurrent.TimeUnit;
 /// @param id see [TierStore#ID]; empty if the store has none, or has failed
 /// @param fault empty if all operations work
 /// @param refused whether the fault is one of settings or permissions, and not an outage
-public record StoreCheck(String id, String fault, boolean refused) {
+/// @param warnings see [Bucket#lifecycleWarnings]
+public record StoreCheck(String id, String fault, boolean refused, List<String> warnings) {
+  /// Begins the names of temporary objects.
+  public static final String OBJECT_PREFIX = "store.check-";
+
   private static final int TIMEOUT_SECONDS = 20;
+
+  private StoreCheck(String fault, boolean refused) {
+    this("", fault, refused, List.of());
+  }
+
+  /// A name for a temporary object.
+  public static String newObjectName() {
+    return OBJECT_PREFIX + UUID.randomUUID();
+  }
 
   /// Checks a store, and leaves nothing in it.
   public static StoreCheck of(StoreUrl url) {
@@ -35,42 +48,44 @@ public record StoreCheck(String id, String fault, boolean refused) {
     return start(store.url(), () -> probe(store.verified(false)));
   }
 
-  private static CompletableFuture<StoreCheck> start(StoreUrl url, IoCall<String> probe) {
+  private static CompletableFuture<StoreCheck> start(StoreUrl url, IoCall<StoreCheck> probe) {
     var silence =
-        new StoreCheck("", "%s: no answer within %d s".formatted(url, TIMEOUT_SECONDS), false);
+        new StoreCheck("%s: no answer within %d s".formatted(url, TIMEOUT_SECONDS), false);
     return CompletableFuture.supplyAsync(
             () -> attempt(probe), Thread.ofPlatform().daemon().name("store-check")::start)
-        .exceptionally(bug -> new StoreCheck("", url + ": " + bug, false))
+        .exceptionally(bug -> new StoreCheck(url + ": " + bug, false))
         .completeOnTimeout(silence, TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  private static StoreCheck attempt(IoCall<String> probe) {
+  private static StoreCheck attempt(IoCall<StoreCheck> probe) {
     try {
-      return new StoreCheck(probe.call(), "", false);
+      return probe.call();
     } catch (AccessDeniedException e) {
       return new StoreCheck(
-          "",
           "%s: permission denied to the user %s"
               .formatted(e.getFile(), System.getProperty("user.name")),
           true);
     } catch (IOException e) {
-      return new StoreCheck("", String.valueOf(e.getMessage()), e instanceof StoreRefusal);
+      return new StoreCheck(String.valueOf(e.getMessage()), e instanceof StoreRefusal);
     }
   }
 
-  /// Returns the store's id. The first listing keeps a store that refuses it free of test objects.
-  private static String probe(ObjectStore store) throws IOException {
+  /// The first listing keeps a store that refuses it free of test objects.
+  private static StoreCheck probe(ObjectStore store) throws IOException {
     boolean hasId = store.list("").containsKey(TierStore.ID);
-    String name = "store.check-" + UUID.randomUUID();
+    String name = newObjectName();
+    List<String> warnings;
     store.put(name, UTF_8.encode("0123456789"));
     try {
       require(new String(store.get(name, 3, 4), UTF_8).equals("3456"), "returns a wrong range");
       require(store.list("").containsKey(name), "does not list a new object");
+      warnings = BucketStore.lifecycleWarnings(store, name);
     } finally {
       store.delete(List.of(name, name + "-absent"));
     }
     require(!store.list("").containsKey(name), "lists a deleted object");
-    return hasId ? new String(store.get(TierStore.ID), UTF_8).strip() : "";
+    String id = hasId ? new String(store.get(TierStore.ID), UTF_8).strip() : "";
+    return new StoreCheck(id, "", false, warnings);
   }
 
   private static void require(boolean holds, String fault) throws StoreRefusal {

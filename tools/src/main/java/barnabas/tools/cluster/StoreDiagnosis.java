@@ -42,6 +42,7 @@ final class StoreDiagnosis {
                           : "lacks " + TierConfigs.URL + ", which tiered topics need"));
         } else if (store.fault().isEmpty()) {
           byStore.computeIfAbsent(store.id(), _ -> new ArrayList<>()).add(id);
+          store.warnings().stream().filter(each -> !warnings.contains(each)).forEach(warnings::add);
         } else {
           warnings.add("Broker %d can't use its store: %s".formatted(id, store.fault()));
         }

@@ -1,6 +1,8 @@
 package barnabas.buckets.azure;
 
 import barnabas.objects.Bucket;
+import barnabas.objects.ProxyVariables;
+import barnabas.objects.StoreCheck;
 import barnabas.objects.StoreRefusal;
 import barnabas.objects.StoreUrl;
 import barnabas.world.MissingObject;
@@ -14,6 +16,7 @@ import com.azure.storage.blob.BlobContainerClient;
 import com.azure.storage.blob.BlobContainerClientBuilder;
 import com.azure.storage.blob.models.BlobErrorCode;
 import com.azure.storage.blob.models.BlobItem;
+import com.azure.storage.blob.models.BlobListDetails;
 import com.azure.storage.blob.models.BlobRange;
 import com.azure.storage.blob.models.BlobRequestConditions;
 import com.azure.storage.blob.models.BlobStorageException;
@@ -27,7 +30,9 @@ import com.azure.storage.common.policy.RetryPolicyType;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.http.HttpClient;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,15 +51,22 @@ public final class AzureContainer implements Bucket {
   /// It includes the upload. The caller limits the time without progress.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofHours(1);
 
+  private static final Duration VERSION_AGE_MAX = Duration.ofDays(35);
+
   private final StoreUrl.InBucket url;
   private final String prefix;
   private final BlobContainerClient client;
 
   public AzureContainer(StoreUrl.InBucket url) throws IOException {
+    this(url, System.getenv());
+  }
+
+  /// @param variables those of [ProxyVariables]
+  AzureContainer(StoreUrl.InBucket url, Map<String, String> variables) throws IOException {
     this.url = url;
     String[] path = url.prefix().split("/", 2);
     this.prefix = path[1];
-    this.client = call("", "", () -> connect(url, path[0]));
+    this.client = call("", "", () -> connect(url, path[0], variables));
   }
 
   @Override
@@ -130,18 +142,48 @@ public final class AzureContainer implements Bucket {
     }
   }
 
+  /// Only Azure's management API tells a lifecycle policy. So this looks for its effect: versions
+  /// of earlier checks' objects, which were all deleted at once.
+  @Override
+  public List<String> lifecycleWarnings(String name) throws IOException {
+    if (call(name, "read", () -> blob(name).getProperties().getVersionId()) == null) {
+      return List.of();
+    }
+    var options =
+        new ListBlobsOptions()
+            .setPrefix(prefix + StoreCheck.OBJECT_PREFIX)
+            .setDetails(new BlobListDetails().setRetrieveVersions(true));
+    Instant limit = Instant.now().minus(VERSION_AGE_MAX);
+    boolean keepsVersions =
+        call(
+            name,
+            "list",
+            () ->
+                client.listBlobs(options, null).stream()
+                    .limit(PAGE_NAMES_MAX)
+                    .anyMatch(
+                        each ->
+                            each.getProperties().getLastModified().toInstant().isBefore(limit)));
+    return keepsVersions
+        ? List.of(
+            "%s has versioning, and still keeps blobs that were deleted more than %d days ago; add a lifecycle rule that deletes previous versions"
+                .formatted(url, VERSION_AGE_MAX.toDays()))
+        : List.of();
+  }
+
   /// The SDK's clients can't be closed.
   @Override
   public void close() {}
 
-  private static BlobContainerClient connect(StoreUrl.InBucket url, String container) {
+  private static BlobContainerClient connect(
+      StoreUrl.InBucket url, String container, Map<String, String> variables) {
     String endpoint =
         url.options()
             .getOrDefault("endpoint", "https://" + url.bucket() + ".blob.core.windows.net");
     var builder =
         new BlobContainerClientBuilder()
             .endpoint(endpoint.replaceAll("/+$", "") + "/" + container)
-            .httpClient(new JdkHttpClientBuilder().responseTimeout(RESPONSE_TIMEOUT).build())
+            .httpClient(http(variables).responseTimeout(RESPONSE_TIMEOUT).build())
             .retryOptions(
                 new RequestRetryOptions(
                     RetryPolicyType.EXPONENTIAL,
@@ -158,9 +200,25 @@ public final class AzureContainer implements Bucket {
     } else if (!token.isEmpty()) {
       builder.sasToken(token);
     } else {
-      builder.credential(new DefaultAzureCredentialBuilder().build());
+      // Only a machine's own identity service lacks TLS.
+      Map<String, String> onlyHttps = new HashMap<>(variables);
+      onlyHttps.put("http_proxy", "");
+      var identity = new DefaultAzureCredentialBuilder();
+      if (ProxyVariables.of(onlyHttps).isPresent()) {
+        identity.httpClient(http(onlyHttps).build());
+      }
+      builder.credential(identity.build());
     }
     return builder.buildClient();
+  }
+
+  private static JdkHttpClientBuilder http(Map<String, String> variables) {
+    if (!(ProxyVariables.of(variables).orElse(null) instanceof ProxyVariables proxies)) {
+      return new JdkHttpClientBuilder();
+    }
+    HttpClient.Builder jdk = HttpClient.newBuilder().proxy(proxies);
+    proxies.authenticator().ifPresent(jdk::authenticator);
+    return new JdkHttpClientBuilder(jdk);
   }
 
   /// As for the SDK's own variables, a system property comes first.

@@ -1,6 +1,8 @@
 package barnabas.buckets.s3;
 
 import barnabas.objects.Bucket;
+import barnabas.objects.BufferContent;
+import barnabas.objects.StoreCheck;
 import barnabas.objects.StoreRefusal;
 import barnabas.objects.StoreUrl;
 import barnabas.world.MissingObject;
@@ -11,6 +13,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
@@ -42,6 +44,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
@@ -55,6 +58,7 @@ public final class S3Bucket implements Bucket {
   private static final int CONFLICT = 409;
   private static final int PRECONDITION_FAILED = 412;
   private static final int RANGE_NOT_SATISFIABLE = 416;
+  private static final int SERVER_ERROR = 500;
   private static final int NOT_IMPLEMENTED = 501;
 
   private static final String GET = "s3:GetObject";
@@ -79,22 +83,18 @@ public final class S3Bucket implements Bucket {
     this(url, System.getenv());
   }
 
-  /// @param variables those that name a [CaBundle]
+  /// @param variables for [HttpClients]
   S3Bucket(StoreUrl.InBucket url, Map<String, String> variables) throws IOException {
     this.url = url;
+    System.setProperty(
+        SdkSystemSetting.SYNC_HTTP_SERVICE_IMPL.property(), HttpClients.class.getName());
     String endpoint = url.options().get("endpoint");
     // Other servers than AWS's rarely have a host name for each bucket, its newer checksums, or
     // uploads in signed chunks.
     isOtherServer = endpoint != null || call("", "", S3Bucket::hasConfiguredEndpoint);
-    var http = UrlConnectionHttpClient.builder();
-    if (call("", "", () -> CaBundle.configured(variables)).orElse(null)
-        instanceof CaBundle bundle) {
-      TrustManager[] trusted = bundle.trustManagers();
-      http.tlsTrustManagersProvider(() -> trusted);
-    }
     var builder =
         S3Client.builder()
-            .httpClientBuilder(http)
+            .httpClientBuilder(new HttpClients(variables))
             .forcePathStyle(
                 url.options().get("path-style") instanceof String given
                     ? Boolean.parseBoolean(given)
@@ -127,7 +127,7 @@ public final class S3Bucket implements Bucket {
   public boolean put(String name, ObjectStore.Content content, boolean ifAbsent)
       throws IOException {
     try {
-      upload(name, content, ifAbsent ? "*" : null);
+      call(name, PUT, upload(name, content, ifAbsent ? "*" : null));
       return true;
     } catch (IOException e) {
       if (ifAbsent && hasStatus(e, PRECONDITION_FAILED)) {
@@ -135,7 +135,7 @@ public final class S3Bucket implements Bucket {
       } else if (ifAbsent && hasStatus(e, NOT_IMPLEMENTED)) {
         return put(name, content, false);
       }
-      throw e;
+      throw content.size() > 1 && lacksCause(e) ? explained(name, e) : e;
     }
   }
 
@@ -210,6 +210,11 @@ public final class S3Bucket implements Bucket {
   }
 
   @Override
+  public List<String> lifecycleWarnings(String name) throws IOException {
+    return call(name, GET, () -> new Lifecycle(client, url).warnings(name));
+  }
+
+  @Override
   public void close() {
     client.close();
   }
@@ -246,8 +251,31 @@ public final class S3Bucket implements Bucket {
     }
   }
 
-  private void upload(String name, ObjectStore.Content content, @Nullable String ifNoneMatch)
-      throws IOException {
+  /// If a server refuses an upload before its body, the JDK drops the body of the response.
+  private static boolean lacksCause(IOException e) {
+    return e.getCause() instanceof S3Exception refusal
+        && refusal.awsErrorDetails().errorCode() == null
+        && refusal.statusCode() < SERVER_ERROR;
+  }
+
+  /// An upload of one byte meets the same refusal, and gets its cause.
+  private IOException explained(String name, IOException refusal) {
+    String test = StoreCheck.newObjectName();
+    try {
+      call(name, PUT, upload(test, new BufferContent(ByteBuffer.allocate(1)), null));
+    } catch (IOException withCause) {
+      return withCause;
+    }
+    try {
+      delete(List.of(test));
+    } catch (IOException e) {
+      refusal.addSuppressed(e);
+    }
+    return refusal;
+  }
+
+  private Supplier<PutObjectResponse> upload(
+      String name, ObjectStore.Content content, @Nullable String ifNoneMatch) throws IOException {
     // Buckets with Object Lock require a checksum.
     var request =
         PutObjectRequest.builder()
@@ -270,7 +298,7 @@ public final class S3Bucket implements Bucket {
           }
         };
     var body = RequestBody.fromContentProvider(streams, content.size(), "application/octet-stream");
-    call(name, PUT, () -> client.putObject(request.build(), body));
+    return () -> client.putObject(request.build(), body);
   }
 
   private static long download(

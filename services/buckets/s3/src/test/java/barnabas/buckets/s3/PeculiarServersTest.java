@@ -18,12 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Servers that ignore conditions, cut listings short, or keep deleted objects.
 @Timeout(30)
 class PeculiarServersTest {
   private static final String TOKEN = "<NextContinuationToken>.*</NextContinuationToken>";
+  private static final String OLD_VERSIONS =
+      "<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>";
 
   private final Properties properties = (Properties) System.getProperties().clone();
   @AutoClose ImitatedS3 server;
@@ -80,6 +83,44 @@ class PeculiarServersTest {
 
       assertThatThrownBy(() -> store.list(""), "%s", change).hasMessageContaining("listing");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, '', '', ''",
+    "true, '', '', add a lifecycle rule",
+    "true, p/, " + OLD_VERSIONS + ", ''",
+    "true, p/x, " + OLD_VERSIONS + ", add a lifecycle rule",
+    "false, p/x, <Expiration><Days>9</Days></Expiration>, objects that are in use",
+    "false, q/, <Expiration><Days>9</Days></Expiration>, ''",
+    "false, '', <Transition><StorageClass>GLACIER</StorageClass></Transition>, in use"
+  })
+  void theCheckWarnsOfKeptVersionsAndOfRemovedObjects(
+      boolean isVersioned, String prefix, String action, String warning) throws IOException {
+    server.isVersioned = isVersioned;
+    server.lifecycleRules =
+        action.isEmpty()
+            ? ""
+            : "<Rule><Status>Enabled</Status><Filter><Prefix>%s</Prefix></Filter>%s</Rule>"
+                .formatted(prefix, action);
+
+    assertThat(BucketStore.lifecycleWarnings(store, "a"))
+        .hasSize(warning.isEmpty() ? 0 : 1)
+        .allMatch(each -> each.contains(warning));
+  }
+
+  @Test
+  void versioningIsFoundWithoutPermissionsForTheBucketsSettings() throws IOException {
+    fill();
+    server.hidesSettings = true;
+    assertThat(BucketStore.lifecycleWarnings(store, "a")).isEmpty();
+
+    server.isVersioned = true;
+
+    assertThat(BucketStore.lifecycleWarnings(store, "a"))
+        .singleElement()
+        .asString()
+        .contains("s3:GetLifecycleConfiguration");
   }
 
   private void fill() {

@@ -16,8 +16,11 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +33,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.internal.ProfileCredentialsUtils;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /// The requests to a server on loopback that a profile names, and the handling of its errors.
@@ -123,6 +128,58 @@ class S3BucketTest {
     put();
 
     assertThat(requests).containsExactly("PUT /bucket/a content");
+  }
+
+  @Test
+  void httpsProxyIsUsedWithItsPasswordExceptForNoProxy() throws Exception {
+    Authority authority = Authority.create("CN=private");
+    server.stop(0);
+    server = httpsServer(authority.issue("CN=store", "127.0.0.1"));
+    profile("endpoint_url = https://127.0.0.1:" + server.getAddress().getPort());
+    String bundle = authority.writeCertificate(folder.resolve("ca.pem")).toString();
+    try (var proxy = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
+      Thread.ofPlatform().daemon().start(() -> tunnel(proxy));
+      String url = "http://ann:p%40ss@127.0.0.1:" + proxy.getLocalPort();
+
+      variables = Map.of("AWS_CA_BUNDLE", bundle, "HTTPS_PROXY", url, "NO_PROXY", "127.0.0.0/8");
+      put();
+      variables = Map.of("AWS_CA_BUNDLE", bundle, "HTTPS_PROXY", url);
+      put();
+    }
+
+    assertThat(requests)
+        .containsExactly("PUT /bucket/a content", "tunnel", "PUT /bucket/a content");
+  }
+
+  @Test
+  void aPlainEndpointUsesHttpProxyWithItsPassword() throws IOException {
+    variables = Map.of("http_proxy", "ann:p%40ss@127.0.0.1:" + server.getAddress().getPort());
+
+    put();
+
+    assertThat(requests).singleElement().asString().startsWith("PUT http://127.0.0.1:");
+    assertThat(headers.getFirst("Proxy-Authorization")).isEqualTo("Basic YW5uOnBAc3M=");
+  }
+
+  @Test
+  void theSdksOwnClientsForCredentialsHaveTheSameSettings() throws IOException {
+    put();
+
+    assertThat(SdkSystemSetting.SYNC_HTTP_SERVICE_IMPL.getStringValue())
+        .contains(HttpClients.class.getName());
+  }
+
+  @Test
+  void theRefusalOfALargeUploadNamesItsCause() throws IOException {
+    try (var early = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
+      Thread.ofPlatform().daemon().start(() -> refuseBeforeTheBody(early));
+
+      try (var store = open("?endpoint=http://127.0.0.1:" + early.getLocalPort())) {
+        assertThatThrownBy(() -> store.put("a", ByteBuffer.allocate(8 << 20)))
+            .isInstanceOf(StoreRefusal.class)
+            .hasMessageContainingAll("bucket/a", "has expired", "check the credentials");
+      }
+    }
   }
 
   @Test
@@ -229,6 +286,58 @@ class S3BucketTest {
     https.setHttpsConfigurator(new HttpsConfigurator(tls));
     https.start();
     return https;
+  }
+
+  /// A proxy for `ann:p@ss`, which connects only to the test's server.
+  private void tunnel(ServerSocket proxy) {
+    while (!proxy.isClosed()) {
+      try (Socket client = proxy.accept()) {
+        if (!head(client).contains("Basic YW5uOnBAc3M=")) {
+          reply(client, "407 Who\r\nProxy-Authenticate: Basic realm=\"a\"", "");
+          continue;
+        }
+        requests.add("tunnel");
+        try (var store = new Socket(proxy.getInetAddress(), server.getAddress().getPort())) {
+          client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(UTF_8));
+          Thread.ofVirtual()
+              .start(
+                  new FutureTask<>(
+                      () -> store.getInputStream().transferTo(client.getOutputStream())));
+          client.getInputStream().transferTo(store.getOutputStream());
+        }
+      } catch (IOException _) {
+        // The test has ended.
+      }
+    }
+  }
+
+  private static void refuseBeforeTheBody(ServerSocket early) {
+    while (!early.isClosed()) {
+      try (Socket client = early.accept()) {
+        var _ = head(client);
+        reply(
+            client,
+            "400 Bad Request",
+            "<Error><Code>ExpiredToken</Code><Message>The token has expired.</Message></Error>");
+        client.shutdownOutput();
+        client.getInputStream().transferTo(OutputStream.nullOutputStream());
+      } catch (IOException _) {
+        // The client has given up, or the test has ended.
+      }
+    }
+  }
+
+  private static String head(Socket client) throws IOException {
+    var head = new StringBuilder();
+    for (int next; head.indexOf("\r\n\r\n") < 0 && (next = client.getInputStream().read()) >= 0; ) {
+      head.append((char) next);
+    }
+    return head.toString();
+  }
+
+  private static void reply(Socket client, String status, String body) throws IOException {
+    String text = "HTTP/1.1 %s\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s";
+    client.getOutputStream().write(text.formatted(status, body.length(), body).getBytes(UTF_8));
   }
 
   private void answer(HttpExchange exchange) throws IOException {
