@@ -14,6 +14,7 @@ import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLDecoder;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +32,10 @@ public final class ProxyVariables extends ProxySelector {
       Pattern.compile(
           "(?i)(?:http://)?(?:(?<user>[^:/]*)(?::(?!//)(?<password>.*))?@)?"
               + "(?<host>[\\w.-]+|\\[[0-9a-f:]+])(?::(?<port>\\d{1,5}))?/?");
+
+  private static final Pattern ADDRESS =
+      Pattern.compile(
+          "((25[0-5]|2[0-4]\\d|1?\\d?\\d)(\\.(?!$)|$)){4}|\\[?[0-9a-f]*:[0-9a-f:]*:[0-9a-f:.]*]?");
 
   /// A machine gets its identity from these addresses, which a proxy would answer with its own.
   private static final String IDENTITY_SERVICES = "169.254.0.0/16,fd00:ec2::/32,";
@@ -131,14 +136,18 @@ public final class ProxyVariables extends ProxySelector {
   }
 
   private static boolean isInNetwork(String host, String[] network) {
+    // The JDK would look up any other text as a name.
+    if (!Stream.of(host, network[0]).allMatch(ADDRESS.asMatchPredicate())) {
+      return false;
+    }
     try {
-      byte[] own = InetAddress.ofLiteral(host).getAddress();
-      byte[] first = InetAddress.ofLiteral(network[0]).getAddress();
+      byte[] own = InetAddress.getByName(host).getAddress();
+      byte[] first = InetAddress.getByName(network[0]).getAddress();
       int freeBits = network.length < 2 ? 0 : own.length * Byte.SIZE - Integer.parseInt(network[1]);
       return own.length == first.length
           && new BigInteger(1, own).xor(new BigInteger(1, first)).bitLength() <= freeBits;
-    } catch (IllegalArgumentException _) {
-      // One of them is a name.
+    } catch (UnknownHostException | NumberFormatException _) {
+      // A malformed entry covers nothing, as with other tools.
       return false;
     }
   }
