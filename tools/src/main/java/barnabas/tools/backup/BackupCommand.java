@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,7 +45,9 @@ public final class BackupCommand implements Callable<Integer> {
   @Mixin ChangeOptions connecting = new ChangeOptions();
   @Mixin TopicSelection selection = new TopicSelection();
 
-  @Option(names = "--full", description = "Read all records again.")
+  @Option(
+      names = "--full",
+      description = "Read all records again, even if another cluster made the last backup.")
   boolean full;
 
   public BackupCommand(Terminal terminal) {
@@ -108,7 +111,7 @@ public final class BackupCommand implements Callable<Integer> {
       @Option(names = "--json", description = "As a JSON list.") boolean json)
       throws IOException {
     try (Repository repository = from.open(false)) {
-      var table = new Table("ID", "TIME", "CLUSTER", "TOPICS", "SIZE");
+      var table = new Table("ID", "TIME", "CLUSTER", "TOPICS", "SIZE", "HISTORY");
       int exitCode = 0;
       for (String id : repository.ids()) {
         try {
@@ -118,7 +121,8 @@ public final class BackupCommand implements Callable<Integer> {
               Table.time(manifest.timeMs(), json),
               manifest.clusterId(),
               manifest.ordinaryTopics().size(),
-              Table.size(manifest.bytes(), json));
+              Table.size(manifest.bytes(), json),
+              Objects.requireNonNullElse(manifest.history(), "first"));
         } catch (ToolFailure damaged) {
           terminal.message("backup: " + damaged.getMessage());
           exitCode = ToolFailure.REFUSED;
@@ -158,6 +162,11 @@ public final class BackupCommand implements Callable<Integer> {
               paramLabel = "DURATION",
               description = "Keep those that are younger, such as 30d.")
           @Nullable String age,
+      @Option(
+              names = "--force",
+              description =
+                  "Count the backups of all clusters as one, and also delete damaged backups and unknown files.")
+          boolean force,
       @Option(names = "--execute", description = "Delete them.") boolean execute)
       throws IOException {
     if ((keep == null && age == null) || (keep != null && keep < 1)) {
@@ -168,7 +177,8 @@ public final class BackupCommand implements Callable<Integer> {
             ? Long.MAX_VALUE
             : System.currentTimeMillis() - Times.spanMs("--older-than: ", age);
     try (Repository repository = from.open(false)) {
-      new Maintenance(repository, terminal).prune(keep == null ? 1 : keep, beforeMs, execute);
+      new Maintenance(repository, terminal)
+          .prune(keep == null ? 1 : keep, beforeMs, force, execute);
     }
   }
 }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.client.Topology;
 import barnabas.client.UserAdmin;
 import barnabas.tools.output.Progress;
 import barnabas.tools.transfer.ClusterSettings;
@@ -17,19 +16,16 @@ import barnabas.tools.transfer.TopicSelection;
 import barnabas.tools.transfer.WorkQueue;
 import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.ExportCredentialsResponse;
-import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes one backup. It reads only the records that the last backup lacks. Owned by the command's
@@ -40,17 +36,21 @@ final class BackupRun {
   private final Endpoint cluster;
   private final Repository repository;
   private final Notes notes;
+  private final ClusterMark marks;
+  private final Succession succession;
   private final LongAdder readBytes = new LongAdder();
   private final LongAdder compactedLeft = new LongAdder();
   private final Map<TopicPartition, Manifest.StoredPartition> stored = new ConcurrentHashMap<>();
 
   private long checkpointNanos = System.nanoTime();
-  private boolean hasLostMark;
+  private @Nullable Manifest progress;
 
   BackupRun(Endpoint cluster, Repository repository, Notes notes) {
     this.cluster = cluster;
     this.repository = repository;
     this.notes = notes;
+    this.marks = new ClusterMark(cluster);
+    this.succession = new Succession(cluster, repository, marks, notes);
   }
 
   long readBytes() {
@@ -58,39 +58,50 @@ final class BackupRun {
   }
 
   /// @param isFull whether to read all records again
-  Manifest run(TopicSelection selection, boolean isFull, Progress progress) {
-    Manifest base = base(selection, isFull);
+  Manifest run(TopicSelection selection, boolean isFull, Progress display) {
+    Succession.Start start = succession.begin(selection, isFull);
+    Manifest base = start.base();
     try (var pause = new CompactionPause(cluster)) {
       BackupPoint point = BackupPoint.take(cluster, selection, pause, notes);
-      Manifest empty = settings(point, selection);
-      var mark = new ClusterMark(cluster, base == null ? null : base.mark());
-      boolean lacksMark = mark.advanceFindsLoss();
+      Manifest empty = settings(point, selection, start);
+      boolean lacksMark = !start.isVerified();
       var queue = new WorkQueue<>(plan(point, base, lacksMark));
       queue.run(
           () -> work(queue, point.topics(), empty.id()),
           () -> {
-            progress.report(readBytes() >> 20, "MiB read", -1);
+            display.report(readBytes() >> 20, "MiB read", -1);
             if (compactedLeft.sum() == 0) {
               pause.end();
             }
             if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
               checkpointNanos = System.nanoTime();
-              repository.putUnfinished(withRecords(empty, point, mark));
+              Manifest next = withRecords(empty, point);
+              repository.putUnfinished(next);
+              marks.replace(progress, next);
+              progress = next;
             }
           });
       pause.end();
       if (lacksMark && base != null) {
         notes.add(
             "all records were read again, since "
-                + (base.mark() == null
-                    ? "release 0.3 made or served the last backup"
-                    : "the cluster does not know the last backup, as after a rollback"));
+                + (start.beginsHistory()
+                    ? "the last backup is damaged"
+                    : "release 0.3 made or served the last backup"));
       }
-      return complete(empty, point, mark);
+      Manifest manifest = complete(empty, point);
+      Stream.of(progress, base, start.newest())
+          .distinct()
+          .forEach(old -> marks.replace(old, manifest));
+      marks.end(manifest);
+      if (start.beginsHistory()) {
+        notes.add("this backup begins a new history, so 'prune' counts the earlier backups apart");
+      }
+      return manifest;
     }
   }
 
-  private Manifest complete(Manifest empty, BackupPoint point, ClusterMark mark) {
+  private Manifest complete(Manifest empty, BackupPoint point) {
     stored.forEach(
         (partition, records) -> {
           if (SqlTopics.hasCheckpoints(partition.topic())
@@ -99,81 +110,14 @@ final class BackupRun {
                 partition + ": a checkpoint was deleted before it was read; run the backup again");
           }
         });
-    Manifest manifest = withRecords(empty, point, mark);
-    Map<String, Long> sizes = repository.packs();
-    if (manifest
-        .pieces()
-        .anyMatch(
-            piece -> sizes.getOrDefault(piece.pack(), 0L) < piece.position() + piece.length())) {
+    Manifest manifest = withRecords(empty, point);
+    if (!manifest.isWithin(repository.packs())) {
       throw new ToolFailure(
           "files of earlier backups are missing or cut short; --full reads everything again");
     }
+    succession.requireNoRival();
     repository.put(manifest, notes::add);
     return manifest;
-  }
-
-  /// The newest backup is restored by default, and outlives pruning. So it must not have fewer
-  /// topics by accident.
-  private static void requireSameSelection(
-      Manifest newest, TopicSelection selection, boolean isFull) {
-    String before = Objects.requireNonNullElse(newest.selection(), "");
-    boolean narrows = selection.namesTopics() && !before.startsWith("--topics");
-    if (narrows || (!isFull && !before.equals(selection.text()))) {
-      throw new ToolFailure(
-          "the backups there are of %s; use another destination%s"
-              .formatted(
-                  before.isEmpty() ? "all topics" : "'" + before + "'",
-                  narrows ? " for single topics" : ", or give --full to change that"));
-    }
-  }
-
-  private @Nullable Manifest base(TopicSelection selection, boolean isFull) {
-    if (isFull && !selection.namesTopics()) {
-      return null;
-    }
-    Manifest newest = newest();
-    if (newest != null) {
-      requireSameSelection(newest, selection, isFull);
-    }
-    if (isFull) {
-      return null;
-    }
-    Manifest unfinished = repository.unfinished();
-    Manifest base =
-        unfinished != null && (newest == null || unfinished.id().compareTo(newest.id()) > 0)
-            ? unfinished
-            : newest;
-    if (base != null) {
-      requireSameCluster(base);
-    }
-    return base;
-  }
-
-  /// The newest backup whose manifest can be read.
-  private @Nullable Manifest newest() {
-    for (String id : repository.ids().reversed()) {
-      try {
-        return repository.manifest(id);
-      } catch (ToolFailure damaged) {
-        notes.add(damaged.getMessage() + "; this backup does not depend on it");
-      }
-    }
-    return null;
-  }
-
-  /// After a disaster, a scheduled backup of the empty cluster would become the one that is
-  /// restored.
-  private void requireSameCluster(Manifest base) {
-    Topology topology = cluster.describe();
-    Set<Uuid> ids =
-        topology.topics().values().stream().map(Topology.Topic::id).collect(Collectors.toSet());
-    boolean sharesTopics =
-        base.topics().isEmpty()
-            || base.topics().stream().anyMatch(each -> ids.contains(each.definition().topicId()));
-    if (!sharesTopics || !base.clusterId().equals(topology.clusterId())) {
-      throw new ToolFailure(
-          "the last backup is of another cluster, or all its topics are gone; give --full if this cluster's backups should follow it");
-    }
   }
 
   /// Compacted topics come first, so that the pause of compaction is short.
@@ -231,7 +175,7 @@ final class BackupRun {
   }
 
   /// The backup without its topics.
-  private Manifest settings(BackupPoint point, TopicSelection selection) {
+  private Manifest settings(BackupPoint point, TopicSelection selection, Succession.Start start) {
     ClusterSettings settings =
         ClusterSettings.of(
             cluster,
@@ -253,9 +197,11 @@ final class BackupRun {
         notes.add("not copied: the secret config " + config.name());
       }
     }
+    String id = repository.nextId(point.timeMs());
     return new Manifest(
-        repository.nextId(point.timeMs()),
+        id,
         point.clusterId(),
+        start.history(id),
         point.timeMs(),
         null,
         selection.text().isEmpty() ? null : selection.text(),
@@ -266,7 +212,7 @@ final class BackupRun {
         configs);
   }
 
-  private Manifest withRecords(Manifest empty, BackupPoint point, ClusterMark mark) {
+  private Manifest withRecords(Manifest empty, BackupPoint point) {
     List<Manifest.StoredTopic> topics =
         point.topics().all().stream()
             .map(
@@ -277,12 +223,12 @@ final class BackupRun {
                             .map(each -> requireNonNull(stored.get(each)))
                             .toList()))
             .toList();
-    hasLostMark |= mark.advanceFindsLoss();
     return new Manifest(
         empty.id(),
         empty.clusterId(),
+        empty.history(),
         empty.timeMs(),
-        hasLostMark ? null : mark.text(),
+        marks.next(),
         empty.selection(),
         empty.schemasUnselected(),
         topics,

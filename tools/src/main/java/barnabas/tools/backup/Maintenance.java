@@ -8,6 +8,8 @@ import barnabas.record.MalformedBatchException;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.WorkQueue;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
 
 /// Verifies and prunes a repository, without a cluster.
 record Maintenance(Repository repository, Terminal terminal) {
@@ -57,34 +58,103 @@ record Maintenance(Repository repository, Terminal terminal) {
     return allIntact;
   }
 
-  /// Deletes the backups from before a time, except for the newest `keep`.
-  void prune(int keep, long beforeMs, boolean execute) {
+  /// Deletes the backups from before a time, except for the newest `keep` of each history, and the
+  /// packs that only they name.
+  ///
+  /// @param force counts all histories as one, and also deletes what is unreadable or unknown
+  void prune(int keep, long beforeMs, boolean force, boolean execute) {
     List<String> ids = repository.ids();
-    List<String> old =
-        ids.stream()
-            .limit(Math.max(0, ids.size() - keep))
-            .filter(id -> Repository.timeOf(id) < beforeMs)
-            .toList();
-    SortedMap<String, Long> unused = new TreeMap<>();
-    if (!ids.isEmpty()) {
-      // Later packs may be those of a running backup.
-      unused.putAll(repository.packs().headMap(ids.getLast()));
+    SortedMap<String, Long> packs = repository.packs();
+    List<String> old = new ArrayList<>();
+    Set<String> needed = new HashSet<>();
+    Set<String> released = new HashSet<>();
+    Map<String, History> histories = new HashMap<>();
+    for (String id : ids.reversed()) {
+      Manifest manifest = force ? null : readable(id);
+      History history =
+          histories.computeIfAbsent(
+              manifest == null ? "" : manifest.clusterId() + "/" + manifest.history(),
+              _ -> new History());
+      if (++history.count <= keep || Repository.timeOf(id) >= beforeMs) {
+        Manifest kept = manifest == null ? repository.manifest(id) : manifest;
+        history.keepsWholeBackup |= kept.isWithin(packs);
+        addPacks(kept, needed);
+      } else {
+        if (manifest != null) {
+          requireWholeSuccessor(history, id);
+          addPacks(manifest, released);
+        }
+        old.addFirst(id);
+      }
     }
-    Stream.concat(
-            ids.stream().filter(id -> !old.contains(id)).map(repository::manifest),
-            Stream.ofNullable(repository.unfinished()))
-        .flatMap(Manifest::pieces)
-        .forEach(piece -> unused.remove(piece.pack()));
-    old.forEach(terminal::println);
+    if (repository.unfinished() instanceof Manifest running) {
+      addPacks(running, needed);
+    }
+    // Later packs may be those of a running backup.
+    var unknown = new TreeMap<>(packs.headMap(ids.isEmpty() ? "" : ids.getLast()));
+    unknown.keySet().removeAll(needed);
+    var unused = new TreeMap<>(packs);
+    unused
+        .keySet()
+        .removeIf(
+            name ->
+                force
+                    ? !unknown.containsKey(name)
+                    : needed.contains(name) || !released.contains(name));
+    unknown.keySet().removeAll(unused.keySet());
+    delete(old, unused, execute);
+    explainWhatStays(unknown, histories.size());
+  }
+
+  private void delete(List<String> ids, Map<String, Long> packs, boolean execute) {
+    ids.forEach(terminal::println);
     if (execute) {
-      old.forEach(repository::delete);
-      unused.keySet().forEach(repository::deletePack);
+      ids.forEach(repository::delete);
+      packs.keySet().forEach(repository::deletePack);
     }
     terminal.println(
         (execute ? "deleted %s, and %s" : "--execute would delete %s, and %s")
-            .formatted(
-                Counts.of(old.size(), "backup"),
-                Sizes.format(unused.values().stream().mapToLong(Long::longValue).sum())));
+            .formatted(Counts.of(ids.size(), "backup"), size(packs)));
+  }
+
+  private void explainWhatStays(Map<String, Long> unknown, int historyCount) {
+    if (historyCount > 1) {
+      terminal.message(
+          "backup: the backups are of %d clusters or copies, and each keeps its newest; --force counts them as one"
+              .formatted(historyCount));
+    }
+    if (!unknown.isEmpty()) {
+      terminal.message(
+          "backup: %s stay that no backup names; they are of an interrupted backup or of a missing manifest, and --force deletes them"
+              .formatted(size(unknown)));
+    }
+    repository.lifecycleWarnings().forEach(each -> terminal.message("backup: " + each));
+  }
+
+  private Manifest readable(String id) {
+    try {
+      return repository.manifest(id);
+    } catch (ToolFailure damaged) {
+      throw new ToolFailure(
+          damaged.getMessage()
+              + "; nothing was deleted, since its records are unknown. Put it back, or give --force once it is old enough to be deleted");
+    }
+  }
+
+  private void requireWholeSuccessor(History history, String id) {
+    if (!history.keepsWholeBackup) {
+      throw new ToolFailure(
+          "files of all backups after %s that would stay are missing or cut short; nothing was deleted. Make a backup with --full first, or give --force"
+              .formatted(id));
+    }
+  }
+
+  private static void addPacks(Manifest manifest, Set<String> names) {
+    manifest.pieces().forEach(piece -> names.add(piece.pack()));
+  }
+
+  private static String size(Map<String, Long> packs) {
+    return Sizes.format(packs.values().stream().mapToLong(Long::longValue).sum());
   }
 
   private void check(List<Manifest.Piece> pieces, Map<Manifest.Piece, String> faults) {
@@ -105,5 +175,11 @@ record Maintenance(Repository repository, Terminal terminal) {
           },
           () -> progress.report(bytes.sum() >> 20, "MiB verified", bytes.sum() / total));
     }
+  }
+
+  /// The backups of one cluster that pruning has passed, from the newest on.
+  private static final class History {
+    int count;
+    boolean keepsWholeBackup;
   }
 }

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// One backup: everything but the records, and where those are. It is stored as JSON with the names
 /// of these components (docs/format/backup.md).
 ///
+/// @param history the id of the backup with which this cluster took the repository over from
+///   another cluster or copy; null for its first owner
 /// @param timeMs transactions that were decided later are restored as aborted
 /// @param mark a [ClusterMark] from after its records were read; null if it has none
 /// @param selection the options that selected its topics; null for all
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 record Manifest(
     String id,
     String clusterId,
+    @Nullable String history,
     long timeMs,
     @Nullable String mark,
     @Nullable String selection,
@@ -171,6 +174,13 @@ record Manifest(
     return topics.stream()
         .flatMap(topic -> topic.partitions().stream())
         .flatMap(partition -> partition.pieces().stream());
+  }
+
+  /// Whether packs of these sizes have room for all its pieces.
+  boolean isWithin(Map<String, Long> packSizes) {
+    return pieces()
+        .allMatch(
+            piece -> packSizes.getOrDefault(piece.pack(), 0L) >= piece.position() + piece.length());
   }
 
   long bytes() {

@@ -2,6 +2,7 @@ package barnabas.tools.backup;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Secret;
+import barnabas.objects.BucketStore;
 import barnabas.world.MissingObject;
 import barnabas.world.ObjectStore;
 import com.fasterxml.jackson.core.JacksonException;
@@ -177,6 +178,10 @@ final class Repository implements AutoCloseable {
 
   void deletePack(String name) {
     remove(PACKS + name);
+  }
+
+  List<String> lifecycleWarnings() {
+    return io(() -> BucketStore.lifecycleWarnings(store, HEADER));
   }
 
   /// The bytes as they are stored.

@@ -1,6 +1,7 @@
 package barnabas.tools.transfer;
 
 import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.facts.Activity;
 import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -37,6 +39,7 @@ public final class Endpoint implements AutoCloseable {
   private static final int SLOW_MS = 10_000;
   private static final int LOG_DIRS_WAIT_MS = 5_000;
   private static final int FETCH_WAIT_MS = 200;
+  private static final int DELAYS_PER_CHECK = 10;
 
   private final ConnectionOptions options;
   private final String label;
@@ -208,13 +211,20 @@ public final class Endpoint implements AutoCloseable {
       LongFunction<CopyAdmin.Position> position,
       boolean readCommitted,
       int waitMsMax) {
+    var delays = new AtomicInteger();
     PartitionCursor.Fetch fetch =
         (offset, bytesMax) -> {
           var positions = Map.of(partition, position.apply(offset));
           var limits = new CopyAdmin.Limits(readCommitted, FETCH_WAIT_MS, bytesMax, 0);
           SortedMap<TopicPartition, CopyAdmin.Fetched> fetched =
               ask((one, reply) -> new CopyAdmin(one).fetch(positions, limits, reply));
-          return Objects.requireNonNull(fetched.get(partition));
+          CopyAdmin.Fetched own = Objects.requireNonNull(fetched.get(partition));
+          if (own.isDelayed(offset, readCommitted)) {
+            explainDelay(partition, offset, delays.incrementAndGet());
+          } else {
+            delays.set(0);
+          }
+          return own;
         };
     return new PartitionCursor.Source(partition, waitMsMax / FETCH_WAIT_MS, fetch);
   }
@@ -257,6 +267,24 @@ public final class Endpoint implements AutoCloseable {
   @Override
   public void close() {
     admin.close();
+  }
+
+  /// A broker reports a failed download once, and answers the client's retry without records. So
+  /// only its activity tells a missing object from a slow store.
+  ///
+  /// @param count of fetches in a row without records
+  private void explainDelay(TopicPartition partition, long offset, int count) {
+    if (count % DELAYS_PER_CHECK == 0
+        && new Activity(admin, describe().brokers().keySet()).remoteDamage(partition)
+            instanceof String damage) {
+      throw new ToolFailure(
+          "%s%s can't be read from offset %d: %s; './barnabas doctor' has the remedies"
+              .formatted(label, partition, offset, damage));
+    } else if (count == SLOW_MS / FETCH_WAIT_MS) {
+      warnings.accept(
+          "%swaiting for offset %d of %s from remote storage; './barnabas doctor' tests the store"
+              .formatted(label, offset, partition));
+    }
   }
 
   private static Map<TopicPartition, Long> at(Collection<TopicPartition> partitions, long time) {

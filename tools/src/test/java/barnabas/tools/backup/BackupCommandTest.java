@@ -223,7 +223,8 @@ class BackupCommandTest extends TwoClusters {
     }
 
     try (var behind = new Broker(older)) {
-      assertThat(run(behind, "backup " + place()).refused()).contains("orders-0 has lost records");
+      assertThat(run(behind, "backup " + place()).refused())
+          .contains("does not know the last backup");
       run(behind, "backup --full " + place()).done();
     }
   }

@@ -92,7 +92,9 @@ class BackupModelTest {
   private void copy(TestCluster source, TestCluster imported) {
     boolean hasLost = sinceCopy.stream().anyMatch(Change::losesRecords);
     CommandResult backup = source.run("backup " + place());
-    (hasLost && backup.err().contains("has lost records")
+    ((hasLost && backup.err().contains("has lost records"))
+                || (sinceCopy.contains(Change.ROLLBACK)
+                    && backup.err().contains("does not know the last"))
             ? source.run("backup --full " + place())
             : backup)
         .done();

@@ -57,6 +57,8 @@ class IncrementalBackupTest extends BackupFixture {
     source.produce("t", "b:1");
     produceIdenticalBatch();
 
+    assertThat(backup("").refused()).contains("does not know the last backup");
+    backup(" --full").done();
     assertRestored("a:1", "b:1", "same:1");
   }
 
@@ -81,7 +83,7 @@ class IncrementalBackupTest extends BackupFixture {
     source.copyFolders();
     source.run("topics trim t --to-offset 1 --execute").done();
     backup("").done();
-    source.rollBack();
+    rollBackUnnoticed();
 
     assertRestored("a:1", "b:1");
   }
@@ -93,7 +95,7 @@ class IncrementalBackupTest extends BackupFixture {
     source.run("topics alter t --partitions 2").done();
     source.input("b\n", "produce t -p 1").done();
     backup("").done();
-    source.rollBack();
+    rollBackUnnoticed();
 
     assertThat(backup("").refused()).contains("t-1 has lost records");
   }
@@ -247,8 +249,18 @@ class IncrementalBackupTest extends BackupFixture {
     source.produce("t", "undone:1");
     importOnce("").done();
     backup("").done();
-    source.rollBack();
+    rollBackUnnoticed();
     source.produce("t", "b:1");
+  }
+
+  /// Without a mark in the manifest, only the records show a rollback.
+  private void rollBackUnnoticed() throws Exception {
+    source.rollBack();
+    Path file = place().resolve("backups").toFile().listFiles()[0].toPath();
+    var json = new ObjectMapper();
+    var manifest = (ObjectNode) json.readTree(new GZIPInputStream(Files.newInputStream(file)));
+    manifest.remove("mark");
+    json.writeValue(new GZIPOutputStream(Files.newOutputStream(file)), manifest);
   }
 
   private void assertRestored(String... records) {

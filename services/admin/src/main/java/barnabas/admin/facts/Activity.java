@@ -3,6 +3,7 @@ package barnabas.admin.facts;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.client.ActivityAdmin;
 import barnabas.client.ActivityAdmin.Answers;
+import barnabas.client.TopicPartition;
 import barnabas.wire.ActivityScope;
 import barnabas.wire.DescribeActivityRequest;
 import barnabas.wire.DescribeActivityResponse;
@@ -115,6 +116,20 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
         hot == null ? null : hot.skew(),
         TierActivity.of(answers),
         answers.silent());
+  }
+
+  /// The damaged or missing remote object at which a partition's readers stop; null if no broker
+  /// knows one.
+  public @Nullable String remoteDamage(TopicPartition partition) {
+    return ask(request(ActivityScope.TOPIC, partition.topic(), Long.MAX_VALUE))
+        .firstPages()
+        .stream()
+        .flatMap(page -> page.tierProblems().stream())
+        .filter(each -> each.damaged() && each.topic().equals(partition.topic()))
+        .filter(each -> each.partition() == partition.partition())
+        .map(DescribeActivityResponse.TierProblem::reason)
+        .findFirst()
+        .orElse(null);
   }
 
   /// The history is empty unless the user may describe all of the group's topics.

@@ -19,6 +19,7 @@ import barnabas.wire.PrepareBackupResponse;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
 import barnabas.wire.Uuid;
+import java.util.ArrayList;
 import java.util.List;
 
 /// PrepareBackup, key 1705, version 0: pauses compaction, and tells the broker's time (not in
@@ -30,8 +31,8 @@ record PrepareBackupHandler(Shard shard, ControllerClient controller) implements
   private static final int PAUSE_MS_MAX = 60_000;
   private static final int TIMEOUT_MS = 15_000;
 
-  /// One for each destination of backups; the least recently used is dropped.
-  private static final int MARK_PAIRS_MAX = 64;
+  /// One for each destination of backups, and for each failed backup; the oldest is dropped.
+  private static final int MARK_PAIRS_MAX = 512;
 
   @Override
   public void handle(RequestContext context) {
@@ -65,7 +66,8 @@ record PrepareBackupHandler(Shard shard, ControllerClient controller) implements
                         PrepareBackupResponse.DEFAULT.withTimeMs(shard.loop().wallMs()))));
   }
 
-  /// The previous mark stays beside the new one, since the backup may yet fail.
+  /// The previous mark stays beside the new one, since the backup may yet fail. Single elements are
+  /// changed, because a whole new list would drop the marks of a concurrent backup.
   private void storeMark(RequestContext context, PrepareBackupRequest request) {
     String previous = request.previousMark().toString();
     List<String> pairs =
@@ -74,15 +76,31 @@ record PrepareBackupHandler(Shard shard, ControllerClient controller) implements
                 .image()
                 .configs(ConfigResource.ALL_BROKERS)
                 .getOrDefault(Configs.BACKUP_MARKS, ""));
-    boolean hadPrevious = pairs.removeIf(pair -> pair.contains(previous));
-    pairs.addFirst(request.nextMark() + (hadPrevious ? ":" + previous : ""));
-    String value = String.join(",", pairs.subList(0, Math.min(pairs.size(), MARK_PAIRS_MAX)));
+    List<String> dropped = new ArrayList<>(pairs);
+    pairs.removeIf(pair -> pair.contains(previous));
+    boolean hadPrevious = pairs.size() < dropped.size();
+    String added = request.nextMark() + (hadPrevious ? ":" + previous : "");
+    dropped.removeAll(pairs.subList(Math.max(0, pairs.size() + 1 - MARK_PAIRS_MAX), pairs.size()));
+    dropped.remove(added);
+    Runnable answer =
+        () -> context.answer(PrepareBackupResponse.DEFAULT.withHadPreviousMark(hadPrevious));
+    change(
+        context,
+        AlterConfigs.ChangeKind.APPEND,
+        added,
+        dropped.isEmpty()
+            ? answer
+            : () ->
+                change(
+                    context, AlterConfigs.ChangeKind.SUBTRACT, String.join(",", dropped), answer));
+  }
+
+  private void change(
+      RequestContext context, AlterConfigs.ChangeKind kind, String pairs, Runnable then) {
     var change =
         new AlterConfigs.Change(
             ConfigResource.ALL_BROKERS,
-            List.of(
-                new AlterConfigs.Operation(
-                    Configs.BACKUP_MARKS, AlterConfigs.ChangeKind.SET, value)));
+            List.of(new AlterConfigs.Operation(Configs.BACKUP_MARKS, kind, pairs)));
     controller.submit(
         context,
         new AlterConfigs(List.of(change), false, false),
@@ -92,7 +110,7 @@ record PrepareBackupHandler(Shard shard, ControllerClient controller) implements
           if (stored.refused()) {
             context.fail(stored.code(), String.valueOf(stored.message()));
           } else {
-            context.answer(PrepareBackupResponse.DEFAULT.withHadPreviousMark(hadPrevious));
+            then.run();
           }
         });
   }
