@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The systemd unit and the build's scripts after failures. No JVM is started.
 class PackagingTest {
@@ -29,6 +31,40 @@ class PackagingTest {
             "SuccessExitStatus=143",
             "RestartPreventExitStatus=2",
             "OOMPolicy=continue");
+  }
+
+  @Test
+  void eachNamedPackageIsBuiltAndReplacesOnlyItsOwnKind() {
+    String script = Path.of("src/test/resources/package-kinds.sh").toAbsolutePath().toString();
+    String all = " barnabas-1-linux-any.tar.gz barnabas-2-image-any.tar barnabas_2_any.deb tree";
+
+    Program.Ended ended =
+        Program.run(folder, "", List.of("bash", script, Checkout.ROOT.toAbsolutePath().toString()));
+
+    assertThat(ended.output().lines())
+        .containsExactly(
+            "archive deb: 0 barnabas-1-linux-any.tar.gz barnabas_1_any.deb",
+            "deb: 0 barnabas-1-linux-any.tar.gz barnabas_2_any.deb",
+            "tree: 0 barnabas-1-linux-any.tar.gz barnabas_2_any.deb tree",
+            "image: 0" + all,
+            "archive typo: 2" + all,
+            "deb broker: 2" + all);
+  }
+
+  /// A jar of Apache-2.0 may contain code under another licence, which needs its own notice.
+  @ParameterizedTest
+  @CsvSource({
+    "lib/tables/io.airlift.aircompressor-*.jar, Snappy, BSD-3-clause",
+    "lib/jackson-core-*.jar, FastDoubleParser, Expat",
+    "lib/s3/third-party-jackson-core-*.jar, Schubfach, Expat",
+    "lib/connect/worker/org.glassfish.jersey.*.jar, ASM, BSD-3-clause"
+  })
+  void theCopyrightFileNamesIncludedCode(String jar, String code, String licence)
+      throws IOException {
+    String text = Files.readString(Checkout.ROOT.resolve("packaging/copyright"));
+
+    assertThat(text.split("\n\n", -1))
+        .anyMatch(each -> each.contains(jar) && each.contains(code) && each.contains(licence));
   }
 
   @Test
