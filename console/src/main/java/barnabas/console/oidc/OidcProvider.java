@@ -38,13 +38,17 @@ import com.nimbusds.oauth2.sdk.util.URLUtils;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
+import com.nimbusds.openid.connect.sdk.claims.IDTokenClaimsSet;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URL;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +64,10 @@ final class OidcProvider {
 
   private final OidcSettings settings;
   private final ClientID client;
+  private final Issuer issuer;
   private final OIDCProviderMetadata metadata;
+  private final URI loginEndpoint;
+  private final URI tokenEndpoint;
   private final IDTokenValidator validator;
 
   /// The result of a login or a refresh.
@@ -73,44 +80,82 @@ final class OidcProvider {
   OidcProvider(OidcSettings settings) throws IOException {
     this.settings = settings;
     client = new ClientID(settings.clientId());
-    try {
-      metadata =
-          OIDCProviderMetadata.resolve(
-              new Issuer(settings.issuer()), request -> configured(request, settings));
-    } catch (GeneralException | IOException e) {
-      throw new IOException("the discovery document of " + settings.issuer() + ": " + e, e);
-    }
-    checkEndpoint("authorization_endpoint", metadata.getAuthorizationEndpointURI());
-    checkEndpoint("token_endpoint", metadata.getTokenEndpointURI());
-    checkEndpoint("jwks_uri", metadata.getJWKSetURI());
+    issuer = new Issuer(settings.issuer());
+    metadata = discover(settings);
+    loginEndpoint =
+        endpoint(
+            "authorization_endpoint", metadata.getAuthorizationEndpointURI(), settings.issuer());
+    tokenEndpoint = endpoint("token_endpoint", metadata.getTokenEndpointURI(), settings.innerUrl());
+    URI keysEndpoint = endpoint("jwks_uri", metadata.getJWKSetURI(), settings.innerUrl());
     var retriever =
         new DefaultResourceRetriever(
             TIMEOUT_MS, TIMEOUT_MS, KEYS_BYTES_MAX, true, sockets(settings));
     var keys =
-        JWKSourceBuilder.create(metadata.getJWKSetURI().toURL(), retriever)
+        JWKSourceBuilder.create(keysEndpoint.toURL(), retriever)
             .refreshAheadCache(false)
             .rateLimited(KEYS_PAUSE_MS)
             .build();
     validator =
         new IDTokenValidator(
-            metadata.getIssuer(),
+            issuer,
             client,
             new JWSVerificationKeySelector<>(JWSAlgorithm.Family.SIGNATURE, keys),
             null);
   }
 
-  /// Only an issuer without TLS may have endpoints without it.
-  private void checkEndpoint(String name, @Nullable URI url) throws IOException {
-    String schemes = settings.issuer().startsWith("https:") ? "https" : "https?";
-    if (url == null || !url.toString().matches("(?i)" + schemes + "://.+")) {
-      throw new IOException(
-          "the discovery document of %s: %s must be an https: URL, but is %s"
-              .formatted(settings.issuer(), name, url == null ? "missing" : url));
+  /// A provider may take its issuer from the request, so the document may name either address.
+  private static OIDCProviderMetadata discover(OidcSettings settings) throws IOException {
+    String failure = "the discovery document of " + settings.innerUrl() + ": ";
+    try {
+      URL url = OIDCProviderMetadata.resolveURL(new Issuer(settings.innerUrl()));
+      HTTPResponse answer =
+          configured(new HTTPRequest(HTTPRequest.Method.GET, url), settings).send();
+      if (answer.getStatusCode() != HTTPResponse.SC_OK) {
+        throw new IOException(
+            "Couldn't download OpenID Provider metadata from %s: status %d"
+                .formatted(url, answer.getStatusCode()));
+      }
+      OIDCProviderMetadata found = OIDCProviderMetadata.parse(answer.getBodyAsJSONObject());
+      if (!List.of(settings.issuer(), settings.innerUrl()).contains(found.getIssuer().getValue())) {
+        throw new IOException(
+            "The returned issuer doesn't match the expected: " + found.getIssuer());
+      }
+      return found;
+    } catch (GeneralException | IOException e) {
+      throw new IOException(failure + e, e);
     }
   }
 
-  static String newVerifier() {
-    return new CodeVerifier().getValue();
+  /// Moves an endpoint below either of the provider's addresses to the one that its user reaches.
+  /// Only an address without TLS may have endpoints without it.
+  private URI endpoint(String name, @Nullable URI given, String base) throws IOException {
+    String url = Objects.toString(given, "missing");
+    String other =
+        (base.equals(settings.issuer()) ? settings.innerUrl() : settings.issuer())
+            .replaceFirst("/?$", "/");
+    String own = base.replaceFirst("/?$", "/");
+    if (url.startsWith(other) && !url.startsWith(own)) {
+      url = own + url.substring(other.length());
+    }
+    if (!url.matches("(?i)" + (base.startsWith("https:") ? "https" : "https?") + "://.+")) {
+      throw new IOException(
+          "the discovery document of %s: %s must be an https: URL, but is %s"
+              .formatted(settings.innerUrl(), name, url));
+    }
+    return URI.create(url);
+  }
+
+  /// If the login asks for a recent authentication, a dot and its earliest time follow, in seconds.
+  String newVerifier(boolean reauthenticate) {
+    Map<String, List<String>> further = parameters(reauthenticate);
+    String ageMax =
+        String.join(" ", further.getOrDefault("prompt", List.of())).contains("login")
+            ? "0"
+            : String.join(" ", further.getOrDefault("max_age", List.of()));
+    return new CodeVerifier().getValue()
+        + (ageMax.matches("\\d{1,9}")
+            ? "." + (Instant.now().getEpochSecond() - Long.parseLong(ageMax))
+            : "");
   }
 
   /// @param reauthenticate whether the provider is to ignore its own session
@@ -118,10 +163,16 @@ final class OidcProvider {
     var request =
         new AuthenticationRequest.Builder(
                 ResponseType.CODE, Scope.parse(settings.scope()), client, page)
-            .endpointURI(metadata.getAuthorizationEndpointURI())
+            .endpointURI(loginEndpoint)
             .state(new State(derived("state", verifier)))
             .nonce(new Nonce(derived("nonce", verifier)))
             .codeChallenge(new CodeVerifier(verifier), CodeChallengeMethod.S256);
+    parameters(reauthenticate)
+        .forEach((name, values) -> request.customParameter(name, values.toArray(String[]::new)));
+    return request.build().toURI();
+  }
+
+  private Map<String, List<String>> parameters(boolean reauthenticate) {
     Map<String, List<String>> further =
         new TreeMap<>(URLUtils.parseParameters(settings.parameters()));
     if (reauthenticate && further.containsKey("prompt")) {
@@ -130,8 +181,7 @@ final class OidcProvider {
     } else if (reauthenticate) {
       further.put("prompt", List.of("login"));
     }
-    further.forEach((name, values) -> request.customParameter(name, values.toArray(String[]::new)));
-    return request.build().toURI();
+    return further;
   }
 
   /// @param query with which the provider has sent the browser back
@@ -145,7 +195,7 @@ final class OidcProvider {
     boolean ownIssuer =
         response.getIssuer() == null
             ? !metadata.supportsAuthorizationResponseIssuerParam()
-            : response.getIssuer().equals(metadata.getIssuer());
+            : response.getIssuer().equals(issuer);
     if (!ownIssuer || !new State(derived("state", verifier)).equals(response.getState())) {
       throw new LoginRefusal("the answer belongs to another login");
     } else if (!response.indicatesSuccess()) {
@@ -155,28 +205,48 @@ final class OidcProvider {
     if (code == null) {
       throw new LoginRefusal("the provider's answer has no code");
     }
-    OIDCTokens tokens = request(new AuthorizationCodeGrant(code, page, new CodeVerifier(verifier)));
-    return chosen(tokens, subject(tokens, new Nonce(derived("nonce", verifier))), null);
+    OIDCTokens tokens =
+        request(new AuthorizationCodeGrant(code, page, new CodeVerifier(verifier)), null);
+    IDTokenClaimsSet claims = validated(tokens, new Nonce(derived("nonce", verifier)));
+    requireRecent(claims, verifier);
+    return chosen(tokens, claims.getSubject().getValue(), null);
+  }
+
+  /// Some providers never send `auth_time`, and their users could not log in again after a logout.
+  private void requireRecent(IDTokenClaimsSet claims, String verifier) throws LoginRefusal {
+    int dot = verifier.indexOf('.');
+    if (dot >= 0
+        && claims.getAuthenticationTime() != null
+        && claims.getAuthenticationTime().toInstant().getEpochSecond() + validator.getMaxClockSkew()
+            < Long.parseLong(verifier.substring(dot + 1))) {
+      throw new LoginRefusal("the provider has not asked for credentials again");
+    }
   }
 
   Tokens refresh(Secret refresh, Tokens earlier) throws IOException, LoginRefusal {
-    OIDCTokens tokens = request(new RefreshTokenGrant(new RefreshToken(refresh.reveal())));
+    OIDCTokens tokens =
+        request(
+            new RefreshTokenGrant(new RefreshToken(refresh.reveal())),
+            Scope.parse(settings.scope()));
     if (tokens.getIDToken() == null && settings.usesIdToken()) {
       // OpenID Connect Core 12.2 allows this. The session then ends with its token.
       return new Tokens(earlier.bearer, earlier.expiresAtMs, null, earlier.subject);
-    } else if (tokens.getIDToken() != null && !subject(tokens, null).equals(earlier.subject)) {
+    } else if (tokens.getIDToken() != null
+        && !validated(tokens, null).getSubject().getValue().equals(earlier.subject)) {
       throw new LoginRefusal("the refreshed token is another user's");
     }
     return chosen(tokens, earlier.subject, refresh);
   }
 
-  private OIDCTokens request(AuthorizationGrant grant) throws IOException, LoginRefusal {
-    URI url = metadata.getTokenEndpointURI();
+  /// @param scope which Entra ID needs in a refresh; other providers refuse more than they granted
+  private OIDCTokens request(AuthorizationGrant grant, @Nullable Scope scope)
+      throws IOException, LoginRefusal {
+    URI url = tokenEndpoint;
     var request =
         settings.secret().reveal().isEmpty()
             ? new TokenRequest.Builder(url, client, grant)
             : new TokenRequest.Builder(url, authentication(), grant);
-    HTTPResponse answer = configured(request.build().toHTTPRequest(), settings).send();
+    HTTPResponse answer = configured(request.scope(scope).build().toHTTPRequest(), settings).send();
     try {
       TokenResponse response = OIDCTokenResponseParser.parse(answer);
       if (response.indicatesSuccess()) {
@@ -187,6 +257,8 @@ final class OidcProvider {
           || error.getCode().equals("temporarily_unavailable")
           || answer.getStatusCode() > HTTPResponse.SC_FORBIDDEN) {
         throw new IOException(url + " answers with status " + answer.getStatusCode());
+      } else if (scope != null && error.getCode().equals("invalid_scope")) {
+        return request(grant, null);
       }
       throw refusal(error);
     } catch (ParseException _) {
@@ -203,14 +275,20 @@ final class OidcProvider {
         : new ClientSecretPost(client, secret);
   }
 
-  /// Validates the ID token.
-  private String subject(OIDCTokens tokens, @Nullable Nonce nonce)
+  /// The claims of the ID token, which must be issued to this client (OpenID Connect Core 3.1.3.7).
+  private IDTokenClaimsSet validated(OIDCTokens tokens, @Nullable Nonce nonce)
       throws IOException, LoginRefusal {
     if (tokens.getIDToken() == null) {
       throw new LoginRefusal("the provider has sent no ID token");
     }
     try {
-      return validator.validate(tokens.getIDToken(), nonce).getSubject().getValue();
+      IDTokenClaimsSet claims = validator.validate(tokens.getIDToken(), nonce);
+      if (claims.getAuthorizedParty() == null
+          ? claims.getAudience().size() > 1
+          : !claims.getAuthorizedParty().getValue().equals(client.getValue())) {
+        throw new LoginRefusal("the ID token was issued to another client");
+      }
+      return claims;
     } catch (KeySourceException e) {
       throw new IOException("the provider's keys: " + e.getMessage(), e);
     } catch (BadJOSEException | JOSEException e) {

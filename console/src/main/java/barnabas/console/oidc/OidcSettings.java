@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The `console.oidc.` settings.
 ///
+/// @param innerUrl the address by which this broker reaches the issuer
 /// @param secret empty for a public client
 /// @param parameters further ones for the authorization request, as a URL's query
 /// @param usesIdToken whether the cluster gets the ID token instead of the access token
 /// @param tls null for the JDK's CAs
 record OidcSettings(
     String issuer,
+    String innerUrl,
     String clientId,
     Secret secret,
     String scope,
@@ -30,9 +32,16 @@ record OidcSettings(
     if (!issuer.matches("https?://[^@?#\\s]+")) {
       throw new IllegalArgumentException(PREFIX + "issuer must be like https://host/path");
     }
+    String inner =
+        keys.text(PREFIX + "discovery.url", issuer)
+            .replaceFirst("/\\.well-known/openid-configuration$", "");
+    if (!inner.matches("https?://[^@?#\\s]+")) {
+      throw new IllegalArgumentException(PREFIX + "discovery.url must be like https://host/path");
+    }
     String trusted = keys.text(PREFIX + "truststore.location");
     return new OidcSettings(
         issuer,
+        inner,
         keys.text(CLIENT_ID),
         Secret.of(keys.text(PREFIX + "client.secret")),
         "openid " + keys.text(PREFIX + "scope", "profile"),

@@ -52,7 +52,7 @@ public final class SignOn {
   public SignOnRedirect start(SignOnRequest request) throws InterruptedException {
     try (var _ = Permit.take(calls, 1)) {
       OidcProvider found = provider();
-      String verifier = OidcProvider.newVerifier();
+      String verifier = found.newVerifier(request.reauthenticate);
       return new SignOnRedirect(
           found.loginUrl(page(request.page), verifier, request.reauthenticate).toString(),
           verifier);
@@ -63,7 +63,7 @@ public final class SignOn {
 
   /// @return the session's token
   public String finish(Exchange request, SignOnAnswer answer) throws InterruptedException {
-    if (!answer.verifier.matches("[\\w-]{43}")) {
+    if (!answer.verifier.matches("[\\w-]{43}(\\.\\d{1,12})?")) {
       throw ApiError.invalid("The verifier is malformed.");
     }
     OidcSession session;
