@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the discovery of brokers, topics and coordinators. Addresses match the client's listener,
@@ -91,6 +92,21 @@ class MetadataTest {
         .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     assertThat(all(caller).topics()).isEmpty();
     assertThat(all(strict).topics()).isEmpty();
+  }
+
+  /// librdkafka fails its records at any other error, although someone may be creating the topic.
+  @ParameterizedTest
+  @CsvSource({
+    "topic.rules.partitions, 3..12",
+    "topic.rules.name.pattern, other",
+    "default.replication.factor, 3"
+  })
+  void aTopicThatCannotBeCreatedWithTheDefaultsIsUnknown(String key, String value) {
+    Caller caller =
+        new OneNode(new SimWorld(1), 1, SessionLimits.DEFAULT, Map.of(key, value)).caller();
+
+    assertThat(error(ask(caller, "flights", true, 12)))
+        .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   }
 
   @Test

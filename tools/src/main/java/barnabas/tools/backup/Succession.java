@@ -1,6 +1,5 @@
 package barnabas.tools.backup;
 
-
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
 import barnabas.tools.transfer.Endpoint;

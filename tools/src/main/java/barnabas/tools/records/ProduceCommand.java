@@ -17,6 +17,7 @@ import barnabas.tools.output.Progress;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.EncodingOptions;
+import barnabas.wire.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -200,6 +201,8 @@ public final class ProduceCommand implements Callable<Integer> {
       }
       try (var _ = new ShutdownHook(writing::interrupt)) {
         acknowledged = write(lines, reader, usual, writing);
+      } catch (ToolFailure failure) {
+        throw isNew ? withRefusedCreation(failure) : failure;
       }
       format.notes().forEach(note -> terminal.message("produce: " + note));
       if (lines.warning() != null) {
@@ -212,6 +215,22 @@ public final class ProduceCommand implements Callable<Integer> {
     String committed = settings.transactional() == null ? "" : " and committed";
     terminal.message(ProduceRun.acknowledged(acknowledged) + committed);
     return 0;
+  }
+
+  /// To a producer, a topic that a rule or a limit refuses is only unknown.
+  private ToolFailure withRefusedCreation(ToolFailure failure) {
+    try (var admin = connecting.admin()) {
+      admin.beginDryRun();
+      admin.createTopic(topic, -1, (short) -1, Map.of());
+    } catch (ToolFailure refusal) {
+      if (refusal.code() == ErrorCode.POLICY_VIOLATION
+          || refusal.code() == ErrorCode.INVALID_REPLICATION_FACTOR) {
+        return new ToolFailure(
+            refusal.code(),
+            failure.getMessage() + "; it can't be created automatically: " + refusal.getMessage());
+      }
+    }
+    return failure;
   }
 
   private long write(InputLines lines, LineReader format, ProducerRecord usual, ProduceRun writing)

@@ -85,9 +85,10 @@ record MetadataTopics(BrokerView brokers, short version, boolean withOperations)
     }
     ErrorCode refusal = refusals.getOrDefault(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     return switch (refusal) {
-      case TOPIC_ALREADY_EXISTS -> ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      case TOPIC_AUTHORIZATION_FAILED, INVALID_TOPIC_EXCEPTION -> refusal;
       case NOT_CONTROLLER, REQUEST_TIMED_OUT -> ErrorCode.LEADER_NOT_AVAILABLE;
-      default -> refusal;
+      // Someone may still create it with other settings. Producers give up at most other errors.
+      default -> ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     };
   }
 
