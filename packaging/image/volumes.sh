@@ -118,12 +118,20 @@ report_unused() {
   data_at "$1" >/dev/null ||
     refuse "the volume at $2 $4, and data in $1 would be lost with the container. To use the volume, $5." \
       "Or mount a volume at $own. For temporary data, set KAFKA_LOG_DIRS=$own."
-  warn "the volume at $2 is not used, and $1 is lost with the container." \
-    "To use the volume, stop the broker, copy the content of $1 to $3, $5."
+  warn_of_unused "$1" "$2" "$3" "$5"
+}
+
+# The broker repeats the warning in its health.
+#   warn_of_unused FOLDER MOUNT_POINT FOLDER_ON_VOLUME REMEDY
+warn_of_unused() {
+  export BARNABAS_VOLUME_WARNING="the volume at $2 is not used for data, and $1 is lost with the container."
+  BARNABAS_VOLUME_WARNING+=" To use the volume, stop the broker, copy the content of $1 to $3, $4."
+  BARNABAS_VOLUME_WARNING+=" Or mount a volume at $own. For temporary data, set KAFKA_LOG_DIRS=$own."
+  warn "$BARNABAS_VOLUME_WARNING"
 }
 
 # For a data folder that may be temporary, while a volume that may be meant for the data is not used.
-# Ends the script, unless the folder has data already or the volume holds only configuration.
+# Ends the script only at a first start, if the name or the content of the volume shows that it is for data.
 check_unused_volumes() {
   local entry path point fault remedy
   [ -z "$(volume_of "$(readlink -m "$1")" lasting)" ] || return 0
@@ -144,7 +152,11 @@ check_unused_volumes() {
     [ -n "$point" ] || continue
     path=$(first_file "$point" -maxdepth 3 -name barnabas.identity)
     path=${path%/*} path=$point${path#.}
-    report_unused "$1" "$point" "$path" 'may be meant for the data' "set KAFKA_LOG_DIRS=$path"
+    if has_data_name "$point" || [ -n "$(first_file "$point" ! -type d)" ]; then
+      report_unused "$1" "$point" "$path" 'may be meant for the data' "set KAFKA_LOG_DIRS=$path"
+    else
+      warn_of_unused "$1" "$point" "$path" "set KAFKA_LOG_DIRS=$path"
+    fi
   done <<<"$(other_volumes)"
 }
 

@@ -7,7 +7,7 @@ checkout=$(readlink -f "$1") work=$(readlink -f "$2")
 root=$work/root failures=0
 
 mkdir "$work/bin"
-printf '#!/bin/sh\necho "barnabas $*"\nenv | grep ^KAFKA_ | sort\n' >"$work/bin/barnabas"
+printf '#!/bin/sh\necho "barnabas $*"\nenv | grep -e ^KAFKA_ -e ^BARNABAS_VOLUME | sort\n' >"$work/bin/barnabas"
 chmod +x "$work/bin/barnabas"
 "$checkout/packaging/image/install" "$work/image" >"$work/owned"
 sed -i "s|^log.dirs=|&$root|" "$work/image/etc/barnabas/server.properties"
@@ -75,17 +75,28 @@ put /mnt/kafka/barnabas.identity
 start KAFKA_LOG_DIRS=/tmp/x
 keeps_data_in /mnt/kafka
 
-# A first start is refused if it is unclear whether a volume is meant for the data, or which.
-for mounts in /mnt/disk '/data1 /data2'; do
-  # shellcheck disable=SC2086
-  container $mounts
+# A first start is refused if it is unclear which of several volumes with a name for data is meant.
+container /data1 /data2
+start
+refuses 'set KAFKA_LOG_DIRS=/data1.'
+start KAFKA_LOG_DIRS=/var/lib/barnabas
+leaves_log_dirs && lacks barnabas:
+put /var/lib/barnabas/barnabas.identity
+start
+leaves_log_dirs && has 'the volume at /data1 is not used' 'BARNABAS_VOLUME_WARNING=the volume at /data'
+
+# Beside a volume of any other name, it starts with a warning, unless that volume holds a broker's data.
+for path in /out /mnt/disk /var/spool/input; do
+  container $path
   start
-  refuses "set KAFKA_LOG_DIRS=${mounts% *}."
+  leaves_log_dirs && has "barnabas: the volume at $path is not used" "BARNABAS_VOLUME_WARNING=the volume at $path"
+  start KAFKA_LOG_DIRS=/tmp/x
+  leaves_log_dirs && has "barnabas: the volume at $path is not used"
   start KAFKA_LOG_DIRS=/var/lib/barnabas
-  leaves_log_dirs && lacks barnabas:
-  put /var/lib/barnabas/barnabas.identity
+  leaves_log_dirs && lacks barnabas: BARNABAS_VOLUME_WARNING
+  put $path/node/barnabas.identity
   start
-  leaves_log_dirs && has "the volume at ${mounts% *} is not used"
+  refuses "KAFKA_LOG_DIRS=$path/node."
 done
 container /data
 put /data/orders.csv

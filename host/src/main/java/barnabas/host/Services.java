@@ -83,6 +83,14 @@ record Services(
     return Sizes.HEAP_BYTES;
   }
 
+  /// The image's entry point sets the variable.
+  @Override
+  public List<String> warnings() {
+    return System.getenv("BARNABAS_VOLUME_WARNING") instanceof String text
+        ? List.of(text)
+        : List.of();
+  }
+
   @Override
   public @Nullable DeviceRow deviceLoad(String directory) {
     return devices.load(directory);

@@ -9,6 +9,7 @@ import barnabas.wire.DescribeNodeResponse.StoreStatus;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,11 @@ public interface NodeProcess {
   /// The limit of its heap; -1 if that is not known.
   default long heapBytesMax() {
     return -1;
+  }
+
+  /// Faults of its installation that the cluster's health should show, each with the remedy.
+  default List<String> warnings() {
+    return List.of();
   }
 
   /// The recent load of a log directory's block device; null if that is not known.

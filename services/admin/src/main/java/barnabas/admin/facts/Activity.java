@@ -46,6 +46,10 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
         .forEach(
             (id, pages) -> {
               unreadable.put(id, pages.getFirst().unreadable());
+              pages
+                  .getFirst()
+                  .nodeWarnings()
+                  .forEach(each -> advice.add("Broker " + id + ": " + each));
               NodeRow node = pages.getFirst().node();
               if (node != null) {
                 nodes.add(node(id, node, nowMs));

@@ -111,7 +111,8 @@ record DescribeActivityHandler(ApiContext apis) implements Handler {
                 context.step(
                     () -> {
                       if (scope == ActivityScope.NODE) {
-                        addUnreadable(context, response.get());
+                        addUnreadable(
+                            context, response.get().withNodeWarnings(apis.process().warnings()));
                       } else {
                         context.answer(response.get());
                       }
