@@ -24,9 +24,20 @@ public interface ServerExchange {
   /// @param token the final token for the client, often empty
   /// @param expiresAtMs wall-clock time at which its credential expires, or [#NEVER]
   /// @param tokenId the delegation token with which it authenticated, if any
-  record Accepted(UserIdentity identity, byte[] token, long expiresAtMs, @Nullable String tokenId)
+  /// @param statesGroups whether the credential says which groups the user has, if any
+  record Accepted(
+      UserIdentity identity,
+      byte[] token,
+      long expiresAtMs,
+      @Nullable String tokenId,
+      boolean statesGroups)
       implements Step {
     public static final long NEVER = Long.MAX_VALUE;
+
+    public Accepted(
+        UserIdentity identity, byte[] token, long expiresAtMs, @Nullable String tokenId) {
+      this(identity, token, expiresAtMs, tokenId, !identity.groups().isEmpty());
+    }
 
     public Accepted(Principal principal, byte[] token, long expiresAtMs) {
       this(UserIdentity.withoutGroups(principal), token, expiresAtMs, null);

@@ -11,12 +11,20 @@ public record UserIdentity(Principal principal, List<String> groups) {
   /// The prefix of a group's principal.
   public static final String GROUP = "Group:";
 
+  /// Stands for the groups of the user's last login, of which only the denials apply.
+  public static final String LAST_GROUPS = "";
+
   public UserIdentity {
     groups = List.copyOf(groups);
   }
 
   public static UserIdentity withoutGroups(Principal principal) {
     return new UserIdentity(principal, List.of());
+  }
+
+  /// The identity of what acts for a user beyond a login: a delegation token or a persistent query.
+  public static UserIdentity delegatedBy(Principal owner) {
+    return new UserIdentity(owner, List.of(LAST_GROUPS));
   }
 
   /// The inverse of [#encode].

@@ -142,7 +142,7 @@ public final class HttpAccess {
       Consumer<UserIdentity> known,
       Consumer<Verdict> then) {
     switch (step) {
-      case ServerExchange.Accepted accepted -> known.accept(accepted.identity());
+      case ServerExchange.Accepted accepted -> known.accept(authenticationContext.admit(accepted));
       case ServerExchange.Refused refused ->
           fail(who(refused.claimed(), from), PlainServer.NAME, refused.reason(), then);
       case ServerExchange.Unavailable _ -> then.accept(Verdict.UNAVAILABLE);

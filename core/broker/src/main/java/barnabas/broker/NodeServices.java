@@ -3,6 +3,7 @@ package barnabas.broker;
 import barnabas.auth.Audit;
 import barnabas.auth.ScramUsers;
 import barnabas.auth.TokenKey;
+import barnabas.auth.UserIdentity;
 import barnabas.broker.activity.ActivityMonitor;
 import barnabas.broker.api.ApiTable;
 import barnabas.broker.api.common.ApiContext;
@@ -24,6 +25,7 @@ import barnabas.broker.shard.SecurityUpdates;
 import barnabas.broker.shard.Shard;
 import barnabas.broker.shard.ShardTierHost;
 import barnabas.broker.share.SharePartitions;
+import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.world.Loop;
@@ -35,6 +37,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +65,9 @@ final class NodeServices {
     this.settings = node.settings();
     this.shards = node.shards();
     this.interception = interception;
-    shards.forEach(shard -> addAuthenticationContext(shard.loop(), () -> shard.image().users()));
-    addAuthenticationContext(ports.quorumLoop(), this::currentUsers);
+    shards.forEach(
+        shard -> addAuthenticationContext(shard.loop(), () -> shard.image().users(), shard::image));
+    addAuthenticationContext(ports.quorumLoop(), this::currentUsers, () -> node.metadata().image());
 
     ReplicaSelector.warnIfUnknown(settings.configs());
     shards.forEach(this::addReplicationAndCoordinators);
@@ -178,11 +182,18 @@ final class NodeServices {
     return node.metadata().hasCaughtUp() ? node.metadata().image().users() : ScramUsers.unknown();
   }
 
-  private void addAuthenticationContext(Loop loop, Supplier<ScramUsers> users) {
+  private void addAuthenticationContext(
+      Loop loop, Supplier<ScramUsers> users, Supplier<ClusterImage> image) {
     Audit audit = new Audit(loop, ports.meter());
     TokenKey key = TokenKey.of(settings.configs().fixed());
+    Consumer<UserIdentity> groups =
+        AccessPolicy.of(settings.configs().fixed()) == null
+            ? _ -> {}
+            : new LastGroupsWriter(node.controllerClient(loop), image)::loggedIn;
     authenticationContexts.put(
-        loop, new AuthenticationContext(loop, ports.work(), ports.randomness(), users, key, audit));
+        loop,
+        new AuthenticationContext(
+            loop, ports.work(), ports.randomness(), users, key, audit, groups));
   }
 
   private RateWindows rateWindows() {

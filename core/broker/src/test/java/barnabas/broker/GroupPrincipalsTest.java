@@ -3,7 +3,11 @@ package barnabas.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.auth.Bytes;
 import barnabas.auth.Principal;
+import barnabas.auth.Scram;
+import barnabas.auth.ScramClient;
+import barnabas.auth.Secret;
 import barnabas.auth.ServerExchange;
 import barnabas.auth.ServerMechanism;
 import barnabas.auth.UserIdentity;
@@ -23,6 +27,7 @@ import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.SaslAuthenticateResponse;
 import barnabas.wire.SaslHandshakeResponse;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +102,33 @@ class GroupPrincipalsTest {
   }
 
   @Test
+  void anEarlierDelegationTokenObeysOnlyTheDenialsOfItsOwnersLastGroups() {
+    Caller byPassword = broker.caller();
+    broker.logIn(byPassword, SaslNodes.ALICE);
+    var token =
+        byPassword.call(CreateDelegationTokenRequest.DEFAULT, CreateDelegationTokenResponse.class);
+    Secret hmac = Secret.of(Base64.getEncoder().encodeToString(Bytes.copy(token.hmac())));
+    Caller byToken = broker.caller();
+    broker.logIn(byToken, new ScramClient(Scram.SHA_256, token.tokenId(), hmac, true));
+    logIn(caller, "staff");
+    broker.world.runFor(1_000);
+    assertThat(writes(byToken)).isFalse();
+    var own = List.of(acl("User:alice", ResourceType.TOPIC, Permission.ALLOW));
+    broker
+        .nodes
+        .caller(1)
+        .call(CreateAclsRequest.DEFAULT.withCreations(own), CreateAclsResponse.class);
+
+    for (String groups : List.of("staff", "staff,guests", "staff")) {
+      logIn(caller, groups);
+      broker.world.runFor(1_000);
+
+      assertThat(writes(byToken)).as(groups).isEqualTo(groups.equals("staff"));
+      assertThat(writes(byPassword)).isTrue();
+    }
+  }
+
+  @Test
   void aUsersNameCannotPassForAGroup() {
     var user = new UserIdentity(Principal.user("a\nGroup:staff\nUser:b"), List.of("User:c"));
 
@@ -106,6 +138,7 @@ class GroupPrincipalsTest {
   private static Map<String, String> settings() {
     var settings = new HashMap<>(GuardedNode.SETTINGS);
     settings.put("super.users", "User:ANONYMOUS;Group:root");
+    settings.put("delegation.token.secret.key", "the key");
     return settings;
   }
 

@@ -28,6 +28,7 @@ import barnabas.metadata.command.RegisterWithLogs;
 import barnabas.metadata.command.RemoveExpiredTokens;
 import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.command.ReturnLeaders;
+import barnabas.metadata.command.SetLastGroups;
 import barnabas.metadata.command.SetTokenExpiry;
 import barnabas.metadata.command.SettlePartitions;
 import barnabas.metadata.command.SkipProducerIds;
@@ -86,7 +87,8 @@ final class RequestCodec {
           AlterRemoteLogs.class,
           AlterRemoteLogs.Purged.class,
           AdoptTopic.class,
-          ClaimStore.class);
+          ClaimStore.class,
+          SetLastGroups.class);
 
   private RequestCodec() {}
 

@@ -5,7 +5,9 @@ import barnabas.auth.DelegationToken;
 import barnabas.auth.LoginContext;
 import barnabas.auth.ScramUsers;
 import barnabas.auth.Secret;
+import barnabas.auth.ServerExchange;
 import barnabas.auth.TokenKey;
+import barnabas.auth.UserIdentity;
 import barnabas.quorum.Identity;
 import barnabas.wire.Uuid;
 import barnabas.world.Loop;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,19 +35,23 @@ public final class AuthenticationContext {
   private final Supplier<ScramUsers> users;
   private final @Nullable TokenKey tokenKey;
   private final Audit audit;
+  private final Consumer<UserIdentity> lastGroups;
   private final Map<String, List<Session>> firstByHost = new HashMap<>();
   private @Nullable LoginContext logins;
   private @Nullable Pools pools;
 
   /// @param randomness the world's own, not one that follows from a seed
   /// @param tokenKey null if delegation tokens are disabled
+  /// @param lastGroups gets each login that states its groups
   public AuthenticationContext(
       Loop loop,
       Work work,
       Randomness randomness,
       Supplier<ScramUsers> users,
       @Nullable TokenKey tokenKey,
-      Audit audit) {
+      Audit audit,
+      Consumer<UserIdentity> lastGroups) {
+    this.lastGroups = lastGroups;
     this.tokenKey = tokenKey;
     this.loop = loop;
     this.work = work;
@@ -55,6 +62,14 @@ public final class AuthenticationContext {
 
   public Audit audit() {
     return audit;
+  }
+
+  /// The identity by which ACLs decide on a new login. Notes the groups that it states.
+  public UserIdentity admit(ServerExchange.Accepted login) {
+    if (login.statesGroups()) {
+      lastGroups.accept(login.identity());
+    }
+    return login.tokenId() == null ? login.identity() : UserIdentity.delegatedBy(login.principal());
   }
 
   /// An unguessable random value.

@@ -219,7 +219,7 @@ public final class Login {
             lifetimeMs,
             accepted.tokenId(),
             byStoredPassword,
-            accepted.identity());
+            session.authenticationContext().admit(accepted));
     session.identify(accepted.principal());
     Audit.Actor who = session.who(accepted.principal().toString(), clientId);
     if (grant.tokenId == null) {

@@ -112,6 +112,13 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
     for (String named : principals(user)) {
       applying.addAll(acls.naming(named).covering(resource));
     }
+    if (user.groups().contains(UserIdentity.LAST_GROUPS)) {
+      for (String group : acls.lastGroups().of(user.principal().toString())) {
+        acls.naming(UserIdentity.GROUP + group).covering(resource).stream()
+            .filter(Acl::denies)
+            .forEach(applying::add);
+      }
+    }
     applying.removeIf(acl -> !acl.appliesTo(operation, host));
     return applying;
   }

@@ -11,16 +11,22 @@ import org.pcollections.TreePMap;
 /// All ACLs of a cluster, as an immutable, persistent data structure. They are also indexed by
 /// principal, so a decision does not scan other principals' ACLs.
 public final class Acls {
-  public static final Acls EMPTY = new Acls(AclIndex.EMPTY, TreePMap.empty(), 0);
+  public static final Acls EMPTY = new Acls(AclIndex.EMPTY, TreePMap.empty(), 0, LastGroups.EMPTY);
 
   private final AclIndex all;
   private final PSortedMap<String, AclIndex> byPrincipal;
   private final long characters;
+  private final LastGroups lastGroups;
 
-  private Acls(AclIndex all, PSortedMap<String, AclIndex> byPrincipal, long characters) {
+  private Acls(
+      AclIndex all,
+      PSortedMap<String, AclIndex> byPrincipal,
+      long characters,
+      LastGroups lastGroups) {
     this.all = all;
     this.byPrincipal = byPrincipal;
     this.characters = characters;
+    this.lastGroups = lastGroups;
   }
 
   public static Acls of(Collection<Acl> acls) {
@@ -38,7 +44,8 @@ public final class Acls {
     return new Acls(
         all.plus(acl),
         byPrincipal.plus(acl.principal(), naming(acl.principal()).plus(acl)),
-        characters + acl.characters());
+        characters + acl.characters(),
+        lastGroups);
   }
 
   public Acls minus(Acl acl) {
@@ -51,7 +58,17 @@ public final class Acls {
         left.sorted().isEmpty()
             ? byPrincipal.minus(acl.principal())
             : byPrincipal.plus(acl.principal(), left),
-        characters - acl.characters());
+        characters - acl.characters(),
+        lastGroups);
+  }
+
+  /// They are kept here since decisions depend on them, as on the ACLs.
+  public LastGroups lastGroups() {
+    return lastGroups;
+  }
+
+  public Acls with(LastGroups groups) {
+    return new Acls(all, byPrincipal, characters, groups);
   }
 
   /// All of them, ordered by pattern and then by principal.
@@ -83,7 +100,10 @@ public final class Acls {
     return new UserIdentity(
         user.principal(),
         user.groups().stream()
-            .filter(group -> byPrincipal.containsKey(UserIdentity.GROUP + group))
+            .filter(
+                group ->
+                    group.equals(UserIdentity.LAST_GROUPS)
+                        || byPrincipal.containsKey(UserIdentity.GROUP + group))
             .toList());
   }
 
@@ -103,7 +123,7 @@ public final class Acls {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof Acls acls && all.equals(acls.all);
+    return other instanceof Acls acls && all.equals(acls.all) && lastGroups.equals(acls.lastGroups);
   }
 
   /// Leaves out the enums, whose hashes differ between runs.

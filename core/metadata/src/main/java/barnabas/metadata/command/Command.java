@@ -68,6 +68,7 @@ public sealed interface Command<A> extends ControllerRequest<A>
           ResignFromIsr,
           ResignFromIsr.WithLog,
           ReturnLeaders,
+          SetLastGroups,
           SettlePartitions,
           SkipProducerIds,
           UnregisterBroker,

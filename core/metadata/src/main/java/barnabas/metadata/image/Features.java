@@ -7,6 +7,7 @@ import barnabas.metadata.schema.BrokerStateSet;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
+import barnabas.metadata.schema.LastGroupsSet;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.RemotePointerSet;
 import barnabas.metadata.schema.RemoteTopicDeleted;
@@ -84,6 +85,9 @@ public final class Features {
   /// The level of [#BARNABAS_VERSION] from which the registry stores schemas that release 0.3
   /// cannot parse.
   public static final short SCHEMA_SYNTAX_LEVEL = 6;
+
+  /// The level of [#BARNABAS_VERSION] from which the metadata has the groups of users' last logins.
+  public static final short LAST_GROUPS_LEVEL = 7;
 
   /// The level of [#BARNABAS_VERSION] from which groups may be of other types than classic and
   /// consumer, and have their configs.
@@ -286,6 +290,9 @@ public final class Features {
     if (event instanceof ConfigSet set
         && set.resourceType() == ConfigResource.Kind.CLIENT_METRICS.code()) {
       return TELEMETRY_LEVEL;
+    }
+    if (event instanceof LastGroupsSet) {
+      return LAST_GROUPS_LEVEL;
     }
     if (event instanceof AclSet
         || event instanceof ScramCredentialSet

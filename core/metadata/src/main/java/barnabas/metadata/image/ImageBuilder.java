@@ -14,6 +14,7 @@ import barnabas.metadata.schema.ClusterCreated;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
+import barnabas.metadata.schema.LastGroupsSet;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ProducerIdsTaken;
 import barnabas.metadata.schema.QuotaSet;
@@ -136,6 +137,8 @@ final class ImageBuilder {
       setState(set);
     } else if (event instanceof AclSet set) {
       setAcl(set);
+    } else if (event instanceof LastGroupsSet set) {
+      acls = acls.with(acls.lastGroups().with(set.principal(), set.groups()));
     } else if (event instanceof ScramCredentialSet set) {
       users = users.with(set);
     } else if (event instanceof UsersBegun begun) {

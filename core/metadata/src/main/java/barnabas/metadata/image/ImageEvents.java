@@ -11,6 +11,7 @@ import barnabas.metadata.schema.ClusterCreated;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
+import barnabas.metadata.schema.LastGroupsSet;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ProducerIdsTaken;
 import barnabas.metadata.schema.QuotaSet;
@@ -39,6 +40,7 @@ public record ImageEvents(ClusterImage image, long index) {
     Stream<Stream<Event>> acls = image.acls().all().stream().map(acl -> Stream.of(acl(acl, false)));
     Stream<Stream<Event>> last =
         Stream.of(
+            lastGroups(),
             configs(),
             quotas(),
             image.users().events(),
@@ -54,6 +56,11 @@ public record ImageEvents(ClusterImage image, long index) {
     return image.clusterId().isEmpty()
         ? Stream.empty()
         : Stream.of(new ClusterCreated(image.clusterId()));
+  }
+
+  private Stream<Event> lastGroups() {
+    return image.acls().lastGroups().byPrincipal().entrySet().stream()
+        .map(user -> new LastGroupsSet(user.getKey(), user.getValue()));
   }
 
   private Stream<Event> features() {

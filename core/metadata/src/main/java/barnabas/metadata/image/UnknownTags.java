@@ -9,6 +9,7 @@ import barnabas.metadata.schema.ClusterCreated;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
+import barnabas.metadata.schema.LastGroupsSet;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ProducerIdsTaken;
 import barnabas.metadata.schema.QuotaSet;
@@ -124,6 +125,9 @@ final class UnknownTags {
       AclSet bare = e.withRemoved(false).withUnknownTags(List.of());
       return e.withUnknownTags(
           visitor.tags(e.removed() ? List.of() : e.unknownTags(), "acl", bare));
+    } else if (event instanceof LastGroupsSet e) {
+      List<UnknownTag> tags = e.groups().isEmpty() ? List.of() : e.unknownTags();
+      return e.withUnknownTags(visitor.tags(tags, "last groups", e.principal()));
     } else if (event instanceof ScramCredentialSet e) {
       List<UnknownTag> tags = e.removed() ? List.of() : e.unknownTags();
       return e.withUnknownTags(visitor.tags(tags, "credential", e.mechanism(), e.user()));

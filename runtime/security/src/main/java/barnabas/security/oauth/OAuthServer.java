@@ -100,7 +100,12 @@ record OAuthServer(ProviderKeys keys, ClaimRules rules, GroupsClaim groups)
       }
       try {
         var identity = new UserIdentity(Principal.user(user), groups.read(claims.getClaims()));
-        return new Accepted(identity, new byte[0], rules.expiresAtMs(claims, nowMs), null);
+        return new Accepted(
+            identity,
+            new byte[0],
+            rules.expiresAtMs(claims, nowMs),
+            null,
+            !groups.name().isEmpty());
       } catch (ParseException e) {
         return new Refused(user, String.valueOf(e.getMessage()), INVALID);
       }

@@ -4,6 +4,7 @@ import barnabas.auth.Bytes;
 import barnabas.auth.DelegationToken;
 import barnabas.auth.Principal;
 import barnabas.auth.TokenKey;
+import barnabas.auth.UserIdentity;
 import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.session.Login;
 import barnabas.broker.session.RequestContext;
@@ -26,7 +27,8 @@ record TokenRequests(AdminContext parts) {
   /// would have none, and so escape their denials.
   @Nullable TokenKey admit(RequestContext context) {
     if (context.authorizer().enforcesAcls()
-        && !Login.identity(context.session()).groups().isEmpty()) {
+        && Login.identity(context.session()).groups().stream()
+            .anyMatch(group -> !group.equals(UserIdentity.LAST_GROUPS))) {
       refuse(
           context,
           Verdict.of(

@@ -29,8 +29,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Metadata, key 3, versions 0 to 13: lists brokers, topics and partition leaders.
 ///
@@ -50,25 +48,13 @@ import org.slf4j.LoggerFactory;
 ///
 /// The addresses are the advertised ones of the listener that was asked. If the request creates a
 /// topic, the answer waits until the topic is ready. A topic that a rule or a limit refuses is
-/// unknown, so a producer waits for it. Owned by one loop.
-final class MetadataHandler implements Handler {
-  private static final Logger LOG = LoggerFactory.getLogger(MetadataHandler.class);
-  private static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
+/// unknown, so a producer waits for it.
+record MetadataHandler(ApiContext apis, CatchUp catchUp) implements Handler {
   private static final int CREATE_TIMEOUT_MS = 30_000;
   private static final short FIRST_BY_ID_ALONE = 12;
 
   /// The work for a topic and its permissions, in the entries of [LargeRequests].
   private static final int TOPIC_ENTRIES = 4;
-
-  private final ApiContext apis;
-  private final CatchUp catchUp;
-  private long loggedNanos;
-
-  MetadataHandler(ApiContext apis, CatchUp catchUp) {
-    this.apis = apis;
-    this.catchUp = catchUp;
-    loggedNanos = apis.shard().loop().nanos() - LOG_INTERVAL_NANOS;
-  }
 
   @Override
   public void handle(RequestContext context) {
@@ -93,7 +79,7 @@ final class MetadataHandler implements Handler {
     } else if (plan.wanted().isEmpty()) {
       answer(context, plan, plan.entries());
     } else if (apis.shard().lacksHeapForPartitions()) {
-      logRefusal(plan.wanted().getFirst().name(), "the heap is short");
+      logRefusal(context, plan.wanted().getFirst().name(), "the heap is short");
       answer(context, plan, plan.entries());
     } else {
       apis.controller()
@@ -108,7 +94,7 @@ final class MetadataHandler implements Handler {
                   if (made.refusal().refused()) {
                     plan.refusals().put(made.name(), made.refusal().code());
                     if (made.refusal().code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
-                      logRefusal(made.name(), String.valueOf(made.refusal().message()));
+                      logRefusal(context, made.name(), String.valueOf(made.refusal().message()));
                     }
                   } else {
                     entries += made.partitions();
@@ -137,13 +123,9 @@ final class MetadataHandler implements Handler {
                     .toList());
   }
 
-  /// The response has no place for the reason, and clients repeat their request.
-  private void logRefusal(String topic, String reason) {
-    long nowNanos = apis.shard().loop().nanos();
-    if (nowNanos - loggedNanos >= LOG_INTERVAL_NANOS) {
-      loggedNanos = nowNanos;
-      LOG.warn("topic {} is not created automatically: {}", topic, reason);
-    }
+  /// The response has no place for the reason.
+  private static void logRefusal(RequestContext context, String topic, String reason) {
+    context.noteRefusal("topic " + topic + " is not created automatically: " + reason);
   }
 
   /// Callable on any thread.

@@ -1,5 +1,6 @@
 package barnabas.sql.server;
 
+import barnabas.auth.Principal;
 import barnabas.auth.UserIdentity;
 import barnabas.http.Credentials;
 import barnabas.process.Pipe;
@@ -70,7 +71,8 @@ final class BrokerGate implements Authenticator, OwnerPermissions {
   public boolean allow(String principal, String host, Permission right, String topic) {
     InetAddress address =
         host.isEmpty() ? InetAddress.getLoopbackAddress() : InetAddress.ofLiteral(host);
-    return !hasAcls || broker.may(new InetSocketAddress(address, 0), principal, right, topic);
+    String identity = UserIdentity.delegatedBy(Principal.parse(principal)).encode();
+    return !hasAcls || broker.may(new InetSocketAddress(address, 0), identity, right, topic);
   }
 
   private @Nullable Caller login(InetSocketAddress from, Credentials given) {

@@ -60,6 +60,13 @@ class BrokerGateTest {
   }
 
   @Test
+  void aPersistentQueryIsCheckedWithItsOwnersLastGroups() {
+    gate.allow("User:alice", "", Permission.READ, "orders");
+
+    assertThat(asked).flatMap(Message::fields).contains("Group:\nUser:alice");
+  }
+
+  @Test
   void whatWasAllowedHoldsForSomeSecondsOnly() {
     Caller alice = gate.login(HERE, "alice", "a");
     alice.require(Permission.READ, "orders");
