@@ -178,7 +178,7 @@ class MemoryTest {
     for (int i = 0; i < 20; i++) {
       Caller caller = member();
       caller.pause();
-      // Each response takes a buffer of 2 MiB. One above half of the limit would never be sent.
+      // Each response takes a buffer of 2 MiB.
       caller.send(configs(36), 4);
     }
     node.world.runFor(1_000);
@@ -191,6 +191,25 @@ class MemoryTest {
     crowd.forEach(Caller::resume);
     node.world.runFor(1_000);
     assertThat(crowd).anyMatch(Caller::isClosed).anyMatch(Caller::hasFrame);
+  }
+
+  @Test
+  void aResponseWhoseBufferExceedsTheLimitReachesOnlyAClientThatReads() {
+    Caller stalled = member();
+    stalled.pause();
+    stalled.send(configs(72), 4);
+    node.world.runFor(11_000);
+    assertThat(node.unsentBytes()).isZero();
+
+    Caller slow = member();
+    slow.pause();
+    int sent = slow.send(configs(72), 4);
+    node.world.runFor(1_000);
+    var small = node.caller().call(configs(1), 4, DescribeConfigsResponse.class);
+    slow.resume();
+
+    var large = (DescribeConfigsResponse) slow.await(ApiKey.DESCRIBE_CONFIGS, 4, sent);
+    assertThat(List.of(large.results().size(), small.results().size())).containsExactly(72, 1);
   }
 
   private static DescribeConfigsRequest configs(int times) {

@@ -10,10 +10,16 @@ import org.jspecify.annotations.Nullable;
 public final class OpenSessions {
   private static final long SWEEP_MS = 5_000;
 
+  /// The time in which an oversized response must make progress.
+  private static final long STALL_MS_MAX = 5_000;
+
   private final Set<Session> sessions = new LinkedHashSet<>();
   private boolean sweeping;
   private boolean open;
   private @Nullable String stopReason;
+
+  /// The one connection that may exceed the limit on unsent responses while it reads.
+  private @Nullable Session oversized;
 
   /// Starts serving, including the connections that have been waiting.
   public void open() {
@@ -70,20 +76,30 @@ public final class OpenSessions {
 
   void dismiss(Session session) {
     sessions.remove(session);
+    if (session == oversized) {
+      oversized = null;
+    }
   }
 
-  /// Closes the connections with the most unsent bytes, until the rest fits the limit.
+  /// Closes the connections with the most unsent bytes, until the rest fits the limit. A buffer may
+  /// have twice the size of its response, so one response can exceed the limit before its client
+  /// has had a chance to read it.
   void shed(ListenerContext context) {
     RefusalLog refusals = context.refusals();
-    while (context.writers().isOverfull()) {
+    while (context.writers().isOverfullWithout(oversized == null ? 0 : unsentBytes(oversized))) {
       Session slowest = null;
       for (Session session : sessions) {
-        if (slowest == null || unsentBytes(session) > unsentBytes(slowest)) {
+        if (session != oversized
+            && (slowest == null || unsentBytes(session) > unsentBytes(slowest))) {
           slowest = session;
         }
       }
       if (slowest == null || unsentBytes(slowest) == 0) {
         return;
+      } else if ((oversized == null || !isOversized(oversized)) && isOversized(slowest)) {
+        oversized = slowest;
+        watch(slowest);
+        continue;
       }
       refusals.closed(
           slowest.whoAndWhere(),
@@ -91,6 +107,36 @@ public final class OpenSessions {
       slowest.close("too many unsent response bytes");
       dismiss(slowest);
     }
+  }
+
+  private void watch(Session reader) {
+    long queuedBytes = queuedBytes(reader);
+    ListenerContext context = reader.listenerContext();
+    context
+        .loop()
+        .after(
+            STALL_MS_MAX,
+            () -> {
+              if (reader != oversized) {
+                return;
+              } else if (!isOversized(reader)) {
+                oversized = null;
+                shed(context);
+              } else if (queuedBytes(reader) == queuedBytes) {
+                reader.refuse(
+                    unsentBytes(reader) + " bytes wait to be sent to it, and memory is short");
+              } else {
+                watch(reader);
+              }
+            });
+  }
+
+  private static boolean isOversized(Session session) {
+    return unsentBytes(session) > session.listenerContext().writers().bytesMax() / 2;
+  }
+
+  private static long queuedBytes(Session session) {
+    return session.connection == null ? 0 : session.connection.queuedBytes();
   }
 
   private static long unsentBytes(Session session) {

@@ -57,6 +57,11 @@ public final class WriterPool {
     return lentBytes > bytesMax;
   }
 
+  /// The same, unless the excess is due to these bytes of one connection.
+  boolean isOverfullWithout(long bytes) {
+    return isOverfull() && (bytes == 0 || lentBytes - largeBytes - bytes > bytesMax / 2);
+  }
+
   void giveBack(ByteBuffer memory) {
     lentBytes -= memory.capacity();
     bufferCache.put(memory);
