@@ -134,10 +134,26 @@ final class NodeLogs {
             directory -> shelve(number, directory, all),
             cause -> quorumLoop.post(() -> failed.accept(cause)));
     Loop loop = place.journalLoop();
+    Consumer<Consumer<Boolean>> isAlone =
+        answer ->
+            quorumLoop.post(
+                () ->
+                    node.metadata()
+                        .upToDate(
+                            () -> {
+                              boolean alone = node.isAlone();
+                              loop.post(() -> answer.accept(alone));
+                            }));
     loop.post(
         () ->
             LogDirectory.open(
-                place.disk(), loop, node.settings().logs(), random, node.ports().meter(), outcome));
+                place.disk(),
+                loop,
+                node.settings().logs(),
+                random,
+                node.ports().meter(),
+                isAlone,
+                outcome));
   }
 
   /// Gives each loop its part of a directory. On the directory's journal loop.

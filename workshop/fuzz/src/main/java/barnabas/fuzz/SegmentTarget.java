@@ -47,7 +47,10 @@ final class SegmentTarget implements Target {
   /// Runs the recovery that a startup does.
   static boolean recover(Folder folder) throws IOException {
     DirectoryFormat.check(folder);
-    return !new DirectoryRecovery(folder, SmallBroker.JOURNAL, 1).run().logs().isEmpty();
+    return switch (new DirectoryRecovery(folder, SmallBroker.JOURNAL, 1).run()) {
+      case DirectoryRecovery.Recovered all -> !all.logs().isEmpty();
+      case DirectoryRecovery.Paused paused -> !paused.resume(true).logs().isEmpty();
+    };
   }
 
   private static boolean recoverFromStart(Folder folder) throws IOException {

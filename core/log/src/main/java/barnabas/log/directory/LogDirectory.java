@@ -114,11 +114,22 @@ public final class LogDirectory {
       Randomness randomness,
       Meter meter,
       Outcome<LogDirectory> outcome) {
+    open(disk, loop, settings, randomness, meter, answer -> answer.accept(false), outcome);
+  }
+
+  /// The same on a node that may be alone in its cluster.
+  ///
+  /// @param isAlone asked only if the journal is damaged; answers on `loop`
+  public static void open(
+      Disk disk,
+      Loop loop,
+      LogDirectorySettings settings,
+      Randomness randomness,
+      Meter meter,
+      Consumer<Consumer<Boolean>> isAlone,
+      Outcome<LogDirectory> outcome) {
     long runId = randomness.nextLong();
-    disk.run(
-        loop,
-        Lanes.DIRECTORY,
-        folder -> new DirectoryRecovery(folder, settings.journal(), runId).run(),
+    Outcome<DirectoryRecovery.Recovered> recovered =
         Outcome.of(
             from -> {
               notifyOpened(disk, from);
@@ -127,7 +138,22 @@ public final class LogDirectory {
             cause ->
                 outcome.failed(
                     new IOException(
-                        "log directory " + disk.path() + ": " + cause.getMessage(), cause))));
+                        "log directory " + disk.path() + ": " + cause.getMessage(), cause)));
+    disk.run(
+        loop,
+        Lanes.DIRECTORY,
+        folder -> new DirectoryRecovery(folder, settings.journal(), runId).run(),
+        Outcome.of(
+            progress -> {
+              switch (progress) {
+                case DirectoryRecovery.Recovered from -> recovered.done(from);
+                case DirectoryRecovery.Paused paused ->
+                    isAlone.accept(
+                        alone ->
+                            disk.run(loop, Lanes.DIRECTORY, _ -> paused.resume(alone), recovered));
+              }
+            },
+            recovered::failed));
   }
 
   private static void notifyOpened(Disk disk, DirectoryRecovery.Recovered from) {

@@ -8,4 +8,4 @@ import java.util.List;
 /// @param frames the corrupt batches whose frame headers are still readable
 /// @param allNamed whether `frames` covers all the corruption; if not, unidentified batches are
 ///   affected too
-public record JournalDamage(String message, List<JournalFrame> frames, boolean allNamed) {}
+public record JournalDamage(String message, List<DamagedFrame> frames, boolean allNamed) {}

@@ -173,7 +173,7 @@ public final class JournalReplay {
       if (group != null) {
         wereDurableBefore(group.group() - group.overlapped());
       }
-      List<JournalFrame> broken = new ArrayList<>();
+      List<DamagedFrame> broken = new ArrayList<>();
       boolean allLegible = group != null && visit(window, group, visitor, broken);
       if (group != null && allLegible && broken.isEmpty()) {
         endPosition += JournalFormat.blocks(group.length());
@@ -233,7 +233,7 @@ public final class JournalReplay {
   private void endAt(
       JournalWindow window,
       JournalFormat.@Nullable GroupHeader group,
-      List<JournalFrame> broken,
+      List<DamagedFrame> broken,
       boolean allLegible,
       Visitor visitor)
       throws IOException {
@@ -264,7 +264,7 @@ public final class JournalReplay {
       JournalWindow window,
       JournalFormat.GroupHeader group,
       Visitor visitor,
-      List<JournalFrame> broken)
+      List<DamagedFrame> broken)
       throws IOException {
     ByteBuffer bytes = window.bytes(group.position(), group.length());
     int offset = JournalFormat.GROUP_HEAD_BYTES;
@@ -274,7 +274,9 @@ public final class JournalReplay {
         return false;
       }
       if (!visitIfValid(bytes, offset, frame, visitor)) {
-        broken.add(frame);
+        broken.add(
+            DamagedFrame.of(
+                frame, bytes.slice(offset + JournalFormat.FRAME_HEAD_BYTES, frame.storedLength())));
       }
       offset += JournalFormat.frameBytes(frame.storedLength());
     }
@@ -331,7 +333,7 @@ public final class JournalReplay {
 
   private JournalDamage damage(
       JournalFormat.GroupHeader later,
-      List<JournalFrame> broken,
+      List<DamagedFrame> broken,
       JournalFormat.@Nullable GroupHeader group,
       boolean allLegible) {
     String message =

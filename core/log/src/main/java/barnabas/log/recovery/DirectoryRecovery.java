@@ -11,13 +11,13 @@ import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentSwap;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.file.SyncBatch;
+import barnabas.log.journal.DamagedFrame;
 import barnabas.log.journal.JournalDamage;
 import barnabas.log.journal.JournalFormat;
 import barnabas.log.journal.JournalFrame;
 import barnabas.log.journal.JournalReplay;
 import barnabas.log.journal.JournalSettings;
 import barnabas.log.journal.JournalStart;
-import barnabas.log.recovery.LogRecovery.Evidence;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
 import java.io.IOException;
@@ -52,6 +52,9 @@ public final class DirectoryRecovery {
   /// Whether a partly written checkpoint file exists, which the next checkpoint replaces.
   private boolean checkpointUnfinished;
 
+  /// The synced frames that can't be read.
+  private final Map<LogId, List<DamagedFrame>> damagedFrames = new TreeMap<>();
+
   public DirectoryRecovery(Folder folder, JournalSettings settings, long journalRunId) {
     this.folder = folder;
     this.writes = new ReplayedWrites(folder);
@@ -72,9 +75,20 @@ public final class DirectoryRecovery {
       List<LogId> futures,
       Set<LogId> checkpointed,
       List<SummaryFile.@Nullable Slot> slots,
-      LostEnds lostEnds) {}
+      LostEnds lostEnds)
+      implements Progress {}
 
-  public Recovered run() throws IOException {
+  /// A finished recovery, or one that has a question.
+  public sealed interface Progress {}
+
+  /// A recovery that has found damaged frames, and continues in another disk task.
+  public non-sealed interface Paused extends Progress {
+    /// @param isAlone whether the node is its cluster's only one. Its logs then keep the offsets of
+    ///   damaged last frames, since no other replica can tell where they ended.
+    Recovered resume(boolean isAlone) throws IOException;
+  }
+
+  public Progress run() throws IOException {
     boolean clean = Checkpoint.takeCleanMark(folder);
     // The replay may need this space.
     LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
@@ -103,14 +117,31 @@ public final class DirectoryRecovery {
     replay.forEach((frame, payload) -> replay(summaries, frame, payload));
     writes.finish();
     noteDamage(replay, clean);
+    boolean pointsLost =
+        checkpointLost || (stored == null && (clean || replay.followsCheckpoint()));
+    Paused rest =
+        isAlone -> {
+          damagedFrames.keySet().removeIf(_ -> !isAlone);
+          damagedFrames.values().forEach(all -> all.forEach(each -> summaries.lose(each.header())));
+          return finish(summaries, replay, clean, checkpointLost, pointsLost, floor);
+        };
+    return damagedFrames.isEmpty() ? rest.resume(false) : rest;
+  }
+
+  private Recovered finish(
+      SummaryRecovery summaries,
+      JournalReplay replay,
+      boolean clean,
+      boolean checkpointLost,
+      boolean pointsLost,
+      long floor)
+      throws IOException {
     boolean stopped = clean && replay.clean() && !summaries.wasOutdated();
     for (Map.Entry<LogId, Long> unpacked : summaries.finish(stopped).entrySet()) {
       Known files = known(unpacked.getKey(), summaries.foundFolder(unpacked.getKey()));
       files.durableEnd = unpacked.getValue();
       known.put(unpacked.getKey(), files);
     }
-    boolean pointsLost =
-        checkpointLost || (stored == null && (clean || replay.followsCheckpoint()));
     Map<LogId, RecoveredLog> logs = recover(stopped, pointsLost, summaries.isDamaged());
     Map<LogId, Checkpoint.Entry> now = new TreeMap<>();
     logs.forEach((log, recovered) -> now.put(log, recovered.checkpoint()));
@@ -138,6 +169,9 @@ public final class DirectoryRecovery {
       LOG.error("the journal is damaged: {}", damage.message());
       if (!clean || !replay.clean()) {
         lostEnds.add(Loss.END, damage);
+        for (DamagedFrame frame : damage.frames()) {
+          damagedFrames.computeIfAbsent(frame.header().log(), _ -> new ArrayList<>()).add(frame);
+        }
       }
     }
     replay.incomplete().forEach(each -> lostEnds.add(Loss.LAST_WRITE, each));
@@ -154,7 +188,11 @@ public final class DirectoryRecovery {
         List<String> names = SegmentSwap.recover(folder, log);
         boolean lost = pointsLost || (slotsLost && files.entry == null);
         boolean unknown = lost && (stopped || files.durableEnd == 0);
-        Evidence evidence = new Evidence(files.durableEnd, stopped, unknown);
+        List<DamagedFrame> damaged =
+            damagedFrames.getOrDefault(log, List.of()).stream()
+                .filter(frame -> frame.header().group() >= files.journalFloor)
+                .toList();
+        Evidence evidence = new Evidence(files.durableEnd, stopped, unknown, damaged);
         logs.put(
             log,
             new LogRecovery(folder, log, syncs).run(names, files.metadata, files.entry, evidence));

@@ -22,6 +22,7 @@ import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.file.SegmentSwap;
 import barnabas.log.file.SyncBatch;
+import barnabas.log.journal.DamagedFrame;
 import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
@@ -167,7 +168,8 @@ public final class LogRecovery {
     var replay =
         new ProducerReplay(
             folder, log, producers, facts.startOffset(), Math.max(point.offset(), deletedEnd));
-    RecoveryPoint end = scan(point, epochs, replay);
+    scan(point, epochs, replay);
+    RecoveryPoint end = finish(point, evidence.damagedFrames());
     Invariant.ordered(committed, end.offset(), "acknowledged offsets must not be reused", log);
     replay.reach(end.offset());
     facts = producerRecovery.finish(producers);
@@ -350,7 +352,7 @@ public final class LogRecovery {
     return before;
   }
 
-  private RecoveryPoint scan(RecoveryPoint point, EpochHistory epochs, ProducerReplay producers)
+  private void scan(RecoveryPoint point, EpochHistory epochs, ProducerReplay producers)
       throws IOException {
     long proven = lastProven();
     for (long base : List.copyOf(bases.tailSet(point.segmentBase()))) {
@@ -375,7 +377,6 @@ public final class LogRecovery {
     if (deleted || bases.higher(point.segmentBase()) != null) {
       folder.sync(log.folderName());
     }
-    return finish(point);
   }
 
   /// The last segment that is known to belong to the log despite any earlier corruption. All
@@ -446,7 +447,11 @@ public final class LogRecovery {
   }
 
   /// Makes sure that there is a segment to append to, and that no offset is assigned twice.
-  private RecoveryPoint finish(RecoveryPoint point) throws IOException {
+  private RecoveryPoint finish(RecoveryPoint point, List<DamagedFrame> frames) throws IOException {
+    long end = Math.max(committed, segments.isEmpty() ? 0 : segments.getLast().nextOffset());
+    for (DamagedFrame frame : frames) {
+      committed = frame.header().baseOffset() >= end ? frame.endOffset() : committed;
+    }
     if (!segments.isEmpty() && segments.getLast().nextOffset() < committed) {
       damages.add(new Damage(segments.getLast().nextOffset(), committed, "the bytes are missing"));
     }
@@ -484,15 +489,5 @@ public final class LogRecovery {
     LogTasks.deleteSegments(folder, log, List.of(base));
     bases.remove(base);
     deleted = true;
-  }
-
-  /// Information about a log from outside its own files.
-  ///
-  /// @param durableEnd everything below this offset was acknowledged; 0 if unknown
-  /// @param clean whether all data in the files is known to be durable
-  /// @param pointsLost whether the checkpoint is corrupt and the journal has nothing for this log;
-  ///   then invalid bytes before a valid batch count as corruption, not as a torn write
-  record Evidence(long durableEnd, boolean clean, boolean pointsLost) {
-    static final Evidence CLEAN = new Evidence(0, true, false);
   }
 }

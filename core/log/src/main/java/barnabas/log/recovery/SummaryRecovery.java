@@ -42,6 +42,8 @@ final class SummaryRecovery {
   private final BitSet withFolder = new BitSet();
   private final List<Change> changes = new ArrayList<>();
 
+  private final Set<Integer> withLostFrames = new HashSet<>();
+
   /// The journal's frames for each small log, by the number of its slot.
   private final TreeMap<Integer, List<Frame>> frames = new TreeMap<>();
 
@@ -204,6 +206,19 @@ final class SummaryRecovery {
     }
   }
 
+  /// Gives a small log a folder if the journal can't replay one of its frames.
+  void lose(JournalFrame frame) {
+    Integer number = numbers.get(frame.log());
+    if (number != null
+        && slots.get(number) instanceof Slot slot
+        && slot.isSmall()
+        && frame.group() >= slot.summary().journalFloor()
+        && frame.baseOffset() >= slot.summary().endOffset()) {
+      frames.computeIfAbsent(number, _ -> new ArrayList<>(0));
+      withLostFrames.add(number);
+    }
+  }
+
   /// Durably applies the frames and all other changes. A small log that is damaged gets a folder,
   /// where it can be repaired like any other.
   ///
@@ -251,7 +266,9 @@ final class SummaryRecovery {
     added.forEach(frame -> batches.put(frame.position, frame.bytes));
     LogSummary after =
         LogSummary.ofSmall(before.journalFloor(), batches, before.entry().committedOffset());
-    if (before.describes(batches.slice(0, stored.limit())) && after.endOffset() >= durableEnd) {
+    if (before.describes(batches.slice(0, stored.limit()))
+        && after.endOffset() >= durableEnd
+        && !withLostFrames.contains(number)) {
       change(number, new Slot(slot.log(), after, false), batches.limit((int) after.sizeBytes()));
     } else {
       LogCreation.run(folder, List.of(new LogCreation(slot.log(), before.journalFloor(), batches)));

@@ -283,7 +283,7 @@ final class JournalTest {
         .containsExactly(0L, 200L);
     assertThat(rig.damages).hasSize(1);
     assertThat(rig.damages.getFirst().allNamed()).isTrue();
-    assertThat(rig.damages.getFirst().frames().getFirst().baseOffset()).isEqualTo(100);
+    assertThat(rig.damages.getFirst().frames().getFirst().header().baseOffset()).isEqualTo(100);
   }
 
   @Test
