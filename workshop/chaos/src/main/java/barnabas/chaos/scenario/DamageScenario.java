@@ -12,13 +12,10 @@ import barnabas.harness.Program;
 import barnabas.sim.check.ClusterSnapshot;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +83,7 @@ public record DamageScenario(
     } else if (clean) {
       metadata(rot, before);
     } else {
-      journal(rot, before);
+      new JournalDamageRound(this).play(rot, before);
     }
   }
 
@@ -99,70 +96,9 @@ public record DamageScenario(
     requireAsBefore(before);
   }
 
-  private void requireAsBefore(ClusterSnapshot before) throws InterruptedException {
+  void requireAsBefore(ClusterSnapshot before) throws InterruptedException {
     context.witness().restarted("damaged", before, finalState.take(workloads.groups()));
     workloads.ledger().audit();
-  }
-
-  /// After a kill, the journal has the only copy of the batches that were in the write cache. Those
-  /// may be reported and rejected or, at the end of their log, reported and dropped. A flip
-  /// anywhere else must make no difference.
-  private void journal(FileCorrupter rot, ClusterSnapshot before)
-      throws IOException, InterruptedException {
-    Path ring = data.resolve("journal.ring");
-    context.witness().logFault(rot.flip(ring, FileCorrupter.RING_BEGIN, ring.toFile().length()));
-    context.figures().count("journals damaged");
-    Path intact = backup.resolve(ring.getFileName());
-    var frames = JournalFrames.read(intact, Files.mismatch(intact, ring));
-    killer.serve();
-    Map<String, String> ids = finalState.topicIds();
-    List<JournalLoss> losses =
-        JournalLoss.verified(killer.broker().node().output(), backup, frames, ids);
-    if (losses.isEmpty()) {
-      requireAsBefore(before);
-      return;
-    }
-    context.figures().count("journals damaged at the only copy of a batch");
-    if (losses.stream().noneMatch(loss -> loss.isInTopic(ids.get(workloads.ledger().name())))) {
-      workloads.ledger().audit();
-    }
-    if (losses.stream().noneMatch(loss -> loss.isInTopic(ids.get("__consumer_offsets")))) {
-      requireCommittedOffsets(before);
-    }
-    for (ScenarioContext.Topic topic : context.topics()) {
-      ClusterSnapshot.Topic was = Objects.requireNonNull(before.topics().get(topic.name()));
-      for (var partition : was.partitions().entrySet()) {
-        String log = was.id() + "." + partition.getKey();
-        List<JournalLoss> own = losses.stream().filter(loss -> loss.log().equals(log)).toList();
-        requireOnlyLost(
-            own, new TopicPartition(topic.name(), partition.getKey()), partition.getValue());
-      }
-    }
-  }
-
-  private void requireOnlyLost(
-      List<JournalLoss> losses, TopicPartition place, ClusterSnapshot.Content was)
-      throws InterruptedException {
-    long keptEnd = was.end();
-    for (JournalLoss loss : losses) {
-      if (loss.isEnd()) {
-        keptEnd = loss.from();
-      } else {
-        context.witness().rot(place, loss.from(), loss.to());
-      }
-    }
-    LongPredicate lost =
-        offset -> losses.stream().anyMatch(loss -> offset >= loss.from() && offset < loss.to());
-    long end = scan(place, lost, new ClusterSnapshot.Content(was.start(), keptEnd, was.values()));
-    if (!losses.isEmpty()) {
-      append(place, end);
-    }
-  }
-
-  private void requireCommittedOffsets(ClusterSnapshot before) throws InterruptedException {
-    var was = new ClusterSnapshot(new TreeMap<>(), before.groups());
-    var is = new ClusterSnapshot(new TreeMap<>(), finalState.committed(workloads.groups()));
-    context.witness().restarted("damaged", was, is);
   }
 
   /// What is read must be as before; else it is refused.
@@ -247,7 +183,7 @@ public record DamageScenario(
   }
 
   /// Requires each record to be as before, or damaged and rejected. Returns the end offset.
-  private long scan(TopicPartition place, LongPredicate damaged, ClusterSnapshot.Content was)
+  long scan(TopicPartition place, LongPredicate damaged, ClusterSnapshot.Content was)
       throws InterruptedException {
     long end = finalState.ends(List.of(place.topic())).getOrDefault(place, -1L);
     if (end < was.end()) {
@@ -278,7 +214,7 @@ public record DamageScenario(
     return end;
   }
 
-  private void append(TopicPartition place, long end) throws InterruptedException {
+  void append(TopicPartition place, long end) throws InterruptedException {
     long offset = finalState.append(place);
     if (offset < end) {
       throw new Violation("no offset is reused", place + " assigns offset " + offset + " again");
