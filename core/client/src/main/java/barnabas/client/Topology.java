@@ -34,7 +34,7 @@ public record Topology(
   }
 
   /// The id of the topic of that name, or zero if none is known.
-  Uuid idOf(String name) {
+  public Uuid idOf(String name) {
     Topic topic = topics.get(name);
     return topic == null ? Uuid.ZERO : topic.id();
   }

@@ -6,7 +6,6 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.wire.Uuid;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class StartedMoves {
   private final SortedMap<TopicPartition, Started> moves = new TreeMap<>();
 
-  private record Started(Move move, @Nullable Uuid topicId) {}
+  private record Started(Move move, Uuid topicId) {}
 
   void add(Move move, Topology topology) {
-    moves.put(move.partition(), new Started(move, topicId(move, topology)));
+    moves.put(move.partition(), new Started(move, topology.idOf(move.partition().topic())));
   }
 
   /// Forgets the moves that have ended.
@@ -52,11 +51,6 @@ final class StartedMoves {
   }
 
   private static boolean hasSameTopic(Started started, Assignments now) {
-    return Objects.equals(started.topicId(), topicId(started.move(), now.topology()));
-  }
-
-  private static @Nullable Uuid topicId(Move move, Topology topology) {
-    Topology.Topic topic = topology.topic(move.partition().topic());
-    return topic == null ? null : topic.id();
+    return started.topicId().equals(now.topology().idOf(started.move().partition().topic()));
   }
 }
