@@ -222,6 +222,17 @@ class TransactionsTest {
     assertThat(idle.send(0, 0)).isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   }
 
+  /// Kafka Connect fails a task whose id has expired.
+  @Test
+  void theIdsOfIdleSourceConnectorsAndOfTheirLeaderStay() {
+    List<String> ids = List.of("barnabas-connect-orders-0", "connect-cluster-barnabas-connect");
+    ids.forEach(id -> new TransactionalCaller(node, id, true).init());
+
+    node.world.runFor(220_000);
+
+    assertThat(listed(ListTransactionsRequest.DEFAULT)).hasSameSizeAs(ids);
+  }
+
   @Test
   void idsAreListedByStateProducerAndPattern() {
     long producerId = begun(true).producerId;

@@ -57,13 +57,23 @@ final class IdExpiry {
   /// One batch per loop iteration.
   private void check(int removedBefore) {
     begin();
-    int removed = remove(all().filter(unusedFor(settings.idExpirationMs())));
+    int removed =
+        remove(
+            all()
+                .filter(unusedFor(settings.idExpirationMs()))
+                .filter(each -> !isOfConnect(each.getKey())));
     if (removed > 0) {
       end();
       timer = context.loop().after(1, () -> check(removedBefore + removed));
     } else if (removedBefore > 0) {
       LOG.info("{}: transactional ids expired: {}", context.name(), removedBefore);
     }
+  }
+
+  /// Kafka Connect fails a task whose id has expired, however long its source was idle. These ids
+  /// are few, and still expire when memory is short.
+  private static boolean isOfConnect(String id) {
+    return id.startsWith("barnabas-connect-") || id.equals("connect-cluster-barnabas-connect");
   }
 
   private Stream<Map.Entry<String, Transaction>> all() {
