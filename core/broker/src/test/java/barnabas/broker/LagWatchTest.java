@@ -208,6 +208,25 @@ class LagWatchTest {
     assertThat(report.lags().keySet().stream().filter(each -> each.group().equals("g"))).hasSize(1);
   }
 
+  @Test
+  void aReportKeepsFewOffsetsOfTheGroupsBeyondTheLimit() {
+    node.createTopic("flights", 100);
+    commit("g", "flights", 0, 0);
+    Caller caller = node.caller();
+    for (int i = 0; i < 250; i++) {
+      caller.call(
+          Requests.commit("old" + i, "flights", IntStream.range(0, 100), 0, ""),
+          9,
+          OffsetCommitResponse.class);
+    }
+
+    LagReport report = report();
+
+    assertThat(report.groups().stream().flatMap(each -> each.positions().stream()).count())
+        .isLessThan(20_200);
+    assertThat(report.lags().size() + report.leftOut()).isEqualTo(25_001);
+  }
+
   private LagReport report() {
     return node.snapshot().lag();
   }

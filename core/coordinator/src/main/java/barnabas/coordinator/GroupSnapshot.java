@@ -12,7 +12,9 @@ import barnabas.coordinator.state.StoredOffsets;
 import barnabas.coordinator.state.StreamsGroup;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable snapshot of a group, for metrics and lag checks.
@@ -21,8 +23,36 @@ import org.jspecify.annotations.Nullable;
 /// @param rebalances the rebalances since it got its first member; with the consumer protocol, the
 ///   target assignment epoch
 /// @param positions its committed offsets
+/// @param omitted the number of further offsets, if it is [#condensed]
 public record GroupSnapshot(
-    String groupId, String state, int members, int rebalances, List<Position> positions) {
+    String groupId,
+    String state,
+    int members,
+    int rebalances,
+    List<Position> positions,
+    int omitted) {
+
+  public GroupSnapshot(
+      String groupId, String state, int members, int rebalances, List<Position> positions) {
+    this(groupId, state, members, rebalances, positions, 0);
+  }
+
+  public boolean isQueue() {
+    return !positions.isEmpty() && positions.getFirst().queue() != null;
+  }
+
+  /// The same with one position of each topic.
+  public GroupSnapshot condensed() {
+    Set<String> topics = new HashSet<>();
+    List<Position> kept = new ArrayList<>(1);
+    for (Position position : positions) {
+      if (topics.add(position.topic())) {
+        kept.add(position);
+      }
+    }
+    return new GroupSnapshot(
+        groupId, state, members, rebalances, kept, omitted + positions.size() - kept.size());
+  }
 
   /// A committed offset.
   ///

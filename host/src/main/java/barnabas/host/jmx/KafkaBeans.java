@@ -151,9 +151,9 @@ final class KafkaBeans {
     gauge(
         "kafka.coordinator.group:type=GroupMetadataManager,name=NumOffsets",
         node.lag().groups().stream()
-            .flatMap(each -> each.positions().stream())
-            .filter(each -> each.queue() == null)
-            .count());
+            .filter(each -> !each.isQueue())
+            .mapToLong(each -> each.positions().size() + each.omitted())
+            .sum());
   }
 
   /// Unlike [PartitionMetrics#atMinIsr], Kafka also counts a partition that has all its replicas.

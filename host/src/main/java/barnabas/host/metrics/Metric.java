@@ -180,6 +180,9 @@ enum Metric {
   GROUP_LAGS_LEFT_OUT(
       GAUGE,
       "Group partitions beyond the first 20,000, for which no lag is reported; groups with members come first."),
+  QUEUES_LEFT_OUT(
+      GAUGE,
+      "Queues without series of their own, since others have the first 2,000 topics or 20,000 partitions; queues with workers come first."),
   QUEUE_RECORDS(
       GAUGE,
       "group topic state",

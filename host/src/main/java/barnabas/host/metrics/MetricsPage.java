@@ -14,6 +14,7 @@ import barnabas.coordinator.transaction.TransactionSnapshot;
 import barnabas.host.os.HostMeter;
 import barnabas.quorum.QuorumStatus;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.Comparator;
 import java.util.List;
 
 /// Converts a node's metrics snapshot and its meter into Prometheus samples, except for the
@@ -26,6 +27,9 @@ final class MetricsPage {
 
   /// On each page that is being sent, a group takes about as much heap as in its coordinator.
   private static final int NAMED_EMPTY_GROUPS_MAX = 5_000;
+
+  /// Each topic of a queue has eight series.
+  private static final int QUEUE_TOPICS_MAX = 2_000;
 
   private final Families families = new Families();
 
@@ -157,11 +161,32 @@ final class MetricsPage {
         families.add(Metric.GROUP_REBALANCES, group.rebalances(), group.groupId());
         families.add(Metric.GROUP_ENDANGERED, 0, group.groupId());
       }
-      group.positions().forEach(position -> queue(group.groupId(), position));
     }
+    queues(report);
     report.lags().values().forEach(lag -> lag(lag, report.nowMs()));
     families.add(Metric.GROUP_LOST_RECORDS, report.lostRecords());
     families.add(Metric.GROUP_LAGS_LEFT_OUT, report.leftOut());
+  }
+
+  /// A queue has all its series or none, since they sum up its partitions.
+  private void queues(LagReport report) {
+    List<GroupSnapshot> queues =
+        report.groups().stream()
+            .filter(GroupSnapshot::isQueue)
+            .sorted(Comparator.comparing(each -> each.members() == 0))
+            .toList();
+    long topics = 0;
+    int leftOut = 0;
+    for (GroupSnapshot group : queues) {
+      long own = group.positions().stream().map(GroupSnapshot.Position::topic).distinct().count();
+      if (group.omitted() > 0 || topics + own > QUEUE_TOPICS_MAX) {
+        leftOut++;
+      } else {
+        topics += own;
+        group.positions().forEach(position -> queue(group.groupId(), position));
+      }
+    }
+    families.add(Metric.QUEUES_LEFT_OUT, leftOut);
   }
 
   private void queue(String group, GroupSnapshot.Position position) {

@@ -10,8 +10,10 @@ import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeMetrics;
 import barnabas.broker.measure.TransactionReport;
 import barnabas.coordinator.GroupSnapshot;
+import barnabas.coordinator.schema.ShareProgress;
 import barnabas.coordinator.transaction.TransactionSnapshot.Open;
 import barnabas.host.os.HostMeter;
+import barnabas.wire.Uuid;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -56,6 +58,19 @@ class MetricsPageTest {
 
     assertThat(members).hasSize(5_001).contains(3.0);
     assertThat(gauge("barnabas_groups")).anyMatch(each -> each.getValue() == 5_010);
+  }
+
+  @Test
+  void queuesWithWorkersGetTheLimitedSeriesFirst() {
+    var position = new GroupSnapshot.Position("jobs", Uuid.ZERO, 0, 0, ShareProgress.DEFAULT);
+    for (int n = 0; n <= 2_010; n++) {
+      groups.add(new GroupSnapshot("q" + n, "Stable", n / 2_010, 0, List.of(position)));
+    }
+
+    assertThat(gauge("barnabas_queue_records"))
+        .hasSize(5 * 2_000)
+        .anyMatch(each -> each.getLabels().get("group").equals("q2010"));
+    assertThat(gauge("barnabas_queues_left_out").getFirst().getValue()).isEqualTo(11);
   }
 
   private List<GaugeDataPointSnapshot> gauge(String name) {

@@ -71,11 +71,12 @@ record GroupLag(GroupSnapshot group, List<Lag> lags, long nowMs, ClusterImage im
   /// Whether a partition is not visible, was skipped by the poll, or has a leader that was silent.
   private boolean isIncomplete(Predicate<String> visible) {
     long known = lags.stream().filter(lag -> visible.test(lag.place().topic())).count();
-    return known < group.positions().size()
-        && known
-            < group.positions().stream()
-                .filter(each -> LagReport.topicOf(each, image) != null)
-                .count();
+    return group.omitted() > 0
+        || (known < group.positions().size()
+            && known
+                < group.positions().stream()
+                    .filter(each -> LagReport.topicOf(each, image) != null)
+                    .count());
   }
 
   /// Only what ListGroups shows.

@@ -65,6 +65,11 @@ final class LagPoll {
 
   private int asked;
 
+  /// The positions that the report keeps, for each kind of group.
+  private final Map<Kind, Integer> kept = new HashMap<>();
+
+  private int omitted;
+
   /// @param coordinators those of each loop
   /// @param before the last poll's report, which saves this one some reads
   /// @param done receives the poll and its report
@@ -108,9 +113,26 @@ final class LagPoll {
       askCoordinator(loop + 1, -1);
       return;
     }
-    groups.addAll(found.groups());
-    found.groups().stream().filter(group -> group.members() > 0).forEach(unasked::add);
+    for (GroupSnapshot whole : found.groups()) {
+      GroupSnapshot group = limited(whole);
+      groups.add(group);
+      if (group.members() > 0) {
+        unasked.add(group);
+      }
+    }
     askPartitions(() -> askCoordinator(loop, found.partition()));
+  }
+
+  /// A report stays until the next but one, and would otherwise copy all committed offsets.
+  private GroupSnapshot limited(GroupSnapshot group) {
+    var kind = new Kind(group.isQueue(), group.members() > 0);
+    if (kept.getOrDefault(kind, 0) < LAGS_MAX) {
+      kept.merge(kind, group.positions().size(), Integer::sum);
+      return group;
+    }
+    GroupSnapshot condensed = group.condensed();
+    omitted += condensed.omitted();
+    return condensed;
   }
 
   private void askPartitions(Runnable then) {
@@ -203,11 +225,13 @@ final class LagPoll {
     return new LagReport(
         List.copyOf(groups),
         Collections.unmodifiableMap(lags),
-        Math.max(0, asked - LAGS_MAX),
+        Math.max(0, asked - LAGS_MAX) + omitted,
         asking.loop().wallMs(),
         asking.loop().nanos(),
         0);
   }
+
+  private record Kind(boolean isQueue, boolean hasMembers) {}
 
   private record Subject(Lag.Place place, long committed, long finished) {}
 }
