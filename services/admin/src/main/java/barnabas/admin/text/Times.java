@@ -1,11 +1,11 @@
 package barnabas.admin.text;
 
+import barnabas.schemas.format.PlainValues;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -14,7 +14,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// Parses timestamps: a date with the year first and an optional time and zone (default UTC), a
 /// Unix time, or a relative time such as `10m` (ago).
@@ -28,11 +27,7 @@ public final class Times {
       Pattern.compile(
           "-?(\\d{1,9}) ?(ms|[smhdw]|sec|min|(?:second|minute|hour|day|week)s?)( ago)?");
 
-  private static final Pattern DATE =
-      Pattern.compile(
-          "(\\d{4})([-/])(\\d{1,2})\\2(\\d{1,2})"
-              + "(?:(?:t| +)(\\d{1,2}):(\\d{2})(?::(\\d{2})(?:[.,](\\d{1,9}))?)?"
-              + " *(z|utc|gmt|[+-]\\d{2}(?::?\\d{2})?)?(?:\\[(.*)])?)?");
+  private static final Pattern YEAR_FIRST = Pattern.compile("\\d{4}[-/]\\d\\d?[-/].*");
 
   /// As a number it would be a time of 1970, or of the year 2600.
   private static final Pattern DATE_IN_DIGITS =
@@ -127,43 +122,10 @@ public final class Times {
   }
 
   private static Instant date(String text, ZoneId zone) {
-    Matcher date = DATE.matcher(text);
-    if (!date.matches()) {
-      // As e-mail and HTTP write it: Wed, 10 Jan 2001 18:20:00 GMT.
-      return ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
-    }
-    String fraction = date.group(8) == null ? "" : date.group(8);
-    return LocalDateTime.of(
-            number(date.group(1)),
-            number(date.group(3)),
-            number(date.group(4)),
-            number(date.group(5)),
-            number(date.group(6)),
-            number(date.group(7)),
-            number((fraction + "000000000").substring(0, 9)))
-        .atZone(
-            date.group(9) == null && date.group(10) == null
-                ? zone
-                : zone(date.group(9), date.group(10)))
-        .toInstant();
-  }
-
-  private static int number(@Nullable String digits) {
-    return digits == null ? 0 : Integer.parseInt(digits);
-  }
-
-  /// @param region in lower case, such as `europe/zurich`; used if there is no offset
-  private static ZoneId zone(@Nullable String offset, @Nullable String region) {
-    if (offset == null && region != null) {
-      return ZoneId.of(
-          ZoneId.getAvailableZoneIds().stream()
-              .filter(region::equalsIgnoreCase)
-              .findAny()
-              .orElse(region));
-    }
-    return offset == null || !(offset.startsWith("+") || offset.startsWith("-"))
-        ? ZoneOffset.UTC
-        : ZoneOffset.of(offset);
+    return YEAR_FIRST.matcher(text).matches()
+        ? PlainValues.timestamp(text, zone)
+        // As e-mail and HTTP write it: Wed, 10 Jan 2001 18:20:00 GMT.
+        : ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
   }
 
   private Times() {}

@@ -1,6 +1,7 @@
 package barnabas.schemas.avro;
 
 import barnabas.schemas.format.InvalidPayloadException;
+import barnabas.schemas.format.PlainValues;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeType;
@@ -31,8 +32,6 @@ sealed interface LogicalBytes {
   int DIGITS_MAX = 900;
 
   /// A number in a string. An exponent needs a sign: `12E3` is more often a code than a number.
-  Pattern NUMBER = Pattern.compile("[+-]?(?=\\.?\\d)\\d{0,900}(\\.\\d{1,900})?([eE][+-]\\d{1,3})?");
-
   /// Null for plain bytes, and for other types.
   static @Nullable LogicalBytes of(Schema schema) {
     boolean fixed = schema.getType() == Schema.Type.FIXED;
@@ -67,10 +66,11 @@ sealed interface LogicalBytes {
     if (json.isNumber()) {
       return json.decimalValue();
     }
-    if (!NUMBER.matcher(json.asText()).matches()) {
+    try {
+      return PlainValues.number(json.asText());
+    } catch (NumberFormatException _) {
       throw InvalidPayloadException.mismatch("a number", json);
     }
-    return new BigDecimal(json.asText());
   }
 
   /// An unscaled integer in two's complement, with its highest byte first.

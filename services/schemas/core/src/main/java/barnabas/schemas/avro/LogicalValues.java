@@ -1,12 +1,12 @@
 package barnabas.schemas.avro;
 
 import barnabas.schemas.format.InvalidPayloadException;
+import barnabas.schemas.format.PlainValues;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
@@ -18,11 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// Converts dates, times and timestamps to and from ISO 8601. The library's conversions drop excess
 /// digits silently.
 final class LogicalValues {
-
-  /// From 1970 to the end of the year 10000, which has the end of 9999 in any time zone.
-  private static final double PLAUSIBLE_NANOS_MAX =
-      LocalDate.of(10_000, 12, 31).toEpochDay() * 86_400e9;
-
   /// With the four hyphens, without which readers fail.
   private static final int UUID_LENGTH = 36;
 
@@ -82,18 +77,23 @@ final class LogicalValues {
           ? count >= 0 && count < Duration.ofDays(1).dividedBy(unit.getDuration())
           : count == Integer.MAX_VALUE
               || count == Long.MAX_VALUE
-              || (double) count * unit.getDuration().toNanos() <= PLAUSIBLE_NANOS_MAX;
+              || !PlainValues.isAfterYear9999(count, unit);
     }
 
     long parse(String text) {
       try {
         Instant instant =
             switch (form) {
-              case DATE -> LocalDate.parse(text).atStartOfDay().toInstant(ZoneOffset.UTC);
-              case TIME -> LocalTime.parse(text).atDate(LocalDate.EPOCH).toInstant(ZoneOffset.UTC);
-              case INSTANT -> Instant.parse(text);
-              case LOCAL -> LocalDateTime.parse(text).toInstant(ZoneOffset.UTC);
+              case DATE -> PlainValues.date(text);
+              case TIME -> PlainValues.time(text);
+              case INSTANT, LOCAL -> PlainValues.timestamp(text, ZoneOffset.UTC);
             };
+        // A local timestamp has no zone, so a text that names one is meant for another type.
+        if (PlainValues.isCount(text)
+            || (form == Form.LOCAL
+                && instant.equals(PlainValues.timestamp(text, ZoneOffset.MAX)))) {
+          throw new DateTimeException(text);
+        }
         if (!instant.truncatedTo(unit).equals(instant)) {
           throw new InvalidPayloadException(text + " is more precise than the field's type");
         }

@@ -15,6 +15,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,6 +57,11 @@ public final class ProtobufCodec implements PayloadCodec {
 
   public Descriptor message() {
     return message;
+  }
+
+  /// The types that an `Any` can hold: those of the schema and its imports.
+  public TypeRegistry anyTypes() {
+    return types.registry();
   }
 
   /// @throws InvalidPayloadException if the payload does not match the schema
@@ -135,8 +141,7 @@ public final class ProtobufCodec implements PayloadCodec {
 
   @Override
   public byte[] fromJson(String json) {
-    JsonNode tree = JsonText.readPayload(json);
-    new StrictJson(types).prepare(message, tree);
+    JsonNode tree = new StrictJson(types).prepare(message, JsonText.readPayload(json));
     DynamicMessage.Builder builder = DynamicMessage.newBuilder(message);
     InvalidPayloadException refusal = merge(tree, builder);
     if (refusal != null) {

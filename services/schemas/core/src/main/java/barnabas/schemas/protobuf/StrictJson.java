@@ -3,13 +3,15 @@ package barnabas.schemas.protobuf;
 import static barnabas.schemas.format.InvalidPayloadException.mismatch;
 
 import barnabas.schemas.format.InvalidPayloadException;
+import barnabas.schemas.format.PlainValues;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.time.DateTimeException;
-import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.Map;
 
@@ -30,17 +32,23 @@ record StrictJson(MessageTypes types) {
 
   /// Changes the tree in place.
   ///
+  /// @return the tree, or the text that replaces a timestamp's
   /// @throws InvalidPayloadException if the parser would store another value than the given one
-  void prepare(Descriptor message, JsonNode json) {
+  JsonNode prepare(Descriptor message, JsonNode json) {
     switch (message.getFullName()) {
-      case "google.protobuf.Timestamp" -> checkTimestamp(json);
+      case "google.protobuf.Timestamp" -> {
+        return timestamp(json);
+      }
       case "google.protobuf.Struct", "google.protobuf.Value", "google.protobuf.ListValue" -> {}
       case "google.protobuf.Any" -> {
         String url = json.path("@type").asText();
         if (types.registry().find(url.substring(url.lastIndexOf('/') + 1))
             instanceof Descriptor held) {
-          prepare(
-              held, held.getFullName().startsWith("google.protobuf.") ? json.path("value") : json);
+          if (!held.getFullName().startsWith("google.protobuf.")) {
+            return prepare(held, json);
+          } else if (json instanceof ObjectNode any && any.has("value")) {
+            any.set("value", prepare(held, any.get("value")));
+          }
         }
       }
       default -> {
@@ -51,6 +59,7 @@ record StrictJson(MessageTypes types) {
         }
       }
     }
+    return json;
   }
 
   private JsonNode prepared(FieldDescriptor field, JsonNode json, String name) {
@@ -76,7 +85,9 @@ record StrictJson(MessageTypes types) {
 
   private JsonNode single(FieldDescriptor field, JsonNode json) {
     switch (field.getJavaType()) {
-      case MESSAGE -> prepare(field.getMessageType(), json);
+      case MESSAGE -> {
+        return prepare(field.getMessageType(), json);
+      }
       case BYTE_STRING -> checkBase64(json);
       case DOUBLE -> {
         return json.asText().equals("-0.0") ? NEGATIVE_ZERO : json;
@@ -86,9 +97,12 @@ record StrictJson(MessageTypes types) {
     return json;
   }
 
-  private static void checkTimestamp(JsonNode json) {
+  private static JsonNode timestamp(JsonNode json) {
     try {
-      var _ = Instant.parse(json.asText());
+      if (PlainValues.isCount(json.asText())) {
+        throw new DateTimeException("a count has no unit");
+      }
+      return new TextNode(PlainValues.timestamp(json.asText(), ZoneOffset.UTC).toString());
     } catch (DateTimeException _) {
       throw mismatch("a time such as \"1970-01-01T00:00:00Z\"", json);
     }

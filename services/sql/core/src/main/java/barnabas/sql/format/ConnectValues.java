@@ -154,7 +154,7 @@ final class ConnectValues {
       case BigDecimal exact when to instanceof SqlType.Decimal type -> Casts.fit(exact, type);
       case Number number when to instanceof SqlType.Decimal -> Casts.parse(number.toString(), to);
       case Byte _, Short _, Integer _, Long _ when to.isNumber() || to.isTime() ->
-          Scalars.ofWhole(((Number) value).longValue(), to);
+          Scalars.ofPlainWhole(((Number) value).longValue(), to);
       default ->
           throw mismatch(
               from.type().isPrimitive() ? ConnectTypes.sqlType(from, false) : from.type(), to);

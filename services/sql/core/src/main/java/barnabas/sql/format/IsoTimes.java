@@ -1,23 +1,23 @@
 package barnabas.sql.format;
 
+import barnabas.schemas.format.PlainValues;
+import barnabas.sql.type.Casts;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Simple;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.OffsetDateTime;
-import java.time.OffsetTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 
-/// Parses Debezium's texts for times. Unlike those of a cast, they may have any year, be infinite,
-/// or have a zone after a date or a time.
+/// Parses the texts that a schema has for times, such as Debezium's. Unlike those of a cast, they
+/// may have any year, or be infinite.
 final class IsoTimes {
   /// The time that Debezium gives for an infinite `timestamp` in microseconds.
   private static final Instant INFINITY = Instant.ofEpochMilli(9_223_372_036_825_200L);
 
   private static final Instant MINUS_INFINITY = Instant.ofEpochMilli(-9_223_372_036_832_400L);
+
+  /// PostgreSQL's infinite date is a few thousand days below the highest INTEGER.
+  private static final long INFINITE_DAYS_MIN = 2_145_000_000;
 
   private IsoTimes() {}
 
@@ -30,20 +30,21 @@ final class IsoTimes {
       return Scalars.ofText(text, to);
     } catch (SqlRefusal reason) {
       try {
-        return Scalars.ofWhole(number(text, to), to);
+        if (PlainValues.isCount(text)) {
+          throw reason;
+        }
+        return Scalars.ofWhole(Scalars.timeAsNumber(Casts.time(text, to)), to);
       } catch (DateTimeException | ArithmeticException _) {
         throw reason;
       }
     }
   }
 
-  private static long number(String text, SqlType to) {
-    if (to == Simple.DATE) {
-      return LocalDate.parse(text, DateTimeFormatter.ISO_DATE).toEpochDay();
-    }
-    return Scalars.timeAsNumber(
-        to == Simple.TIME
-            ? OffsetTime.parse(text).withOffsetSameInstant(ZoneOffset.UTC).toLocalTime()
-            : OffsetDateTime.parse(text).toInstant());
+  /// Whether a count of a DATE or TIMESTAMP stands for "never". A query writes such counts for
+  /// Debezium's infinite values, and another query must be able to read them.
+  static boolean isInfinite(long count, SqlType type) {
+    return type == Simple.DATE
+        ? count >= INFINITE_DAYS_MIN
+        : count == INFINITY.toEpochMilli() || count >= INFINITY.toEpochMilli() * 1_000;
   }
 }

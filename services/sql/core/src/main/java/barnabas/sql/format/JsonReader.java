@@ -171,7 +171,7 @@ final class JsonReader {
     }
     require(type.isNumber() || type.isTime(), in);
     boolean isLong = token == JsonToken.VALUE_NUMBER_INT && in.getTextLength() < LONG_DIGITS;
-    return Scalars.ofWhole(isLong ? in.getLongValue() : whole(in), type);
+    return Scalars.ofPlainWhole(isLong ? in.getLongValue() : whole(in), type);
   }
 
   /// Drops a fraction, as ksqlDB does.

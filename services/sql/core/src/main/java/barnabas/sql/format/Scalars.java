@@ -2,6 +2,7 @@ package barnabas.sql.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.schemas.format.PlainValues;
 import barnabas.sql.type.Casts;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlRefusal;
@@ -14,6 +15,7 @@ import java.nio.CharBuffer;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.temporal.ChronoUnit;
 
 /// Conversions of scalar values that all formats share. In a record, a TIMESTAMP is milliseconds
 /// since the epoch, a DATE is days since the epoch, and a TIME is milliseconds since midnight.
@@ -52,10 +54,29 @@ final class Scalars {
     throw outOfRange(Long.toString(number), type);
   }
 
-  /// As a cast, but a time may also be a number.
+  /// As [#ofWhole], for a number whose unit no schema states.
+  static Object ofPlainWhole(long number, SqlType type) {
+    if ((type == Simple.DATE || type == Simple.TIMESTAMP)
+        && PlainValues.isAfterYear9999(
+            number, type == Simple.DATE ? ChronoUnit.DAYS : ChronoUnit.MILLIS)
+        && !IsoTimes.isInfinite(number, type)) {
+      throw SqlRefusal.invalid(
+          "As %s since 1970, %d is after the year 9999."
+              .formatted(type == Simple.DATE ? "days" : "milliseconds", number));
+    }
+    return ofWhole(number, type);
+  }
+
+  /// As a cast, but a time may also be a number, and a whole number may be written as `1.0`.
   static Object ofText(String text, SqlType type) {
-    if (type.isTime() && isWhole(text.strip())) {
-      return ofWhole((Long) Casts.parse(text, Simple.BIGINT), type);
+    if (type.isTime()
+        ? PlainValues.isCount(text)
+        : type == Simple.INTEGER || type == Simple.BIGINT) {
+      try {
+        return ofPlainWhole(PlainValues.whole(text), type);
+      } catch (NumberFormatException _) {
+        throw SqlRefusal.invalid("'" + shown(text) + "' is not a valid " + type + ".");
+      }
     }
     return Casts.parse(text, type);
   }
@@ -91,14 +112,5 @@ final class Scalars {
 
   static String shown(String text) {
     return text.length() > SHOWN_LETTERS_MAX ? text.substring(0, SHOWN_LETTERS_MAX) + "…" : text;
-  }
-
-  private static boolean isWhole(String text) {
-    for (int i = text.startsWith("-") ? 1 : 0; i < text.length(); i++) {
-      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
-        return false;
-      }
-    }
-    return !text.isEmpty();
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.sql.type;
 
+import barnabas.schemas.format.PlainValues;
 import barnabas.sql.type.SqlType.ArrayOf;
 import barnabas.sql.type.SqlType.Decimal;
 import barnabas.sql.type.SqlType.MapOf;
@@ -11,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
@@ -21,19 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Implements CAST. Times without a zone are in UTC.
 public final class Casts {
-  /// ISO 8601, truncated anywhere after the year, with `T` or a space before the time.
-  private static final Pattern TIMESTAMP =
-      Pattern.compile(
-          "(\\d{4})(?:-(\\d\\d?)(?:-(\\d\\d?))?)?"
-              + "(?:[T ](\\d\\d?)(?::(\\d\\d)(?::(\\d\\d)(?:\\.(\\d{1,9}))?)?)?)? ?(Z|[+-][\\d:]+)?");
-
   private static final int SHOWN_LETTERS_MAX = 60;
 
   private Casts() {}
@@ -93,14 +84,14 @@ public final class Casts {
         case Simple.STRING -> text;
         case Simple.INTEGER -> Integer.valueOf(plain);
         case Simple.BIGINT -> Long.valueOf(plain);
-        case Simple.DOUBLE -> real(plain);
+        case Simple.DOUBLE -> PlainValues.real(plain);
         case Simple.BOOLEAN -> truth(plain.toLowerCase(Locale.ROOT));
-        case Simple.TIMESTAMP -> timestamp(plain);
-        case Simple.DATE -> LocalDate.ofInstant(timestamp(plain), ZoneOffset.UTC);
-        case Simple.TIME -> LocalTime.parse(plain).truncatedTo(ChronoUnit.MILLIS);
+        // Only a year with a sign can be after 9999 or before 0.
+        case SqlType _ when to.isTime() && !plain.startsWith("+") && !plain.startsWith("-") ->
+            time(plain, to);
         case Simple.BYTES -> ByteBuffer.wrap(Base64.getDecoder().decode(plain));
         case Decimal decimal when plain.length() <= 2 * Decimal.PRECISION_MAX ->
-            fit(new BigDecimal(plain), decimal);
+            fit(PlainValues.number(plain), decimal);
         default -> throw new IllegalArgumentException();
       };
     } catch (IllegalArgumentException | DateTimeException _) {
@@ -108,6 +99,19 @@ public final class Casts {
           text.length() > SHOWN_LETTERS_MAX ? text.substring(0, SHOWN_LETTERS_MAX) + "…" : text;
       throw SqlRefusal.invalid("'" + shown + "' is not a valid " + to + ".");
     }
+  }
+
+  /// Parses text as a TIMESTAMP, DATE or TIME of any year, and cuts what the type can't hold.
+  ///
+  /// @throws DateTimeException if the text is not a valid value
+  public static Object time(String text, SqlType to) {
+    return switch (to) {
+      case Simple.DATE -> LocalDate.ofInstant(PlainValues.date(text), ZoneOffset.UTC);
+      case Simple.TIME ->
+          LocalTime.ofInstant(
+              PlainValues.time(text).truncatedTo(ChronoUnit.MILLIS), ZoneOffset.UTC);
+      default -> PlainValues.timestamp(text, ZoneOffset.UTC).truncatedTo(ChronoUnit.MILLIS);
+    };
   }
 
   /// Rounds half up to the scale.
@@ -154,41 +158,12 @@ public final class Casts {
     return number.longValue();
   }
 
-  /// Rejects Java's literal suffixes, such as in `1d`, which `Double.valueOf` would accept.
-  private static Double real(String text) {
-    if ("dDfF".indexOf(text.isEmpty() ? ' ' : text.charAt(text.length() - 1)) >= 0) {
-      throw new IllegalArgumentException();
-    }
-    return Double.valueOf(text);
-  }
-
   private static boolean truth(String text) {
     boolean yes = "true".startsWith(text) || "yes".startsWith(text);
     if (yes == ("false".startsWith(text) || "no".startsWith(text))) {
       throw new IllegalArgumentException();
     }
     return yes;
-  }
-
-  private static Instant timestamp(String text) {
-    Matcher parts = TIMESTAMP.matcher(text);
-    if (!parts.matches()) {
-      throw new IllegalArgumentException();
-    }
-    String fraction = Objects.requireNonNullElse(parts.group(7), "") + "000";
-    return LocalDateTime.of(
-            part(parts, 1, 0),
-            part(parts, 2, 1),
-            part(parts, 3, 1),
-            part(parts, 4, 0),
-            part(parts, 5, 0),
-            part(parts, 6, 0))
-        .toInstant(ZoneOffset.of(Objects.requireNonNullElse(parts.group(8), "Z")))
-        .plusMillis(Integer.parseInt(fraction.substring(0, 3)));
-  }
-
-  private static int part(Matcher parts, int group, int otherwise) {
-    return parts.group(group) == null ? otherwise : Integer.parseInt(parts.group(group));
   }
 
   private static boolean hasTwin(Struct from, Field field) {
