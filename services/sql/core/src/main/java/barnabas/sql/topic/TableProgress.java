@@ -36,6 +36,7 @@ final class TableProgress {
   /// The heap decides which records are too large to read.
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
+  private final Topics topics;
   private final Topics.Topic topic;
   private final Map<TopicPartition, Mark> marks = new HashMap<>();
   private final Map<TopicPartition, Received> latest = new HashMap<>();
@@ -45,15 +46,16 @@ final class TableProgress {
 
   private QueryCounters skipped = QueryCounters.NONE;
   private boolean skippedMore;
-  private boolean resumed;
 
-  /// Whether it was resumed, and has yet to read records that were written meanwhile.
-  private boolean catchingUp;
+  private boolean isCompacted;
 
-  /// -1 if the topic is not compacted.
-  private long tombstoneRetentionMs = -1;
+  /// For the partitions that were read from their start: the purged offsets before that.
+  private final Map<TopicPartition, Long> purgedBefore = new HashMap<>();
 
-  /// The rows reflect all that was committed before this time.
+  /// The numbers of the records since the last changes.
+  private final Map<TopicPartition, Long> counts = new HashMap<>();
+
+  /// The rows reflect all that was committed before this time. Only release 0.4 reads it.
   private long completeMs;
 
   private long storedCompleteMs;
@@ -68,7 +70,8 @@ final class TableProgress {
     static final Mark NONE = new Mark(0, -1, 0);
   }
 
-  private TableProgress(Topics.Topic topic) {
+  private TableProgress(Topics topics, Topics.Topic topic) {
+    this.topics = topics;
     this.topic = topic;
   }
 
@@ -78,7 +81,7 @@ final class TableProgress {
   /// @throws Stale if the store can't be continued
   static TableProgress of(
       TableStore store, Topics topics, Topics.Topic topic, Map<TopicPartition, Long> starts) {
-    var progress = new TableProgress(topic);
+    var progress = new TableProgress(topics, topic);
     byte[] id = topic.id().getBytes(UTF_8);
     byte[] storedId = store.get(TOPIC);
     if (storedId == null) {
@@ -86,10 +89,11 @@ final class TableProgress {
       store.write(List.of(new Entry(TOPIC, id), progress.completeEntry(), progress.purged(starts)));
     } else if (Arrays.equals(id, storedId)) {
       progress.read(store);
-      progress.resume(topics, starts);
+      progress.resume(starts);
     } else {
       throw recreated();
     }
+    progress.notePurged();
     return progress;
   }
 
@@ -128,6 +132,7 @@ final class TableProgress {
       return false;
     }
     latest.put(record.partition(), record);
+    counts.merge(record.partition(), 1L, Long::sum);
     if (change instanceof TableView.Skip skip) {
       skipped = skipped.with(skip.problem());
       skippedMore = true;
@@ -145,15 +150,11 @@ final class TableProgress {
             throw truncated(partition);
           }
         });
-    catchingUp =
-        resumed && ends.entrySet().stream().anyMatch(end -> end.getValue() > next(end.getKey()));
-    requireTombstones();
   }
 
   /// Notes that the rows reflect all that was committed before a time.
   void complete(long timeMs) {
     completeMs = timeMs;
-    catchingUp = false;
   }
 
   /// The entries to write together with the rows of the records that were noted since the last
@@ -162,10 +163,11 @@ final class TableProgress {
   /// @param positions the next offset of each partition
   /// @throws Stale if the store can't be continued
   List<Entry> changes(Map<TopicPartition, Long> positions) {
-    requireTombstones();
+    requireTombstones(positions);
     List<Entry> changes = new ArrayList<>();
     positions.forEach((partition, position) -> move(partition, position, changes));
     latest.clear();
+    counts.clear();
     if (skippedMore) {
       skippedMore = false;
       changes.add(new Entry(SKIPPED, Packed.of(HEAP_BYTES, ByteBuffer.wrap(skipped.bytes()))));
@@ -214,10 +216,9 @@ final class TableProgress {
     }
   }
 
-  private void resume(Topics topics, Map<TopicPartition, Long> starts) {
-    resumed = true;
+  private void resume(Map<TopicPartition, Long> starts) {
     try {
-      tombstoneRetentionMs = topics.tombstoneRetentionMs(topic.name());
+      isCompacted = topics.isCompacted(topic.name());
     } catch (SqlRefusal e) {
       if (e.kind() != SqlRefusal.Kind.FORBIDDEN) {
         throw e;
@@ -248,7 +249,7 @@ final class TableProgress {
 
   private void move(TopicPartition partition, long position, List<Entry> changes) {
     Mark before = marks.getOrDefault(partition, Mark.NONE);
-    if (position >= before.nextOffset && unverified.remove(partition) && tombstoneRetentionMs < 0) {
+    if (position >= before.nextOffset && unverified.remove(partition) && !isCompacted) {
       // Only compaction removes a record from the middle of a log.
       throw truncated(partition);
     } else if (position > before.nextOffset) {
@@ -264,12 +265,34 @@ final class TableProgress {
     }
   }
 
-  /// An unread tombstone was written after [#completeMs], and is kept for `delete.retention.ms`.
-  private void requireTombstones() {
-    if (catchingUp
-        && tombstoneRetentionMs >= 0
-        && System.currentTimeMillis() - completeMs >= tombstoneRetentionMs) {
-      throw new Stale("it is older than delete.retention.ms, so tombstones may be gone");
+  /// No tombstone that is gone by now concerns a partition without rows.
+  private void notePurged() {
+    List<TopicPartition> unread =
+        topic.partitions().stream().filter(each -> next(each) == 0).toList();
+    if (!unread.isEmpty()) {
+      purgedBefore.putAll(topics.purged(unread));
+    }
+  }
+
+  /// The rule of backups and Iceberg tables: at a gap, the log tells whether compaction has removed
+  /// a tombstone that was not read.
+  private void requireTombstones(Map<TopicPartition, Long> positions) {
+    List<TopicPartition> gaps =
+        positions.entrySet().stream()
+            .filter(
+                each ->
+                    each.getValue() - next(each.getKey()) > counts.getOrDefault(each.getKey(), 0L))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!gaps.isEmpty()) {
+      topics
+          .purged(gaps)
+          .forEach(
+              (partition, offset) -> {
+                if (offset > Math.max(next(partition), purgedBefore.getOrDefault(partition, 0L))) {
+                  throw new Stale("compaction may have removed tombstones before they were read");
+                }
+              });
     }
   }
 

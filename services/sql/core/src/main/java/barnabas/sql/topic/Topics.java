@@ -12,6 +12,7 @@ import barnabas.sql.type.SqlRefusal;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.OwnTimestamps;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -282,12 +283,26 @@ public final class Topics implements AutoCloseable {
     return Long.parseLong(String.valueOf(configs(name).get("retention.ms")));
   }
 
-  /// `delete.retention.ms`: -1 unless the topic is compacted.
-  long tombstoneRetentionMs(String name) {
-    Map<String, @Nullable String> configs = configs(name);
-    return String.valueOf(configs.get("cleanup.policy")).contains("compact")
-        ? Long.parseLong(String.valueOf(configs.get("delete.retention.ms")))
-        : -1;
+  boolean isCompacted(String name) {
+    return String.valueOf(configs(name).get("cleanup.policy")).contains("compact");
+  }
+
+  /// The offsets after the last tombstone or marker that compaction has removed. Empty if a broker
+  /// is of release 0.3, which does not tell them.
+  SortedMap<TopicPartition, Long> purged(Collection<TopicPartition> partitions) {
+    Map<TopicPartition, Long> times = new TreeMap<>();
+    partitions.forEach(each -> times.put(each, OwnTimestamps.PURGED));
+    try {
+      return admin
+          .<SortedMap<TopicPartition, Long>>ask((one, reply) -> one.listOffsets(times, reply))
+          .join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Refused refused
+          && refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
+        return new TreeMap<>();
+      }
+      throw refusal(e);
+    }
   }
 
   Map<String, @Nullable String> configs(String name) {

@@ -15,7 +15,6 @@ import barnabas.sql.topic.TableStore;
 import barnabas.sql.topic.TableView;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Language;
-import barnabas.sql.type.Packed;
 import barnabas.sql.type.Values;
 import barnabas.testkit.Barnabas;
 import java.io.IOException;
@@ -184,17 +183,17 @@ class StoredTableTest {
     }
     write("a=1", "b=1");
     rows();
-    ageByDays(2);
-    rows();
-    assertThat(read).as("nothing was written meanwhile").containsExactly(1L);
-
     write("c=1");
     rows();
-    assertThat(read).as("after two days").endsWith(0L, 1L, 2L);
+    assertThat(read).as("without compaction").containsExactly(1L, 2L);
 
-    write("d=1");
+    write("a", "d=1");
+    purgeTombstones();
+
+    assertThat(rows()).containsExactly("b=1", "c=1", "d=1");
+    write("e=1");
     rows();
-    assertThat(read).as("after a moment").containsExactly(2L, 3L);
+    assertThat(read).as("after the purge was noticed").containsExactly(4L, 5L);
   }
 
   @ParameterizedTest
@@ -256,11 +255,14 @@ class StoredTableTest {
     assertThat(folder).doesNotExist();
   }
 
-  private void ageByDays(int days) {
-    try (TableStore store = folders.store(table())) {
-      store.open();
-      long timeMs = Instant.now().minus(Duration.ofDays(days)).toEpochMilli();
-      store.write(List.of(new TableStore.Entry(new byte[] {0, 1}, Packed.of(timeMs))));
+  /// The configs are changed back, so that only the log tells of it.
+  private void purgeTombstones() {
+    try (var admin = CLUSTER.admin()) {
+      admin
+          .alterTopic(topic, Map.of("max.compaction.lag.ms", "1", "delete.retention.ms", "0"))
+          .join();
+      BROKER.advance(Duration.ofMinutes(2));
+      admin.alterTopic(topic, Map.of("delete.retention.ms", "86400000")).join();
     }
   }
 
