@@ -16,7 +16,7 @@ needs_build='^workshop/(compat|chaos)$'
 computes_only='^(core/.*|workshop/(generator|prelink|lint|sim/ports|rules|fuzz))$'
 # The tests that only `./barnabas test --all` runs, and the exceptions among them.
 slow_tests='^barnabas/(compat|chaos|lint|sim/mutant)/|^barnabas/sim/(Sim|[A-Za-z]*Scene)Test'
-slow_tests+='|/(DamagedNode|[A-Za-z]*Safeguards|Differential|BackupModel|IncrementalBackup|OlderRelease)Test'
+slow_tests+='|/(DamagedNode|[A-Za-z]*Safeguards|Differential|BackupModel|TableModel|IncrementalBackup|OlderRelease)Test'
 slow_tests+='|/(Crash|Compaction|Storm|CoreStorm|HostileBytes|Amplification|[A-Za-z]*GroupSimulation)Test'
 client_tests='^barnabas/compat/StockClientsTest'
 first_seeds='barnabas/sim/SimTest.java#queuesKeepEveryPromiseOnSingleNodesAndInClusters'

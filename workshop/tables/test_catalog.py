@@ -28,6 +28,8 @@ class AnotherCatalog(unittest.TestCase):
             cluster.catalog().load_table("kafka.newest").delete("n = 200")
             cluster.start(1)
             cluster.await_health([1])
+            self.assertIn("it has no row", cluster.ask("tables verify newest", code=1))
+            self.assertIn("another engine", cluster.ask("tables resume newest"))
             for topic in topics:
                 serialize = cluster.avro(topic, record("Number", n="long", note=["null", record("Note", a="string")]))
                 cluster.send(topic, [{"key": "40", "value": serialize({"n": 240, "note": {"a": "new"}})},

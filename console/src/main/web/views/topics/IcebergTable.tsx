@@ -49,7 +49,7 @@ function Opener({ topic, dialog, label }: { topic: TopicDetails; dialog: string;
 }
 
 function Details({ topic, found, table }: { topic: TopicDetails; found: TopicTable; table: TableRow }) {
-  const { state, reason, resumeToken, node, contents } = table.status;
+  const { state, reason, resumeToken, node, contents, warning } = table.status;
   const lag = totalOf(topic.activity.lags.filter((each) => each.group === found.group));
   const stopped = state === "STOPPED";
   return (
@@ -64,6 +64,7 @@ function Details({ topic, found, table }: { topic: TopicDetails; found: TopicTab
           )}
         </Notice>
       )}
+      {warning && <Notice tone="warning">In this table, {warning}.</Notice>}
       {lag.lostRecords > 0 && !reason && (
         <Notice tone="danger">Retention has deleted records that the table lacks.</Notice>
       )}

@@ -17,6 +17,7 @@ import barnabas.http.jetty.JettyExchange;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Features;
 import barnabas.metadata.image.RecoveredImage;
 import barnabas.process.ServiceState;
 import barnabas.tables.catalog.WriterOptions;
@@ -55,7 +56,8 @@ final class TablesService extends Service<String> implements CatalogProvider {
         Map<String, String> all = new TreeMap<>(own);
         all.putIfAbsent("cleanup.policy", configs.getOrDefault("log.cleanup.policy", ""));
         all.putIfAbsent(
-            "delete.retention.ms", configs.getOrDefault("log.cleaner.delete.retention.ms", ""));
+            "max.compaction.lag.ms", configs.getOrDefault("log.cleaner.max.compaction.lag.ms", ""));
+        all.put(WriterOptions.FINALIZED, "" + Features.reached(image, Features.OWNERSHIP_LEVEL));
         all.put(WriterOptions.RECOVERIES, "" + RecoveredImage.recoveries(image));
         found.put(each.getKey().name(), all);
       }

@@ -58,6 +58,7 @@ import barnabas.tools.storage.RejoinCommand;
 import barnabas.tools.tables.CreateTableCommand;
 import barnabas.tools.tables.DeleteTableCommand;
 import barnabas.tools.tables.TablesCommand;
+import barnabas.tools.tables.VerifyTableCommand;
 import barnabas.tools.transfer.FinishCommand;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -178,6 +179,7 @@ final class CommandTree {
           List.of(
               new TablesCommand(terminal),
               new CreateTableCommand(terminal),
+              new VerifyTableCommand(terminal),
               new DeleteTableCommand(terminal));
       case "secure" -> List.of(new SecureCommand(terminal));
       case "completion" -> List.of(new CompletionCommand(terminal));

@@ -43,6 +43,11 @@ public record FormerIds(Map<String, List<Long>> ends, Map<String, List<Long>> ep
     return new FormerIds(ends, epochs);
   }
 
+  /// False for the further entry of an id among the [#ends].
+  public static boolean isId(String entry) {
+    return !entry.endsWith(STABLE);
+  }
+
   /// Adds the leader epochs of a topic's last batches, which its copy does not keep.
   ///
   /// @param lastEpochs -1 if unknown
@@ -105,6 +110,12 @@ public record FormerIds(Map<String, List<Long>> ends, Map<String, List<Long>> ep
         .filter(ends::containsKey)
         .mapToLong(each -> numberOf(ends, each, partition))
         .min();
+  }
+
+  /// The end of the records that a partition has from other topics; 0 if it is no copy. Its log
+  /// does not know which tombstones compaction had removed before that.
+  public long copiedEnd(int partition) {
+    return ends.keySet().stream().mapToLong(id -> numberOf(ends, id, partition)).max().orElse(0);
   }
 
   /// The leader epoch of a partition's last batch in the backup of the topic with that id; -1 if

@@ -84,7 +84,7 @@ final class PartitionBackup {
         }
         restartAt(start);
         cursor = cursor(cluster);
-      } else if (continues && batches.hasGap() && hasPurgedUnread(cluster)) {
+      } else if (continues && hasPurgedUnread(batches, cluster)) {
         restartAt(startOffset);
         cursor = cursor(cluster);
       } else if (!batches.all().isEmpty()) {
@@ -186,9 +186,10 @@ final class PartitionBackup {
   }
 
   /// Whether compaction may have removed a tombstone or marker that the earlier backup lacks.
-  private boolean hasPurgedUnread(Endpoint cluster) {
-    return cluster.purgedOffsets(List.of(partition)).getOrDefault(partition, Long.MAX_VALUE)
-        > before.endOffset();
+  private boolean hasPurgedUnread(CheckedBatches batches, Endpoint cluster) {
+    return batches.mayLackTombstone(
+        before.endOffset(),
+        () -> cluster.purgedOffsets(List.of(partition)).getOrDefault(partition, Long.MAX_VALUE));
   }
 
   private void advance(RecordBatch batch) {

@@ -75,6 +75,13 @@ public final class CreateTableCommand implements Runnable {
   @Nullable String columns;
 
   @Option(
+      names = "--timestamp-unit",
+      paramLabel = "UNIT",
+      description =
+          "Of a number for a TIMESTAMP among these columns: seconds, millis (the default), micros or nanos.")
+  @Nullable String unit;
+
+  @Option(
       names = "--stream",
       paramLabel = "NAME",
       description = "Copy these columns from a SQL stream on the topic.")
@@ -128,6 +135,7 @@ public final class CreateTableCommand implements Runnable {
         "iceberg.inexact.records", keepsInexact == null ? null : keepsInexact ? "keep" : "reject");
     changes.put(
         TablesClient.COLUMNS, columns == null && "bytes".equalsIgnoreCase(format) ? "" : columns);
+    changes.put("iceberg.json.timestamp.unit", unit == null ? null : unit.toLowerCase(Locale.ROOT));
     changes.values().removeIf(Objects::isNull);
     return changes;
   }

@@ -3,6 +3,7 @@ package barnabas.tools.tables;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
+import barnabas.connect.PrintableText;
 import barnabas.tables.catalog.TableNames;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.TablesReport;
@@ -182,6 +183,9 @@ public record TablesCommand(Terminal terminal) {
       String topic = row.status().topic();
       if (TablesClient.isStuck(row)) {
         lines.add(TablesClient.advice(row));
+      }
+      if (row.status().warning() instanceof String warning) {
+        lines.add("in the table of " + topic + ", " + PrintableText.line(warning));
       }
       String id = TableNames.group(topic);
       for (Activity.GroupSummary group : groups) {

@@ -48,11 +48,14 @@ class TablesCommandTest {
             "t",
             1,
             0,
-            new TableStatus.Contents("file:///lake/late", "append", 0, 0, 0, 0, -1, 0)));
+            new TableStatus.Contents("file:///lake/late", "append", 0, 0, 0, 0, -1, 0),
+            null,
+            null));
 
     assertThat(broker.run("tables", "list").err()).contains("a gap", "tables resume late");
     assertThat(broker.run("tables", "resume", "late", "--dry-run").out()).contains("a gap");
     assertThat(broker.run("doctor").out()).contains("late is blocked").doesNotContain("a gap");
+    assertThat(broker.run("tables", "verify", "late").refused()).contains("can't read tables");
     broker.run("tables", "delete", "late").done();
 
     assertThat(broker.run("tables", "show", "late", "--json").out())

@@ -29,6 +29,7 @@ import barnabas.tables.files.WarehouseIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -53,7 +54,7 @@ final class RowTarget implements Target {
   private final SimWorld world = new SimWorld(1);
   private final ReflectiveParser rejection =
       new ReflectiveParser(
-          "barnabas.tables.writer.RowSink",
+          "barnabas.tables.writer.RowMapper",
           "attempt",
           Record.class,
           ReadReport.class,
@@ -115,7 +116,7 @@ final class RowTarget implements Target {
     boolean registered = schema.startsWith("A") || schema.startsWith("P");
     RecordReader reader;
     try {
-      reader = new RecordReader("t", null, registered ? "" : schema);
+      reader = new RecordReader("t", null, registered ? "" : schema, ChronoUnit.MILLIS);
     } catch (ToolFailure _) {
       return null;
     }

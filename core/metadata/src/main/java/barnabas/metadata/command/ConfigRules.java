@@ -50,8 +50,8 @@ final class ConfigRules {
       if (fault != null) {
         return Verdict.of(INVALID_CONFIG, "%s", fault);
       }
-      if (ConfigKey.isOfTable(key.name()) && !Features.reached(image, Features.TABLES_LEVEL)) {
-        return Features.check(image, Features.TABLES_LEVEL, key.name());
+      if (ConfigKey.isOfTable(key.name()) && !Features.reached(image, tableLevel(key))) {
+        return Features.check(image, tableLevel(key), key.name());
       }
       if (isOfRegistry(key) && !Features.reached(image, Features.SCHEMAS_LEVEL)) {
         return Features.check(image, Features.SCHEMAS_LEVEL, key.name());
@@ -101,6 +101,12 @@ final class ConfigRules {
   }
 
   /// Release 0.2 does not know the schema registry's keys, and would not validate records.
+  private static short tableLevel(ConfigKey key) {
+    return key.name().equals("iceberg.verify") || key.name().equals("iceberg.json.timestamp.unit")
+        ? Features.OWNERSHIP_LEVEL
+        : Features.TABLES_LEVEL;
+  }
+
   private static boolean isOfRegistry(ConfigKey key) {
     return key.name().startsWith("schema.") || key.name().startsWith("confluent.");
   }

@@ -54,6 +54,11 @@ class AlterConfigsTest {
 
     rulings.level(Features.TABLES_LEVEL);
     assertThat(alter(TOPIC, TopicSettings.TABLE, SET, "true")).isEqualTo(NONE);
+    assertThat(rulings.alter(TOPIC, "iceberg.verify", SET, "1").message())
+        .contains("cluster finalize");
+
+    rulings.level(Features.OWNERSHIP_LEVEL);
+    assertThat(alter(TOPIC, "iceberg.verify", SET, "1")).isEqualTo(NONE);
   }
 
   @Test

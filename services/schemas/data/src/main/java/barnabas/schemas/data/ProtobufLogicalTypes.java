@@ -114,7 +114,7 @@ final class ProtobufLogicalTypes {
             it -> {
               int nanos = integer(it, nanosIndex);
               if (nanos % 1_000 != 0) {
-                ReadReport.noteLoss("a time has digits below a microsecond");
+                ReadReport.noteUnselected();
               }
               return Math.addExact(Math.multiplyExact(seconds.apply(it), 1_000_000), nanos / 1_000);
             },

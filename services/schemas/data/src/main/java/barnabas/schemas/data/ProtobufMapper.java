@@ -14,6 +14,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -44,13 +45,15 @@ final class ProtobufMapper {
 
   private final Nesting nesting = new Nesting();
   private final Set<DataOption> options;
+  private final TypeRegistry types;
 
-  private ProtobufMapper(Set<DataOption> options) {
+  private ProtobufMapper(Set<DataOption> options, TypeRegistry types) {
+    this.types = types;
     this.options = options;
   }
 
   static DataCodec codec(ProtobufCodec record, Set<DataOption> options) {
-    var mapper = new ProtobufMapper(options);
+    var mapper = new ProtobufMapper(options, record.anyTypes());
     Descriptor type = record.message();
     return new DataCodec(
         options.contains(DataOption.UNWRAP_RECORDS) && isWrapper(type)
@@ -85,7 +88,7 @@ final class ProtobufMapper {
     return nesting.expand(
         type,
         () -> fields(type).named(name),
-        () -> Mapping.recursive(type.getFullName(), ProtobufMapper::json));
+        () -> Mapping.recursive(type.getFullName(), this::json));
   }
 
   /// A oneof is a struct in which one field has a value.
@@ -153,7 +156,7 @@ final class ProtobufMapper {
                               ? ((Message) datum).getField(parts.get(index))
                               : get(datum, parts.get(index)),
                       (k, v) -> build(entry, k, v)),
-              () -> Mapping.array(Mapping.recursive(entry.getFullName(), ProtobufMapper::json)));
+              () -> Mapping.array(Mapping.recursive(entry.getFullName(), this::json)));
     } else {
       mapping = field.isRepeated() ? Mapping.array(single(field)) : single(field);
     }
@@ -281,9 +284,10 @@ final class ProtobufMapper {
         && !type.getFields().getFirst().isRepeated();
   }
 
-  private static String json(Object message) {
+  private String json(Object message) {
     try {
       return JsonFormat.printer()
+          .usingTypeRegistry(types)
           .preservingProtoFieldNames()
           .omittingInsignificantWhitespace()
           .print((Message) message);

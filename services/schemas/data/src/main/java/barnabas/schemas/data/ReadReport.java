@@ -16,6 +16,7 @@ public final class ReadReport {
   private long values;
   private boolean unselected;
   private @Nullable String loss;
+  private @Nullable String warning;
 
   public void during(Runnable reading) {
     ScopedValue.where(CURRENT, this).run(reading);
@@ -36,9 +37,19 @@ public final class ReadReport {
     return values * Integer.SIZE;
   }
 
-  /// The user has chosen columns, and the record has another field.
+  /// Why a value that was read exactly is probably not the meant one; null if none is.
+  public @Nullable String warning() {
+    return warning;
+  }
+
+  /// The columns lack a part that they are not meant to have: a field that the user has not chosen,
+  /// or the digits of a time below a microsecond.
   public static void noteUnselected() {
     CURRENT.get().unselected = true;
+  }
+
+  public static void noteWarning(String what) {
+    CURRENT.get().warning = what;
   }
 
   public static void noteLoss(String what) {

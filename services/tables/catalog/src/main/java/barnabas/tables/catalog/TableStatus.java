@@ -1,10 +1,12 @@
 package barnabas.tables.catalog;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The last report of a table's writer.
 ///
@@ -13,6 +15,8 @@ import java.util.stream.Stream;
 ///   it can't
 /// @param node the writer's broker; -1 before the first report
 /// @param configHash of the configs that the report is for
+/// @param warning why a value in the table is probably not the meant one; else null
+/// @param verification the last one; null if there was none
 public record TableStatus(
     String topic,
     State state,
@@ -20,7 +24,9 @@ public record TableStatus(
     String resumeToken,
     int node,
     int configHash,
-    Contents contents) {
+    Contents contents,
+    @Nullable String warning,
+    @Nullable Verification verification) {
   public TableStatus {
     Stream.of(topic, state, reason, resumeToken, contents).forEach(Objects::requireNonNull);
   }
@@ -60,12 +66,41 @@ public record TableStatus(
     }
   }
 
-  public static TableStatus starting(String topic) {
-    return new TableStatus(topic, State.STARTING, "", "", -1, 0, Contents.NONE);
+  /// A comparison of a table with its topic, up to the table's last commit.
+  ///
+  /// @param token the value of [#CONFIG] that has asked for it
+  /// @param rows that equal their records
+  /// @param errors the records that are in the error table instead of a row
+  /// @param unchecked the rows whose records the topic no longer has
+  /// @param examples of the differences
+  /// @param failure why there is no result; else empty
+  public record Verification(
+      String token,
+      long rows,
+      long errors,
+      long unchecked,
+      long differences,
+      List<String> examples,
+      String failure) {
+    /// The topic's config. Each new value asks the writer for a comparison.
+    public static final String CONFIG = "iceberg.verify";
+
+    public Verification {
+      Stream.of(token, examples, failure).forEach(Objects::requireNonNull);
+    }
+
+    public static Verification failed(String token, String failure) {
+      return new Verification(token, 0, 0, 0, 0, List.of(), failure);
+    }
   }
 
+  public static TableStatus starting(String topic) {
+    return new TableStatus(topic, State.STARTING, "", "", -1, 0, Contents.NONE, null, null);
+  }
+
+  /// Without the parts that can quote a record.
   public TableStatus in(State other, String why) {
-    return new TableStatus(topic, other, why, "", node, configHash, contents);
+    return new TableStatus(topic, other, why, "", node, configHash, contents, null, null);
   }
 
   /// @param configs those that are set on the topic

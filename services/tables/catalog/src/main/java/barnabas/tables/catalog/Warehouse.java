@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The folder or bucket of all tables. It converts between objects' names and the absolute
@@ -15,11 +17,30 @@ public record Warehouse(StoreUrl url, ObjectStore store) implements AutoCloseabl
   /// The catalog's entry for the file by which a writer knows that it shares the others' warehouse.
   public static final String MARKER = "warehouse";
 
+  /// Such as `https://ACCOUNT.blob.core.chinacloudapi.cn`.
+  private static final Pattern AZURE_ENDPOINT =
+      Pattern.compile("https://([\\w.-]+?)\\.(?:blob|dfs)\\.([\\w.-]+)(?::\\d+)?/*");
+
   public static Warehouse open(String text) throws IOException {
     StoreUrl url = StoreUrl.parse(text);
     return new Warehouse(url, ObjectStores.open(url));
   }
 
+  /// The location that other engines can open. In another cloud of Azure than the global one, it
+  /// has the host of that cloud, which release 0.4 takes for another warehouse.
+  public String readersLocation(String name) {
+    if (url instanceof StoreUrl.InBucket azure
+        && azure.scheme().equals("azure")
+        && AZURE_ENDPOINT.matcher(azure.options().getOrDefault("endpoint", ""))
+            instanceof Matcher endpoint
+        && endpoint.matches()) {
+      return location(name)
+          .replaceFirst("@[^/]+", "@" + endpoint.group(1) + ".dfs." + endpoint.group(2));
+    }
+    return location(name);
+  }
+
+  /// The location that each release accepts.
   public String location(String name) {
     return switch (url) {
       case StoreUrl.InFolder folder -> "file://" + folder + "/" + name;
@@ -48,8 +69,11 @@ public record Warehouse(StoreUrl url, ObjectStore store) implements AutoCloseabl
   }
 
   /// Hadoop spells these schemes differently.
-  private static String normalized(String location) {
-    return location.replaceFirst("^(file:)?/+", "file:///").replaceFirst("^s3a:", "s3:");
+  private String normalized(String location) {
+    String readers = readersLocation("");
+    return location.startsWith(readers)
+        ? location("") + location.substring(readers.length())
+        : location.replaceFirst("^(file:)?/+", "file:///").replaceFirst("^s3a:", "s3:");
   }
 
   /// The properties with which a reader finds the bucket. It needs credentials of its own.

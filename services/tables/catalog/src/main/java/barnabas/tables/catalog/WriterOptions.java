@@ -18,5 +18,8 @@ public final class WriterOptions {
   /// Among each table's configs: how often the cluster has been recovered.
   public static final String RECOVERIES = "barnabas.recoveries";
 
+  /// Among each table's configs: whether the upgrade from release 0.4 is finalized.
+  public static final String FINALIZED = "barnabas.finalized";
+
   private WriterOptions() {}
 }

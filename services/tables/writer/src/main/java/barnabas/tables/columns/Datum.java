@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
@@ -79,9 +81,36 @@ public record Datum(Schema schema, @Nullable Object value) {
     return isChange() && "t".equals(field("op").value);
   }
 
-  /// A key's values as JSON, which stays the same when a column is renamed or widened.
-  public String keyJson() {
-    return json().toString();
+  /// A key, with its values as JSON. These stay the same when a column is renamed or widened.
+  public record Key(KeySchema schema, String values) {}
+
+  /// The table that a change is from.
+  ///
+  /// @param source its name in the database; empty if the change has none
+  public record Origin(String source, List<String> columns) {}
+
+  public Key asKey() {
+    return new Key(KeySchema.of(schema), json().toString());
+  }
+
+  /// Null unless it is a change.
+  public @Nullable Origin origin() {
+    if (!isChange()) {
+      return null;
+    }
+    Datum source = field("source");
+    Schema row = field("after").schema;
+    return new Origin(
+        Stream.of("db", "schema", "table", "collection")
+            .filter(
+                each ->
+                    source.schema.type() == Schema.Type.STRUCT && source.schema.field(each) != null)
+            .flatMap(each -> Stream.ofNullable(source.field(each).value))
+            .map(Object::toString)
+            .collect(Collectors.joining(".")),
+        row.type() == Schema.Type.STRUCT
+            ? row.fields().stream().map(Field::name).toList()
+            : List.of());
   }
 
   Datum field(String name) {

@@ -4,6 +4,7 @@ import barnabas.admin.text.Utf8;
 import barnabas.schemas.data.ReadReport;
 import barnabas.schemas.format.JsonText;
 import barnabas.schemas.format.Limits;
+import barnabas.schemas.format.PlainValues;
 import barnabas.sql.format.ConnectTypes;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Statement;
@@ -12,24 +13,32 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.apache.iceberg.types.Types;
+import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Time;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
 /// Reads JSON by a Connect schema. Unlike SQL's and Connect's readers, it never rounds.
-enum JsonValues {
-  /// As Connect's JsonConverter writes it.
-  CONNECT,
-  /// As applications write it: names in any letter case, and decimals as digits.
-  PLAIN;
+///
+/// @param isPlain whether applications have written it, with names in any letter case and decimals
+///   as digits; else Connect's JsonConverter has
+/// @param unit of a number for a TIMESTAMP in plain JSON
+record JsonValues(boolean isPlain, ChronoUnit unit) {
+  static final JsonValues CONNECT = new JsonValues(false, ChronoUnit.MILLIS);
+
+  private static final Instant FEBRUARY_1970 = Instant.EPOCH.plus(31, ChronoUnit.DAYS);
 
   /// The schema of a list of columns in SQL's syntax. Names that SQL has in upper case become lower
   /// case.
@@ -50,20 +59,17 @@ enum JsonValues {
     if (json.isNull()) {
       return null;
     } else if (Decimal.LOGICAL_NAME.equals(schema.name())) {
-      return json.isTextual() && this == CONNECT
-          ? Decimal.toLogical(schema, bytes(json))
-          : number(json);
-    } else if (this == PLAIN && schema.name() != null && json.isTextual()) {
-      // A time.
-      return json.textValue();
+      return json.isTextual() && !isPlain ? Decimal.toLogical(schema, bytes(json)) : number(json);
+    } else if (isPlain && schema.name() != null) {
+      return time(schema.name(), json);
     }
     return switch (schema.type()) {
       case BOOLEAN -> expect(json.isBoolean(), "a boolean", json).booleanValue();
       case INT8, INT16, INT32 -> Primitives.whole(number(json), Types.IntegerType.get());
       case INT64 -> Primitives.whole(number(json), Types.LongType.get());
       case FLOAT32, FLOAT64 ->
-          json.isDouble() || (json.isTextual() && json.asText().matches("NaN|-?Infinity"))
-              ? Double.parseDouble(json.asText())
+          json.isDouble() || (json.isTextual() && json.asText().matches("NaN|[+-]?Infinity"))
+              ? PlainValues.real(json.asText())
               : Primitives.nearestDouble(number(json).toString());
       case STRING -> json.isTextual() ? json.textValue() : JsonText.compact(json);
       case BYTES -> bytes(json);
@@ -77,13 +83,42 @@ enum JsonValues {
     };
   }
 
+  /// A number counts days for a DATE, milliseconds for a TIME, and the unit for a TIMESTAMP.
+  private Object time(String type, JsonNode json) {
+    if (json.isTextual() && !PlainValues.isCount(json.textValue())) {
+      return json.textValue();
+    }
+    long count = (long) Primitives.whole(number(json), Types.LongType.get());
+    if (type.equals(Time.LOGICAL_NAME)) {
+      return count;
+    }
+    boolean isDate = type.equals(Date.LOGICAL_NAME);
+    if (PlainValues.isAfterYear9999(count, isDate ? ChronoUnit.DAYS : unit)) {
+      throw new DataException(explain(count, isDate, "after the year 9999"));
+    } else if (isDate) {
+      return count;
+    }
+    Instant time = Instant.EPOCH.plus(count, unit);
+    if (count > 0 && time.isBefore(FEBRUARY_1970)) {
+      ReadReport.noteWarning(explain(count, false, "in January 1970"));
+    }
+    return time;
+  }
+
+  private String explain(long count, boolean isDate, String when) {
+    return isDate
+        ? "as days since 1970, %d is %s".formatted(count, when)
+        : "as %s since 1970, the timestamp %d is %s; iceberg.json.timestamp.unit sets the unit"
+            .formatted(unit.name().toLowerCase(Locale.ROOT), count, when);
+  }
+
   private Object struct(Schema schema, JsonNode json) {
     ReadReport.countValues(schema.fields().size());
     @Nullable Object[] values = new Object[schema.fields().size()];
     json.forEachEntry(
         (name, value) -> {
           Field field = schema.field(name);
-          if (field == null && this == PLAIN) {
+          if (field == null && isPlain) {
             field = schema.field(name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT));
           }
           if (field != null
@@ -91,10 +126,13 @@ enum JsonValues {
                   || (!json.has(field.name()) && values[field.index()] == null))) {
             try {
               values[field.index()] = value(field.schema(), value);
-            } catch (DataException | ArithmeticException | IllegalArgumentException e) {
+            } catch (DataException
+                | ArithmeticException
+                | DateTimeException
+                | IllegalArgumentException e) {
               throw new DataException("field " + name + ": " + e.getMessage());
             }
-          } else if (!value.isNull() && this == PLAIN) {
+          } else if (!value.isNull() && isPlain) {
             ReadReport.noteUnselected();
           } else if (!value.isNull()) {
             ReadReport.noteLoss("the schema lacks the field " + name);
@@ -121,11 +159,11 @@ enum JsonValues {
   }
 
   private static BigDecimal number(JsonNode json) {
-    return json.isNumber()
-        ? json.decimalValue()
-        : new BigDecimal(
-            expect(json.asText().matches("-?\\d{1,200}(\\.\\d{1,200})?"), "a number", json)
-                .asText());
+    try {
+      return json.isNumber() ? json.decimalValue() : PlainValues.number(json.asText());
+    } catch (NumberFormatException _) {
+      throw new DataException("expected a number, not " + Limits.abbreviate(json));
+    }
   }
 
   private static byte[] bytes(JsonNode json) {

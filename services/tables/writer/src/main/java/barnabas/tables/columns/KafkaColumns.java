@@ -55,6 +55,12 @@ public final class KafkaColumns {
   public static final Schema ERRORS =
       new Schema(COLUMN, NestedField.optional(11, "reason", Types.StringType.get()));
 
+  /// The record of a row.
+  ///
+  /// @param micros its timestamp, which tells it from another record that had its offset before a
+  ///   restore
+  public record Source(int partition, long offset, @Nullable Long micros) {}
+
   private KafkaColumns() {}
 
   /// Copies the bytes, since the next fetch overwrites the record's.
@@ -88,6 +94,15 @@ public final class KafkaColumns {
   public static Schema upToKey(Schema table) {
     return table.select(
         names(COLUMN).stream().limit(KEY_POSITION + 1).map(each -> NAME + "." + each).toList());
+  }
+
+  /// Null for a row that another engine has added without a record. [#upToKey] suffices.
+  public static @Nullable Source source(StructLike row) {
+    return row.get(0, StructLike.class) instanceof StructLike struct
+            && struct.get(0, Integer.class) instanceof Integer partition
+            && struct.get(1, Long.class) instanceof Long offset
+        ? new Source(partition, offset, struct.get(2, Long.class))
+        : null;
   }
 
   /// Of a row with a [#key].

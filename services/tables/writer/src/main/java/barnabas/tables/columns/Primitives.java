@@ -64,27 +64,64 @@ final class Primitives {
     };
   }
 
-  /// The same values for an existing column, which is widened if Iceberg allows that. Null if no
-  /// value would fit.
+  /// The same values for an existing column, which is widened if Iceberg allows that. Null unless
+  /// the column then holds each value of the source's type.
   static @Nullable Column fitted(Column source, Type existing) {
     Type from = source.type();
+    if (!existing.isPrimitiveType()) {
+      return null;
+    }
     Type to = TypeUtil.isPromotionAllowed(existing, from.asPrimitiveType()) ? from : existing;
-    boolean number =
-        from instanceof Types.IntegerType
-            || from instanceof Types.LongType
-            || from instanceof Types.FloatType
-            || from instanceof Types.DoubleType
-            || from instanceof Types.DecimalType;
+    if (!TypeUtil.isPromotionAllowed(from, to.asPrimitiveType())) {
+      return null;
+    }
     UnaryOperator<Object> cast =
         switch (to) {
-          case Types.DecimalType decimal when number -> it -> scaled(exact(it), decimal);
-          case Type _ when to.equals(from) -> it -> it;
-          case Types.IntegerType _, Types.LongType _ when number -> it -> whole(exact(it), to);
-          case Types.DoubleType _ when number ->
-              it -> it instanceof Float small ? (double) small : nearestDouble(it.toString());
-          default -> null;
+          case Types.DecimalType decimal -> it -> scaled(bounded((BigDecimal) it), decimal);
+          case Types.LongType _ -> it -> ((Number) it).longValue();
+          case Types.DoubleType _ -> it -> ((Number) it).doubleValue();
+          default -> it -> it;
         };
-    return cast == null ? null : new Column(to, it -> cast.apply(source.converter().apply(it)));
+    return new Column(to, it -> cast.apply(source.converter().apply(it)));
+  }
+
+  static boolean isNumber(Type type) {
+    return switch (type.typeId()) {
+      case INTEGER, LONG, FLOAT, DOUBLE, DECIMAL -> true;
+      default -> false;
+    };
+  }
+
+  /// The same number in another type of number; null if that type does not hold it exactly.
+  static @Nullable Object copy(Number number, Type to) {
+    try {
+      Number copy =
+          switch (to) {
+            case Types.IntegerType _ -> Integer.valueOf(number.intValue());
+            case Types.LongType _ -> Long.valueOf(number.longValue());
+            case Types.FloatType _ -> Float.valueOf(number.floatValue());
+            case Types.DecimalType decimal ->
+                new BigDecimal(digits(number)).setScale(decimal.scale(), RoundingMode.DOWN);
+            default -> Double.valueOf(number.doubleValue());
+          };
+      return digits(copy).equals(digits(number))
+              && !(copy instanceof BigDecimal wide
+                  && wide.precision() > ((Types.DecimalType) to).precision())
+          ? copy
+          : null;
+    } catch (NumberFormatException _) {
+      // No decimal is infinite.
+      return null;
+    }
+  }
+
+  /// The same text for equal numbers of any type.
+  static String digits(Number number) {
+    String text =
+        number instanceof Float ? Double.toString(number.doubleValue()) : number.toString();
+    return text.endsWith("NaN") || text.endsWith("Infinity")
+        ? text
+        : new BigDecimal(text).stripTrailingZeros().toString();
   }
 
   /// @param type `int` or `long`
@@ -129,14 +166,6 @@ final class Primitives {
         : new Column(
             Types.DecimalType.of((int) precision, (int) Math.max(0, scale)),
             BigDecimal.class::cast);
-  }
-
-  private static BigDecimal exact(Object number) {
-    return number instanceof BigDecimal decimal
-        ? bounded(decimal)
-        : number instanceof Double || number instanceof Float
-            ? new BigDecimal(((Number) number).doubleValue())
-            : BigDecimal.valueOf(((Number) number).longValue());
   }
 
   private static BigDecimal scaled(BigDecimal number, Types.DecimalType type) {

@@ -16,6 +16,7 @@ import barnabas.sql.format.Envelope;
 import barnabas.sql.format.SchemaCodec;
 import barnabas.sql.type.SqlRefusal;
 import java.nio.ByteBuffer;
+import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,11 +35,15 @@ public final class RecordReader {
   private final @Nullable RegistryClient registry;
   private final @Nullable DataReader schemas;
   private final @Nullable Schema columns;
+  private final JsonValues plain;
   private final Map<ByteBuffer, Schema> envelopes = new HashMap<>();
 
   /// @param endpoint null without a registry
   /// @param jsonColumns empty if the values name their schemas
-  public RecordReader(String topic, @Nullable RegistryEndpoint endpoint, String jsonColumns) {
+  /// @param unit of a number for a TIMESTAMP among those columns
+  public RecordReader(
+      String topic, @Nullable RegistryEndpoint endpoint, String jsonColumns, ChronoUnit unit) {
+    plain = new JsonValues(true, unit);
     Set<DataOption> options = EnumSet.copyOf(SchemaCodec.OPTIONS);
     options.add(DataOption.REPORT_LOSSES);
     this.topic = topic;
@@ -72,7 +77,7 @@ public final class RecordReader {
     ByteBuffer bytes = requireNonNull(key ? record.key() : record.value());
     ByteBuffer header = SchemaFraming.header(record, key);
     if (columns != null && !key) {
-      return JsonValues.PLAIN.read(columns, bytes);
+      return plain.read(columns, bytes);
     } else if (WireFormat.read(bytes, header) != null) {
       if (schemas == null) {
         throw new RegistryException(

@@ -2,6 +2,7 @@ package barnabas.tables.columns;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import barnabas.schemas.data.ReadReport;
 import java.time.DateTimeException;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.avro.AvroSchemaUtil;
 import org.apache.iceberg.types.Type;
@@ -26,7 +28,8 @@ import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
-/// Adds and widens a table's columns for one schema of values. Owned by one thread.
+/// Adds and widens a table's columns for one schema of values. A field whose type fits none of its
+/// columns gets a further one, so no change of a schema rejects a record. Owned by one thread.
 public final class SchemaMerge {
   private static final int FIELDS_MAX = 1_000;
   private static final int DEPTH_MAX = 16;
@@ -41,7 +44,9 @@ public final class SchemaMerge {
   /// The table's schema after the merge, and the conversion of values to its rows.
   public record Result(org.apache.iceberg.Schema schema, Function<Object, Row> converter) {}
 
-  private record Part(Field source, int position, Column column) {}
+  /// @param copies the field's other columns of numbers, by position. Each gets the numbers that it
+  ///   holds exactly, so that queries on it go on when `long` becomes `double`
+  private record Part(Field source, int position, Column column, Map<Integer, Type> copies) {}
 
   private SchemaMerge(int lastId) {
     this.lastId = lastId;
@@ -66,8 +71,15 @@ public final class SchemaMerge {
         value -> (Row) row.converter().apply(struct ? value : new Object[] {value}));
   }
 
+  /// The name of the field whose values a column has.
+  public static String fieldOf(NestedField column) {
+    return requireNonNullElse(fieldInComment(column, _ -> false), column.name());
+  }
+
+  /// Null if the existing column can't hold each value.
+  ///
   /// @param existing null for a new column
-  private Column column(Schema source, @Nullable Type existing, int depth) {
+  private @Nullable Column column(Schema source, @Nullable Type existing, int depth) {
     if (depth > DEPTH_MAX) {
       throw new DataException("the schema has more than " + DEPTH_MAX + " levels");
     } else if (++visited > FIELDS_MAX) {
@@ -86,45 +98,39 @@ public final class SchemaMerge {
     } else if (source.type() == Schema.Type.MAP && (existing == null || existing.isMapType())) {
       column = map(source, (Types.MapType) existing, depth);
     }
-    String type = primitive == null ? source.type().getName() : primitive.type().toString();
-    return column != null
-        ? column
-        : new Column(
-            requireNonNull(existing),
-            _ -> {
-              throw new DataException("a " + type + " does not fit the column of type " + existing);
-            });
+    return column;
   }
 
   private Column struct(Schema source, List<NestedField> existing, int depth) {
     List<NestedField> fields = new ArrayList<>(existing);
-    Map<String, Integer> positions = new HashMap<>();
+    Map<String, List<Integer>> positions = new HashMap<>();
     for (int i = 0; i < fields.size(); i++) {
-      if (fieldInComment(fields.get(i), source) instanceof String field) {
-        positions.put(field, i);
-      } else if (!isReserved(fields.get(i).name())) {
-        positions.putIfAbsent(fields.get(i).name(), i);
+      String named = fieldInComment(fields.get(i), name -> source.field(name) != null);
+      if (named != null || !isReserved(fields.get(i).name())) {
+        positions
+            .computeIfAbsent(
+                requireNonNullElse(named, fields.get(i).name()), _ -> new ArrayList<>())
+            .add(i);
       }
     }
     List<Part> parts = new ArrayList<>();
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     existing.forEach(each -> taken.add(inFile(each.name())));
     for (Field field : source.fields()) {
-      int position = positions.getOrDefault(field.name(), fields.size());
-      NestedField before = position < fields.size() ? fields.get(position) : null;
-      Column column = column(field.schema(), before == null ? null : before.type(), depth + 1);
-      if (before == null) {
+      List<Integer> own = positions.getOrDefault(field.name(), List.of());
+      Part part = fitExisting(field, own, fields, depth + 1);
+      if (part == null) {
+        Column column = requireNonNull(column(field.schema(), null, depth + 1));
         String name = takeName(field.name(), taken);
+        part = part(field, fields.size(), column, own, fields);
         fields.add(
             NestedField.optional(
                 ++lastId,
                 name,
                 column.type(),
                 name.equals(field.name()) ? null : FIELD + field.name()));
-      } else {
-        fields.set(position, NestedField.from(before).ofType(column.type()).build());
       }
-      parts.add(new Part(field, position, column));
+      parts.add(part);
     }
     if (fields.isEmpty()) {
       // Parquet has no empty groups.
@@ -133,11 +139,43 @@ public final class SchemaMerge {
     return new Column(Types.StructType.of(fields), value -> row(value, parts, fields.size()));
   }
 
+  /// Takes the first of a field's columns that fits, and widens it. Null if none fits.
+  private @Nullable Part fitExisting(
+      Field field, List<Integer> own, List<NestedField> fields, int depth) {
+    int lastIdBefore = lastId;
+    int visitedBefore = visited;
+    for (int position : own) {
+      NestedField before = fields.get(position);
+      if (column(field.schema(), before.type(), depth) instanceof Column column) {
+        fields.set(position, NestedField.from(before).ofType(column.type()).build());
+        return part(field, position, column, own, fields);
+      }
+      lastId = lastIdBefore;
+      visited = visitedBefore;
+    }
+    return null;
+  }
+
+  private static Part part(
+      Field field, int position, Column column, List<Integer> own, List<NestedField> fields) {
+    Map<Integer, Type> copies = new HashMap<>();
+    for (int other : own) {
+      Type type = fields.get(other).type();
+      if (other != position && Primitives.isNumber(type) && Primitives.isNumber(column.type())) {
+        copies.put(other, type);
+      }
+    }
+    return new Part(field, position, column, copies);
+  }
+
   private static Row row(Object struct, List<Part> parts, int width) {
     @Nullable Object[] values = new Object[width];
     for (Part part : parts) {
       try {
         values[part.position] = part.column.convert(Datum.get(struct, part.source));
+        if (!part.copies.isEmpty() && values[part.position] instanceof Number number) {
+          part.copies.forEach((position, type) -> values[position] = Primitives.copy(number, type));
+        }
       } catch (DataException | ArithmeticException | DateTimeException | NumberFormatException e) {
         throw new DataException("field " + part.source.name() + ": " + e.getMessage());
       }
@@ -145,9 +183,12 @@ public final class SchemaMerge {
     return new Row(values);
   }
 
-  private Column list(Schema source, Types.@Nullable ListType existing, int depth) {
+  private @Nullable Column list(Schema source, Types.@Nullable ListType existing, int depth) {
     Column element =
         column(source.valueSchema(), existing == null ? null : existing.elementType(), depth + 1);
+    if (element == null) {
+      return null;
+    }
     var type =
         Types.ListType.ofOptional(
             existing == null ? ++lastId : existing.elementId(), element.type());
@@ -163,13 +204,15 @@ public final class SchemaMerge {
         });
   }
 
-  /// Null if the keys' type would change, which Iceberg does not allow.
+  /// Null also if the keys' type would change, which Iceberg does not allow.
   private @Nullable Column map(Schema source, Types.@Nullable MapType existing, int depth) {
     Column key =
         column(source.keySchema(), existing == null ? null : existing.keyType(), depth + 1);
     Column value =
         column(source.valueSchema(), existing == null ? null : existing.valueType(), depth + 1);
-    if (existing != null && !existing.keyType().equals(key.type())) {
+    if (key == null
+        || value == null
+        || (existing != null && !existing.keyType().equals(key.type()))) {
       return null;
     }
     var type =
@@ -215,12 +258,12 @@ public final class SchemaMerge {
   }
 
   /// Null also for a user's comment that only begins with the same word.
-  private static @Nullable String fieldInComment(NestedField column, Schema source) {
+  private static @Nullable String fieldInComment(NestedField column, Predicate<String> isField) {
     if (column.doc() == null || !column.doc().startsWith(FIELD)) {
       return null;
     }
     String field = column.doc().substring(FIELD.length());
-    return source.field(field) != null || column.name().startsWith(plain(field)) ? field : null;
+    return isField.test(field) || column.name().startsWith(plain(field)) ? field : null;
   }
 
   private static String plain(String field) {

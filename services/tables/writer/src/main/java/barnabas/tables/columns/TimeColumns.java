@@ -1,13 +1,13 @@
 package barnabas.tables.columns;
 
 import barnabas.schemas.data.ReadReport;
+import barnabas.schemas.format.PlainValues;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
 import org.apache.iceberg.types.Types;
 import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Time;
@@ -20,6 +20,16 @@ import org.jspecify.annotations.Nullable;
 final class TimeColumns {
   private static final long DAY_MICROS = 86_400_000_000L;
   private static final DateTimeFormatter AFTER_HOURS = DateTimeFormatter.ofPattern(":mm:ss.SSSSSS");
+
+  /// The years 1 to 9999. PyArrow fails on a whole table if one value is outside of them.
+  private static final long DAY_MIN = LocalDate.of(1, 1, 1).toEpochDay();
+
+  private static final long DAY_MAX = LocalDate.of(9999, 12, 31).toEpochDay();
+
+  /// Debezium's counts for infinite values are close to the ends of their types.
+  private static final long INFINITE_DAYS_MIN = 2_145_000_000;
+
+  private static final long INFINITE_COUNT_MIN = 9_223_372_036_000_000_000L;
 
   private TimeColumns() {}
 
@@ -42,12 +52,18 @@ final class TimeColumns {
   }
 
   private static Object days(Object value) {
-    return Math.toIntExact(
+    Instant time =
         switch (value) {
-          case String text -> LocalDate.parse(text, DateTimeFormatter.ISO_DATE).toEpochDay();
-          case Number days -> days.longValue();
-          default -> Math.floorDiv(count(value), DAY_MICROS / 1_000);
-        });
+          case Object _ when infinity(value, INFINITE_DAYS_MIN) instanceof Instant end ->
+              end.truncatedTo(ChronoUnit.DAYS);
+          case String text -> PlainValues.date(text);
+          case Number days -> Instant.EPOCH.plus(days.longValue(), ChronoUnit.DAYS);
+          default -> Instant.ofEpochMilli(count(value)).truncatedTo(ChronoUnit.DAYS);
+        };
+    if (!time.truncatedTo(ChronoUnit.DAYS).equals(time)) {
+      ReadReport.noteLoss("the date " + time + " has a time of day");
+    }
+    return (int) Math.floorDiv(micros(time), DAY_MICROS);
   }
 
   /// Text, since Spark refuses a whole table that has Iceberg's `time`.
@@ -59,9 +75,7 @@ final class TimeColumns {
         value -> {
           long micros =
               value instanceof String text
-                  ? micros(
-                      Instant.EPOCH.plusNanos(
-                          LocalTime.parse(text.replaceFirst("Z$", "")).toNanoOfDay()))
+                  ? micros(PlainValues.time(text))
                   : Math.multiplyExact(count(value), unitMicros);
           if (withinDay && (micros < 0 || micros >= DAY_MICROS)) {
             throw new DataException(value + " is not a time of day");
@@ -78,22 +92,45 @@ final class TimeColumns {
     return new Column(
         zoned ? Types.TimestampType.withZone() : Types.TimestampType.withoutZone(),
         value ->
-            value instanceof String text
-                ? micros(instant(text))
-                : Math.multiplyExact(count(value), unitMicros));
+            micros(
+                switch (value) {
+                  case Object _ when infinity(value, INFINITE_COUNT_MIN) instanceof Instant end ->
+                      end;
+                  case String text -> PlainValues.timestamp(text, ZoneOffset.UTC);
+                  case Instant time -> time;
+                  default ->
+                      Instant.EPOCH.plus(
+                          count(value), unitMicros == 1 ? ChronoUnit.MICROS : ChronoUnit.MILLIS);
+                }));
   }
 
-  /// In UTC unless it has an offset.
-  private static Instant instant(String text) {
-    var parsed = DateTimeFormatter.ISO_DATE_TIME.parse(text.replace(' ', 'T'));
-    return parsed.isSupported(ChronoField.OFFSET_SECONDS)
-        ? Instant.from(parsed)
-        : LocalDateTime.from(parsed).toInstant(ZoneOffset.UTC);
+  /// The last or the first time that readers can show, for PostgreSQL's `infinity` and `-infinity`.
+  /// Null for other values.
+  private static @Nullable Instant infinity(Object value, long countMin) {
+    int sign =
+        switch (value) {
+          case String text -> text.equals("infinity") ? 1 : text.equals("-infinity") ? -1 : 0;
+          case Instant _ -> 0;
+          case java.util.Date date when countMin == INFINITE_DAYS_MIN ->
+              Long.signum(date.toInstant().getEpochSecond() / 86_400 / countMin);
+          default -> Long.signum(count(value) / countMin);
+        };
+    if (sign == 0) {
+      return null;
+    }
+    ReadReport.noteUnselected();
+    return sign > 0
+        ? Instant.EPOCH.plus(DAY_MAX + 1, ChronoUnit.DAYS).minus(1, ChronoUnit.MICROS)
+        : Instant.EPOCH.plus(DAY_MIN, ChronoUnit.DAYS);
   }
 
+  /// Cuts further digits, which the clocks of Go and Java give to each timestamp.
   private static long micros(Instant time) {
-    if (time.getNano() % 1_000 != 0) {
-      ReadReport.noteLoss("a time has digits below a microsecond");
+    long day = Math.floorDiv(time.getEpochSecond(), DAY_MICROS / 1_000_000);
+    if (day < DAY_MIN || day > DAY_MAX) {
+      throw new DataException(time + " is not in the years 1 to 9999");
+    } else if (time.getNano() % 1_000 != 0) {
+      ReadReport.noteUnselected();
     }
     return Math.addExact(
         Math.multiplyExact(time.getEpochSecond(), 1_000_000), time.getNano() / 1_000);

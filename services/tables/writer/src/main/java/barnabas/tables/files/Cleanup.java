@@ -1,8 +1,11 @@
 package barnabas.tables.files;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -10,13 +13,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.apache.iceberg.ExpireSnapshots;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.ManifestFiles;
 import org.apache.iceberg.ManifestReader;
 import org.apache.iceberg.ReachableFileUtil;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotRef;
+import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.util.SnapshotUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,19 +36,44 @@ public record Cleanup(PinnedTable table) {
 
   private static final int SNAPSHOT_BYTES = 800;
 
-  /// An expiry reads the manifests of all snapshots, so it waits for a fifth more. It keeps tagged
-  /// snapshots.
-  public void expireSnapshots(int wanted) {
+  /// Expires the snapshots of the main branch beyond a number, and those that the writer's erasure
+  /// needs gone. The table's own retention goes first, and other engines' branches and staged
+  /// snapshots have only that. An expiry reads all manifests, so it waits for a fifth more.
+  ///
+  /// @param erasedBeforeMs a snapshot that was replaced earlier may have deleted rows
+  public void expireSnapshots(int wanted, long erasedBeforeMs, long nowMs) {
     int kept =
         Math.clamp(SNAPSHOTS_BYTES_MAX / (SNAPSHOT_BYTES + table.position().length()), 2, wanted);
-    if (isAllowed() && table.metadata().snapshots().size() > kept + kept / 5) {
-      table
-          .table()
-          .expireSnapshots()
-          .retainLast(kept)
-          .cleanExpiredMetadata(table.isBuiltIn())
-          .expireOlderThan(Long.MAX_VALUE)
-          .commit();
+    Set<Long> main = new HashSet<>(SnapshotUtil.currentAncestorIds(table.table()));
+    Set<Long> retained = new HashSet<>();
+    table.metadata().refs().values().forEach(ref -> retained.add(ref.snapshotId()));
+    addRetained(retained, main, nowMs);
+    List<Long> surplus = new ArrayList<>();
+    boolean erases = false;
+    long replacedMs = Long.MAX_VALUE;
+    int count = 0;
+    for (Snapshot each :
+        table.metadata().snapshots().stream()
+            .sorted(Comparator.comparing(Snapshot::sequenceNumber).reversed())
+            .toList()) {
+      boolean isCounted = main.contains(each.snapshotId()) || PinnedTable.isOwn(each);
+      count += isCounted ? 1 : 0;
+      if (!retained.contains(each.snapshotId())
+          && (!isCounted || count > kept || replacedMs < erasedBeforeMs)) {
+        surplus.add(each.snapshotId());
+        erases |= replacedMs < erasedBeforeMs;
+      }
+      replacedMs = isCounted ? each.timestampMillis() : replacedMs;
+    }
+    if (isAllowed() && (erases || surplus.size() > kept / 5)) {
+      ExpireSnapshots expiry =
+          table
+              .table()
+              .expireSnapshots()
+              .cleanExpiredMetadata(table.isBuiltIn())
+              .expireOlderThan(0);
+      surplus.forEach(expiry::expireSnapshotId);
+      expiry.commit();
     }
   }
 
@@ -82,6 +114,38 @@ public record Cleanup(PinnedTable table) {
       orphans.forEach((name, folder) -> table.io().deleteFile(folder + name));
       LOG.info("deleted the orphan files of {}: {}", table.table().name(), orphans.size());
     }
+  }
+
+  /// Adds the snapshots that Iceberg's retention keeps. Its default age does not apply to the
+  /// writer's snapshots, which would be thousands.
+  private void addRetained(Set<Long> retained, Set<Long> main, long nowMs) {
+    TableMetadata metadata = table.metadata();
+    long ownAgeMs = metadata.propertyAsLong(TableProperties.MAX_SNAPSHOT_AGE_MS, Long.MIN_VALUE);
+    long foreignAgeMs = ownAgeMs >= 0 ? ownAgeMs : TableProperties.MAX_SNAPSHOT_AGE_MS_DEFAULT;
+    for (Snapshot each : metadata.snapshots()) {
+      boolean isOwn = main.contains(each.snapshotId()) || PinnedTable.isOwn(each);
+      if (nowMs - each.timestampMillis() < (isOwn ? ownAgeMs : foreignAgeMs)) {
+        retained.add(each.snapshotId());
+      }
+    }
+    metadata
+        .refs()
+        .forEach(
+            (name, ref) -> {
+              long ageMs =
+                  requireNonNullElse(
+                      ref.maxSnapshotAgeMs(),
+                      name.equals(SnapshotRef.MAIN_BRANCH) ? ownAgeMs : foreignAgeMs);
+              int count =
+                  requireNonNullElse(
+                      ref.minSnapshotsToKeep(),
+                      metadata.propertyAsInt(TableProperties.MIN_SNAPSHOTS_TO_KEEP, 1));
+              for (Snapshot each : SnapshotUtil.ancestorsOf(ref.snapshotId(), metadata::snapshot)) {
+                if (ref.isBranch() && (count-- > 0 || nowMs - each.timestampMillis() < ageMs)) {
+                  retained.add(each.snapshotId());
+                }
+              }
+            });
   }
 
   private boolean exists(String location, Map<String, Set<String>> listings) {

@@ -26,6 +26,13 @@ final class FileNames {
     return dated.matches() && nowMs - Long.parseLong(dated.group(1)) > ORPHAN_AGE_MS_MIN;
   }
 
+  /// Whether a file was begun before a time. Another engine's file has no time, and counts as begun
+  /// in 1970.
+  static boolean precedes(String location, long timeMs) {
+    Matcher dated = DATED.matcher(of(location));
+    return (dated.matches() ? Long.parseLong(dated.group(1)) : 0) < timeMs;
+  }
+
   static boolean isOwn(String location) {
     return DATED.matcher(of(location)).matches();
   }

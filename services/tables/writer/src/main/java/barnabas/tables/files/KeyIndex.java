@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.iceberg.StructLike;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
@@ -70,7 +72,7 @@ public final class KeyIndex implements AutoCloseable {
   }
 
   /// A long key is replaced by its SHA-256.
-  static ByteBuffer keyOf(int partition, ByteBuffer key) {
+  public static ByteBuffer keyOf(int partition, ByteBuffer key) {
     boolean hashed = key.remaining() > KEY_BYTES_MAX;
     try {
       ByteBuffer stored =
@@ -97,11 +99,7 @@ public final class KeyIndex implements AutoCloseable {
       LOG.info("indexing the keys of {}", table.table().name());
     }
     for (StoredFile file : files) {
-      if (!file.isReadable()) {
-        throw new ToolFailure(
-            "another program has written equality deletes, or files that are not Parquet; have it rewrite "
-                + file.data().location());
-      }
+      file.requireReadable();
       long id = file.id();
       file.forEachRow(
           KafkaColumns.upToKey(table.table().schema()), (row, position) -> put(row, id, position));
@@ -119,6 +117,22 @@ public final class KeyIndex implements AutoCloseable {
             if (open.get(key.array(), value.array()) != RocksDB.NOT_FOUND) {
               visitor.accept(new Place(value.getLong(0), value.getInt(Long.BYTES)));
             }
+          }
+          return true;
+        });
+  }
+
+  /// Visits all entries in the order of their keys' unsigned bytes.
+  void forEach(BiConsumer<byte[], Place> visitor) {
+    writeChanges();
+    use(
+        open -> {
+          try (RocksIterator entries = open.newIterator()) {
+            for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+              var value = ByteBuffer.wrap(entries.value());
+              visitor.accept(entries.key(), new Place(value.getLong(), value.getInt()));
+            }
+            entries.status();
           }
           return true;
         });
@@ -177,7 +191,7 @@ public final class KeyIndex implements AutoCloseable {
   }
 
   /// RocksDB inserts sorted keys faster.
-  private void writeChanges() {
+  void writeChanges() {
     changes.sort(Comparator.comparing(Change::key));
     use(
         open -> {

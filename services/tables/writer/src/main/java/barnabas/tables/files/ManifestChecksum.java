@@ -6,6 +6,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.file.DataFileConstants;
+import org.apache.avro.io.BinaryDecoder;
+import org.apache.avro.io.DecoderFactory;
 
 /// The checksum of a manifest or manifest list (docs/format/tables.md). Avro has one only with
 /// Snappy, which not all engines read. So it is part of the sync marker, whose value is arbitrary.
@@ -18,8 +22,9 @@ final class ManifestChecksum {
 
   private ManifestChecksum() {}
 
+  /// Also for another engine's file, whose end can be checked.
   static boolean appliesTo(String location) {
-    return FileNames.isOwn(location) && location.endsWith(".avro");
+    return location.endsWith(".avro");
   }
 
   /// Changes the markers of a complete file in place.
@@ -31,16 +36,34 @@ final class ManifestChecksum {
     return file;
   }
 
-  /// Accepts a file without a checksum. If the last marker is damaged, Avro refuses the file.
+  /// Accepts a whole file without a checksum. Avro itself would read a cut file without an error.
   static byte[] verified(String location, byte[] file) throws IOException {
     var bytes = ByteBuffer.wrap(file);
     int last = file.length - MARKER_BYTES;
-    if (last >= 0
-        && bytes.getInt(last) == MAGIC
-        && bytes.getInt(last + CHECKSUM_AT) != checksum(file, markers(file))) {
+    if (!endsWithItsMarker(file)
+        || (bytes.getInt(last) == MAGIC
+            && bytes.getInt(last + CHECKSUM_AT) != checksum(file, markers(file)))) {
       throw new IOException(location + " does not match its checksum");
     }
     return file;
+  }
+
+  /// Whether the last bytes are the marker that the header names.
+  private static boolean endsWithItsMarker(byte[] file) {
+    try {
+      BinaryDecoder header = DecoderFactory.get().binaryDecoder(file, null);
+      header.skipFixed(DataFileConstants.MAGIC.length);
+      for (long count = header.skipMap(); count != 0; count = header.skipMap()) {
+        for (long i = 0; i < 2 * count; i++) {
+          header.skipBytes();
+        }
+      }
+      byte[] marker = new byte[MARKER_BYTES];
+      header.readFixed(marker);
+      return Arrays.equals(marker, 0, MARKER_BYTES, file, file.length - MARKER_BYTES, file.length);
+    } catch (IOException | AvroRuntimeException | UnsupportedOperationException _) {
+      return false;
+    }
   }
 
   /// The marker follows the header and each block, so the file ends with it.

@@ -1,5 +1,8 @@
 package barnabas.tables.files;
 
+import barnabas.tables.columns.KafkaColumns;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -14,8 +17,8 @@ import java.util.function.Predicate;
 import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataOperations;
 import org.apache.iceberg.FileScanTask;
-import org.apache.iceberg.RewriteFiles;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotUpdate;
@@ -23,10 +26,12 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.Transaction;
+import org.apache.iceberg.UpdateProperties;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.util.SnapshotUtil;
+import org.jspecify.annotations.Nullable;
 
 /// A table as it was loaded, with its own commits since. After any failure it must be loaded again.
 /// Closing it deletes the data files that no commit can have. Owned by one thread.
@@ -38,11 +43,29 @@ public final class PinnedTable implements AutoCloseable {
   /// The last sequence number whose files may have a narrower type than their column.
   private static final String WIDENED = "barnabas.widened";
 
+  /// The id of the writer's last snapshot, which its child still names after it has expired.
+  private static final String SNAPSHOT = "barnabas.snapshot";
+
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
   private final PinnedOperations operations;
   private final Table table;
   private final WarehouseIo io;
   private final List<WarehouseIo.Output> outputs = new ArrayList<>();
   private final List<String> uncommitted = new ArrayList<>();
+  private final Map<String, String> properties = new HashMap<>();
+
+  /// What other engines have done since the writer's commit on which the current snapshot builds.
+  public enum ForeignChange {
+    NONE,
+    /// They have replaced files by others with the same rows.
+    FILES,
+    /// They may have changed rows.
+    ROWS,
+    /// That commit has expired, so [#position] may be later than the rows.
+    UNKNOWN
+  }
 
   PinnedTable(String name, TableOperations catalog, WarehouseIo io) {
     this.io = io;
@@ -63,7 +86,26 @@ public final class PinnedTable implements AutoCloseable {
     return operations.current();
   }
 
-  /// The position that belongs to the current rows; empty before the first commit.
+  public ForeignChange foreignChange() {
+    ForeignChange change = ForeignChange.NONE;
+    Long parentId = null;
+    for (Snapshot each : SnapshotUtil.currentAncestors(table)) {
+      if (isOwn(each)) {
+        return change;
+      }
+      change =
+          change != ForeignChange.ROWS && DataOperations.REPLACE.equals(each.operation())
+              ? ForeignChange.FILES
+              : ForeignChange.ROWS;
+      parentId = each.parentId();
+    }
+    return lastPosition().isEmpty() || metadata().property(SNAPSHOT, "").equals("" + parentId)
+        ? change
+        : ForeignChange.UNKNOWN;
+  }
+
+  /// The position of the writer's commit on which the current snapshot builds; empty before the
+  /// first commit.
   public String position() {
     for (Snapshot each : SnapshotUtil.currentAncestors(table)) {
       if (each.summary().get(POSITION) instanceof String position) {
@@ -84,8 +126,45 @@ public final class PinnedTable implements AutoCloseable {
     SnapshotUpdate<?> update = change.apply(transaction);
     update.set(POSITION, position);
     update.commit();
-    transaction.updateProperties().set(POSITION, position).commit();
+    UpdateProperties next =
+        transaction
+            .updateProperties()
+            .set(POSITION, position)
+            .set(SNAPSHOT, "" + transaction.table().currentSnapshot().snapshotId());
+    properties.forEach(next::set);
+    next.commit();
     attempt(transaction::commitTransaction);
+    properties.clear();
+  }
+
+  /// Null if the table lacks it.
+  public <T> @Nullable T jsonProperty(String name, Class<T> type) {
+    String text = metadata().properties().get(name);
+    try {
+      return text == null ? null : JSON.readValue(text, type);
+    } catch (IOException e) {
+      throw new UncheckedIOException("the table's property " + name + " is malformed", e);
+    }
+  }
+
+  /// Stores a value as JSON, together with the rows that depend on it.
+  public void setWithNextCommit(String name, Object value) {
+    properties.put(name, JSON.valueToTree(value).toString());
+  }
+
+  /// Visits the records of all rows.
+  public void forEachSource(Consumer<KafkaColumns.Source> visitor) {
+    Schema projection = KafkaColumns.upToKey(table.schema());
+    for (StoredFile file : files(_ -> true)) {
+      file.requireReadable();
+      file.forEachRow(
+          projection,
+          (row, _) -> {
+            if (KafkaColumns.source(row) instanceof KafkaColumns.Source source) {
+              visitor.accept(source);
+            }
+          });
+    }
   }
 
   public void append(String position, List<DataFile> files) {
@@ -143,12 +222,12 @@ public final class PinnedTable implements AutoCloseable {
     uncommitted.forEach(io::deleteFile);
   }
 
-  /// Commits other files with the same rows.
-  void commit(RewriteFiles rewrite) {
-    attempt(rewrite.validateFromSnapshot(snapshotId()).set(POSITION, position())::commit);
+  static boolean isOwn(Snapshot snapshot) {
+    return snapshot.summary().containsKey(POSITION);
   }
 
-  long snapshotId() {
+  /// -1 without a snapshot.
+  public long snapshotId() {
     return PinnedOperations.snapshotId(metadata());
   }
 
@@ -169,7 +248,7 @@ public final class PinnedTable implements AutoCloseable {
   }
 
   /// The current data files that match, with their deletes.
-  List<StoredFile> files(Predicate<StoredFile> wanted) {
+  public List<StoredFile> files(Predicate<StoredFile> wanted) {
     List<StoredFile> files = new ArrayList<>();
     forEachFile(
         file -> {

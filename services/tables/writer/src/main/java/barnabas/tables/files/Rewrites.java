@@ -7,9 +7,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotUpdate;
+import org.apache.iceberg.Transaction;
 import org.apache.iceberg.util.BinPacking;
 import org.apache.iceberg.util.PartitionMap;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// of similar size are merged, so a row is copied only a few times.
 ///
 /// @param index null for a table without upserts
-public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
+/// @param erasedBeforeMs a file that was begun earlier is rewritten if it has anything of a deleted
+///   row
+public record Rewrites(PinnedTable table, @Nullable KeyIndex index, long erasedBeforeMs) {
   private static final int FAN_IN = 6;
   private static final int CANDIDATES_MAX = 20_000;
   private static final int GROUP_FILES_MAX = 200;
@@ -29,28 +36,48 @@ public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
   /// A partition without a new file in so many commits is merged whole.
   private static final int SETTLED_COMMITS = 100;
 
-  /// Commits one rewrite.
+  /// Commits one rewrite of files, and one of manifests.
   ///
   /// @param goesOn asked before each further group of files
   /// @return whether work is left
   public boolean run(BooleanSupplier goesOn) {
     Iterator<List<StoredFile>> groups = groups().iterator();
-    if (!groups.hasNext()) {
-      return false;
+    if (groups.hasNext()) {
+      commit(
+          transaction -> {
+            RewriteFiles rewrite =
+                transaction.newRewrite().validateFromSnapshot(table.snapshotId());
+            do {
+              copy(groups.next(), rewrite);
+            } while (groups.hasNext() && goesOn.getAsBoolean());
+            return rewrite;
+          });
     }
+    if (table.table().currentSnapshot() instanceof Snapshot snapshot
+        && snapshot.dataManifests(table.io()).stream().anyMatch(this::hasErasedBounds)) {
+      commit(each -> each.rewriteManifests().clusterBy(_ -> 0).rewriteIf(this::hasErasedBounds));
+    }
+    return groups.hasNext();
+  }
+
+  private void commit(Function<Transaction, SnapshotUpdate<?>> change) {
     if (index != null) {
       index.follow(table);
       index.beginChanges();
     }
-    RewriteFiles rewrite = table.table().newRewrite();
-    do {
-      copy(groups.next(), rewrite);
-    } while (groups.hasNext() && goesOn.getAsBoolean());
-    table.commit(rewrite);
+    table.commit(table.position(), change);
     if (index != null) {
       index.endChanges(table);
     }
-    return groups.hasNext();
+  }
+
+  /// The entry of a removed file has the lowest and the highest value of each column.
+  private boolean hasErasedBounds(ManifestFile manifest) {
+    return manifest.hasDeletedFiles() && FileNames.precedes(manifest.path(), erasedBeforeMs);
+  }
+
+  private boolean hasErasedRows(StoredFile file) {
+    return !file.deletes().isEmpty() && FileNames.precedes(file.data().location(), erasedBeforeMs);
   }
 
   private List<List<StoredFile>> groups() {
@@ -127,7 +154,7 @@ public record Rewrites(PinnedTable table, @Nullable KeyIndex index) {
   /// than its column. The row groups of another engine's large files may not fit the heap.
   private boolean isDue(StoredFile file) {
     return 2 * file.deletedCount() >= file.data().recordCount()
-        || (table.precedesWidening(file.data())
+        || ((table.precedesWidening(file.data()) || hasErasedRows(file))
             && (size(file) < SMALL_BYTES || FileNames.isOwn(file.data().location())));
   }
 

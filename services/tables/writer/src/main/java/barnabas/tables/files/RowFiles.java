@@ -52,6 +52,11 @@ public final class RowFiles implements AutoCloseable {
   private static final int OPEN_MAX = 3;
   private static final int OPEN_FIELDS_MAX = 200;
   private static final int FILES_MAX = 500;
+
+  /// Of the files that wait for a commit, each of which has statistics for each field. Rows in no
+  /// order of time wait for many partitions, and would otherwise get a file each.
+  private static final int WAITING_FIELDS_MAX = 100_000;
+
   private static final long WAITING_BYTES_MAX = 24 << 20;
   private static final int SIZE_CHECK_BYTES = 1 << 20;
 
@@ -130,7 +135,9 @@ public final class RowFiles implements AutoCloseable {
 
   /// Whether it is time to commit.
   public boolean isFull() {
-    return hasFullFile || written.size() + waiting.size() >= FILES_MAX;
+    return hasFullFile
+        || written.size() >= FILES_MAX
+        || waiting.size() >= Math.max(FILES_MAX, WAITING_FIELDS_MAX / schema.highestFieldId());
   }
 
   /// Stores all rows, and returns all files so far.

@@ -1,5 +1,6 @@
 package barnabas.tables.files;
 
+import barnabas.admin.text.ToolFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
@@ -25,19 +26,28 @@ import org.apache.parquet.ParquetReadOptions;
 import org.apache.parquet.conf.PlainParquetConfiguration;
 
 /// A data file of a snapshot, with the delete files that apply to it.
-record StoredFile(Table table, DataFile data, List<DeleteFile> deletes) {
+public record StoredFile(Table table, DataFile data, List<DeleteFile> deletes) {
   long id() {
     return FileNames.id(data.location());
   }
 
   /// Other engines may write other formats, and equality deletes.
-  boolean isReadable() {
+  public boolean isReadable() {
     return data.format() == FileFormat.PARQUET
         && deletes.stream()
             .allMatch(
                 each ->
                     each.content() == FileContent.POSITION_DELETES
                         && each.format() == FileFormat.PARQUET);
+  }
+
+  /// @throws ToolFailure unless it [#isReadable]
+  public void requireReadable() {
+    if (!isReadable()) {
+      throw new ToolFailure(
+          "another program has written equality deletes, or files that are not Parquet; have it rewrite "
+              + data.location());
+    }
   }
 
   /// The delete files that concern no other data file.
@@ -71,7 +81,7 @@ record StoredFile(Table table, DataFile data, List<DeleteFile> deletes) {
   }
 
   /// Visits the rows that are not deleted, with their positions, and returns their number.
-  long forEachRow(Schema projection, ObjIntConsumer<StructLike> visitor) {
+  public long forEachRow(Schema projection, ObjIntConsumer<StructLike> visitor) {
     BitSet deleted = deletedBy(deletes);
     read(
         data,

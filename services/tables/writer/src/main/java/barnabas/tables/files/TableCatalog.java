@@ -6,27 +6,17 @@ import barnabas.tables.catalog.TableNames;
 import barnabas.tables.columns.KafkaColumns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
-import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.TableProperties;
-import org.apache.iceberg.catalog.Catalog;
-import org.apache.iceberg.catalog.SessionCatalog;
-import org.apache.iceberg.catalog.SupportsNamespaces;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
-import org.apache.iceberg.exceptions.NoSuchNamespaceException;
-import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.exceptions.ValidationException;
-import org.apache.iceberg.rest.HTTPClient;
-import org.apache.iceberg.rest.RESTSessionCatalog;
-import org.apache.iceberg.rest.RESTUtil;
 import org.jspecify.annotations.Nullable;
 
 /// Loads and creates tables, in the built-in catalog or in another REST catalog. Thread-safe.
@@ -36,47 +26,32 @@ public final class TableCatalog {
 
   private final CatalogLog log;
   private final WarehouseIo io;
-  private final @Nullable Catalog external;
+  private final @Nullable ExternalCatalog external;
 
   /// @param rest the properties of another catalog; empty for the built-in one
   public TableCatalog(CatalogLog log, WarehouseIo io, Map<String, String> rest) {
     this.log = log;
     this.io = io;
-    if (rest.isEmpty()) {
-      external = null;
-    } else {
-      var session =
-          new RESTSessionCatalog(
-              all ->
-                  HTTPClient.builder(all)
-                      .uri(all.get("uri"))
-                      .withHeaders(RESTUtil.configHeaders(all))
-                      .build(),
-              (_, _) -> io);
-      Map<String, String> properties =
-          new HashMap<>(
-              Map.of(
-                  "rest.client.connection-timeout-ms",
-                  "10000",
-                  "rest.client.socket-timeout-ms",
-                  "30000"));
-      properties.putAll(rest);
-      session.initialize("external", properties);
-      external = session.asCatalog(SessionCatalog.SessionContext.createEmpty());
+    external = rest.isEmpty() ? null : new ExternalCatalog(rest, io);
+  }
+
+  /// The location of a table's metadata, which each commit changes; empty without such a table.
+  public String version(String name) {
+    if (external == null) {
+      return log.catchUp().entry(name).location();
     }
+    return external.load(name) instanceof TableOperations operations
+        ? operations.current().metadataFileLocation()
+        : "";
   }
 
   /// Null if there is no such table.
   ///
   /// @throws ToolFailure if it is not this topic's, or can't be written any more
   public @Nullable PinnedTable load(String name, String topic) {
-    TableOperations operations;
-    try {
-      operations =
-          external == null
-              ? new LogOperations(log, io, name, topic)
-              : ((BaseTable) external.loadTable(TableIdentifier.parse(name))).operations();
-    } catch (NoSuchTableException | NoSuchNamespaceException _) {
+    TableOperations operations =
+        external == null ? new LogOperations(log, io, name, topic) : external.load(name);
+    if (operations == null) {
       return null;
     }
     TableMetadata metadata = operations.current();
@@ -117,11 +92,13 @@ public final class TableCatalog {
   }
 
   /// Each table has a new folder, so none can delete the files of an earlier one with its name.
-  public PinnedTable create(String name, String topic, Schema schema) {
+  ///
+  /// @param isFinalized false while release 0.4 must be able to continue the table
+  public PinnedTable create(String name, String topic, Schema schema, boolean isFinalized) {
     TableIdentifier id = TableIdentifier.parse(name);
+    String folder = id.namespace() + "/" + TableNames.folderPrefix(topic) + UUID.randomUUID();
     String location =
-        io.warehouse()
-            .location(id.namespace() + "/" + TableNames.folderPrefix(topic) + UUID.randomUUID());
+        isFinalized ? io.warehouse().readersLocation(folder) : io.warehouse().location(folder);
     Map<String, String> properties =
         Map.of(
             TOPIC,
@@ -149,19 +126,6 @@ public final class TableCatalog {
               schema, PartitionSpec.unpartitioned(), location, properties));
       return new PinnedTable(name, operations, io);
     }
-    if (external instanceof SupportsNamespaces namespaces
-        && !namespaces.namespaceExists(id.namespace())) {
-      namespaces.createNamespace(id.namespace());
-    }
-    return new PinnedTable(
-        name,
-        ((BaseTable)
-                external
-                    .buildTable(id, schema)
-                    .withLocation(location)
-                    .withProperties(properties)
-                    .create())
-            .operations(),
-        io);
+    return new PinnedTable(name, external.create(id, schema, location, properties), io);
   }
 }

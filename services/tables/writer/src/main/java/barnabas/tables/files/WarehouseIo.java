@@ -99,7 +99,7 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
         return new RangeStream(warehouse.store(), call(() -> warehouse.name(location)), getLength);
       }
       InputFile whole = readWhole(warehouse, location);
-      if (whole.getLength() != getLength) {
+      if (whole.getLength() != getLength && FileNames.isOwn(location)) {
         throw new UncheckedIOException(
             new IOException(location + " should have " + getLength + " bytes"));
       }

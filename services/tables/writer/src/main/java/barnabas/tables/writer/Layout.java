@@ -109,7 +109,7 @@ record Layout(Mode mode, boolean decodes) {
       values++;
       if (reader instanceof RecordReader decoding) {
         var _ =
-            RowSink.attempt(
+            RowMapper.attempt(
                 record,
                 new ReadReport(),
                 () -> {

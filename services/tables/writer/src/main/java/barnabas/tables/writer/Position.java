@@ -1,40 +1,51 @@
 package barnabas.tables.writer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.text.ToolFailure;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /// The records that a topic's two tables have. It is a part of each commit (docs/format/tables.md).
 ///
 /// @param offsets the next one of each partition
 /// @param epochs the leader epoch of each partition's last record; -1 if unknown
-/// @param completeMs the tables lack no tombstone from before this time
+/// @param completeMs the tables lack no tombstone from before this time; only release 0.4 reads it
 /// @param errorFiles the sizes of the files that this commit adds to the error table, by location
+/// @param compacted for each partition, the offset before which compaction has lost nothing that
+///   the table should have; empty in a commit of release 0.4
+/// @param formerIds the topic's config `import.former.ids`
 record Position(
     int format,
     String topicId,
     List<Long> offsets,
     List<Integer> epochs,
     long completeMs,
-    Map<String, Long> errorFiles) {
+    Map<String, Long> errorFiles,
+    List<Long> compacted,
+    String formerIds) {
   static final int FORMAT = 1;
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
+  Position {
+    compacted = requireNonNullElse(compacted, List.of());
+    formerIds = requireNonNullElse(formerIds, "");
+  }
+
   /// @param text empty for a new table
   static Position parse(String text) {
     if (text.isEmpty()) {
-      return new Position(FORMAT, "", List.of(), List.of(), System.currentTimeMillis(), Map.of());
+      return new Position(
+          FORMAT, "", List.of(), List.of(), System.currentTimeMillis(), Map.of(), List.of(), "");
     }
     try {
       if (JSON.readTree(text).path("format").asInt() > FORMAT) {
@@ -54,16 +65,37 @@ record Position(
     return JSON.valueToTree(this).toString();
   }
 
-  /// Stands for this position, so an operator accepts one loss and no later one.
-  String token() {
-    return UUID.nameUUIDFromBytes((topicId + offsets + epochs).getBytes(UTF_8))
-        .toString()
-        .substring(0, 8);
+  long compacted(int partition) {
+    return partition < compacted.size() ? compacted.get(partition) : 0;
+  }
+
+  /// Whether a commit with this position would tell nothing new after one with the other.
+  boolean repeats(Position other) {
+    return topicId.equals(other.topicId)
+        && offsets.equals(other.offsets)
+        && epochs.equals(other.epochs)
+        && formerIds.equals(other.formerIds);
+  }
+
+  /// The position that is at most at these offsets.
+  Position atMost(long[] ends) {
+    List<Long> lower = new ArrayList<>(offsets);
+    List<Integer> known = new ArrayList<>(epochs);
+    List<Long> harmless = new ArrayList<>();
+    for (int i = 0; i < offsets.size(); i++) {
+      harmless.add(compacted(i));
+      if (ends[i] < offsets.get(i)) {
+        lower.set(i, ends[i]);
+        known.set(i, -1);
+        harmless.set(i, Math.min(ends[i], compacted(i)));
+      }
+    }
+    return new Position(format, topicId, lower, known, completeMs, Map.of(), harmless, formerIds);
   }
 
   private boolean isComplete() {
     return Stream.of(topicId, offsets, epochs, errorFiles).allMatch(Objects::nonNull)
-        && Stream.of(offsets, epochs, errorFiles.values())
+        && Stream.of(offsets, epochs, compacted, errorFiles.values())
             .flatMap(Collection::stream)
             .allMatch(Objects::nonNull)
         && offsets.size() == epochs.size();

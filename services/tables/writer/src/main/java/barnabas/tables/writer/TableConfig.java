@@ -1,12 +1,15 @@
 package barnabas.tables.writer;
 
-import barnabas.client.FormerIds;
+import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.WriterOptions;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Map;
 
 /// The configs of a topic with a table. The broker has validated them.
 record TableConfig(String topic, Map<String, String> values) {
+  private static final long ERASURE_MS_MAX = 7 * 86_400_000L;
+
   long intervalMs() {
     return Long.parseLong(text("iceberg.commit.interval.ms", "60000"));
   }
@@ -43,16 +46,33 @@ record TableConfig(String topic, Map<String, String> values) {
     return word("cleanup.policy").contains("compact");
   }
 
-  long tombstoneMs() {
-    return Long.parseLong(text("delete.retention.ms", "86400000"));
+  /// The time after which the value of a deleted or replaced row is in no file of the table.
+  long erasureMs() {
+    return Math.min(
+        ERASURE_MS_MAX, Long.parseLong(text("max.compaction.lag.ms", "" + ERASURE_MS_MAX)));
+  }
+
+  ChronoUnit timestampUnit() {
+    return ChronoUnit.valueOf(
+        text("iceberg.json.timestamp.unit", "millis").toUpperCase(Locale.ROOT));
+  }
+
+  /// Empty unless a comparison with the topic is asked for.
+  String verifyToken() {
+    return text(TableStatus.Verification.CONFIG, "");
+  }
+
+  /// Whether no broker can go back to release 0.4.
+  boolean isFinalized() {
+    return Boolean.parseBoolean(text(WriterOptions.FINALIZED, "false"));
   }
 
   String recoveries() {
     return text(WriterOptions.RECOVERIES, "0");
   }
 
-  FormerIds formerIds() {
-    return FormerIds.parse(text("import.former.ids", ""));
+  String formerIds() {
+    return text("import.former.ids", "");
   }
 
   private String word(String key) {

@@ -20,11 +20,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.exceptions.NotAuthorizedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,16 @@ final class TableWriter implements AutoCloseable {
   private static final long SWEEP_MS = 24 * IDLE_MS_MAX;
   private static final int ROUNDS_PER_REWRITE = 3;
   private static final long MAINTENANCE_BACKOFF_MS = 60_000;
-  private static final int SAMPLE_TURNS = 15;
+
+  /// For a sample, a comparison after another engine's commit, and a backlog of small files.
+  private static final int LONG_TURNS = 15;
+
+  /// So many new files are merged at once, and not after [#ROUNDS_PER_REWRITE].
+  private static final int BACKLOG_FILES = 100;
+
+  /// A deleted row leaves its data file, then the manifests, then the snapshots. Each takes up to
+  /// this part of the time of erasure, and the last part is for the waits between rounds.
+  private static final int ERASURE_STEPS = 4;
 
   /// In a row. While a table moves to another writer, lost commits are no failure.
   private static final int CONFLICTS_MAX = 4;
@@ -52,6 +62,7 @@ final class TableWriter implements AutoCloseable {
   private final WriterContext context;
   private final String topic;
   private final KeyIndex index;
+  private final Verifier verifier;
   private final Backoff backoff = new Backoff();
   private volatile TableStatus status;
   private TableStatus.Contents contents;
@@ -60,6 +71,14 @@ final class TableWriter implements AutoCloseable {
   private @Nullable TopicBounds reached;
 
   private @Nullable TableConfig lastConfig;
+
+  /// The table's metadata file after the last round. Another engine's commit changes it.
+  private String version = "";
+
+  /// The block for another engine's commit, which is costly to find again. It holds for [#version].
+  private @Nullable Blocked foreignBlock;
+
+  private @Nullable String warning;
 
   /// The leader epochs of the last round that has read all partitions.
   private List<Integer> checkedEpochs = List.of();
@@ -71,7 +90,7 @@ final class TableWriter implements AutoCloseable {
   private int maintainedSchemaId;
   private long maintainedMs;
   private long roundMs;
-  private long completeMs;
+  private long maintainedFileCount;
   private long sweptMs;
   private int roundsUntilRewrite;
   private int conflicts;
@@ -81,7 +100,10 @@ final class TableWriter implements AutoCloseable {
     this.topic = topic;
     index = new KeyIndex(context.indexes().resolve(topic));
     status = TableStatus.starting(topic);
-    contents = context.log().statuses().getOrDefault(topic, status).contents();
+    TableStatus stored = context.log().statuses().getOrDefault(topic, status);
+    contents = stored.contents();
+    warning = stored.warning();
+    verifier = new Verifier(context, stored.verification());
   }
 
   /// Callable on any thread.
@@ -93,21 +115,56 @@ final class TableWriter implements AutoCloseable {
   ///
   /// @return the time until the next one
   long run(TableConfig config) {
+    verifier.advance(config, turns(1));
+    long delayMs = runRound(config);
+    return verifier.isRunning() ? 0 : delayMs;
+  }
+
+  /// Deletes the cache, when another writer has the table or none.
+  void retire(boolean stopped) {
+    verifier.close();
+    index.delete();
+    if (stopped) {
+      if (context.log().catchUp().statuses().containsKey(topic)) {
+        // The table shows this state when it is enabled again.
+        context.log().report(status.in(TableStatus.State.STARTING, ""));
+      }
+      var _ = context.log().admin().deleteGroup(TableNames.group(topic));
+    }
+  }
+
+  @Override
+  public void close() {
+    verifier.close();
+    index.close();
+  }
+
+  private long runRound(TableConfig config) {
     long beganMs = System.currentTimeMillis();
     try {
       TopicBounds bounds = TopicBounds.read(context.log().admin(), topic);
+      if (lastConfig != null
+          && (!lastConfig.jsonColumns().equals(config.jsonColumns())
+              || lastConfig.timestampUnit() != config.timestampUnit())) {
+        warning = null;
+      }
+      boolean isSameConfig = config.equals(lastConfig);
+      if (foreignBlock != null && isSameConfig && !isChangedByOthers()) {
+        throw foreignBlock;
+      }
       if (!bounds.equals(reached)
-          || !config.equals(lastConfig)
+          || !isSameConfig
           || !maintenanceFailure.isEmpty()
-          || beganMs - roundMs > IDLE_MS_MAX) {
+          || beganMs - roundMs > Math.min(IDLE_MS_MAX, erasureWaitMs(config))
+          || isChangedByOthers()) {
         reached = null;
+        foreignBlock = null;
         roundMs = beganMs;
         lastConfig = config;
         reached = round(config, bounds) ? bounds : null;
       } else {
         index.close();
       }
-      completeMs = reached == null ? completeMs : beganMs;
       report(
           config,
           maintenanceFailure.isEmpty() ? TableStatus.State.RUNNING : TableStatus.State.FAILED,
@@ -135,28 +192,15 @@ final class TableWriter implements AutoCloseable {
     return backoff.nextMs();
   }
 
-  /// Deletes the cache, when another writer has the table or none.
-  void retire(boolean stopped) {
-    index.delete();
-    if (stopped) {
-      if (context.log().catchUp().statuses().containsKey(topic)) {
-        // The table shows this state when it is enabled again.
-        context.log().report(status.in(TableStatus.State.STARTING, ""));
-      }
-      var _ = context.log().admin().deleteGroup(TableNames.group(topic));
-    }
-  }
-
-  @Override
-  public void close() {
-    index.close();
+  private boolean isChangedByOthers() {
+    return !context.catalog().version(context.names().rows(topic)).equals(version);
   }
 
   /// @return whether no work is left
   private boolean round(TableConfig config, TopicBounds bounds) {
-
-    var reader = new RecordReader(topic, context.registry(), config.jsonColumns());
-    try (var errors = new ErrorTable(context.catalog(), context.names().errors(topic), topic);
+    var reader =
+        new RecordReader(topic, context.registry(), config.jsonColumns(), config.timestampUnit());
+    try (var errors = new ErrorTable(context.catalog(), context.names().errors(topic), config);
         PinnedTable table = open(config)) {
       errors.follow(table);
       measure(table, errors);
@@ -165,6 +209,7 @@ final class TableWriter implements AutoCloseable {
       commitGroup(read.position(0, Map.of()));
       boolean maintained = maintainIfDue(config, table, errors);
       measure(table, errors);
+      version = table.metadata().metadataFileLocation();
       read.requireNoFailure();
       checkedEpochs = read.isAtEnd() ? bounds.epochs() : checkedEpochs;
       return maintained && (read.isAtEnd() || contents.mode().isEmpty());
@@ -176,7 +221,9 @@ final class TableWriter implements AutoCloseable {
     String name = context.names().rows(topic);
     PinnedTable existing = context.catalog().load(name, topic);
     PinnedTable table =
-        existing != null ? existing : context.catalog().create(name, topic, KafkaColumns.ROWS);
+        existing != null
+            ? existing
+            : context.catalog().create(name, topic, KafkaColumns.ROWS, config.isFinalized());
     if (!table.metadata().property(WriterOptions.RECOVERIES, "0").equals(config.recoveries())) {
       String token = "recovery-" + config.recoveries();
       if (existing != null && !config.resumeToken().equals(token)) {
@@ -195,60 +242,82 @@ final class TableWriter implements AutoCloseable {
       PinnedTable table,
       ErrorTable errors,
       RecordReader reader) {
-    Position from = Position.parse(table.position());
-
-    Supplier<TopicReader> topics =
-        () -> new TopicReader(context.log().admin(), config, bounds, from);
-    TopicReader read = topics.get();
+    Losses losses = Losses.after(table, config);
+    Position from = position(config, table, errors, losses);
+    Function<Position, TopicReader> topics =
+        start -> new TopicReader(context.log().admin(), config, bounds, start, losses);
+    TopicReader read = topics.apply(from);
     if (bounds.epochs().equals(checkedEpochs)) {
       read.skipIdle();
     }
     Layout layout = Layout.stored(table, config);
     if (layout == null) {
       commitGroup(read.position(0, Map.of()));
-      layout = Layout.choose(table, config, topics.get(), reader, turns(SAMPLE_TURNS));
+      layout = Layout.choose(table, config, topics.apply(from), reader, turns(LONG_TURNS));
     }
+    // The writer's own snapshot on top keeps the position when other engines expire the earlier
+    // ones.
+    boolean isForeign = table.foreignChange() != PinnedTable.ForeignChange.NONE;
     if (layout == null) {
-      if (from.topicId().isEmpty()) {
+      if (from.topicId().isEmpty() || isForeign) {
         // From now on, retention that passes the table blocks it.
         table.append(read.position(roundMs, Map.of()).text(), List.of());
       }
       return read;
     }
+    boolean hasKeys = layout.mode() != Layout.Mode.APPEND;
     boolean hasRows = table.total("total-records") > 0;
-    if (layout.mode() != Layout.Mode.APPEND
-        && hasRows
-        && from.offsets().size() != bounds.partitionCount()) {
-      read.blockUnlessResumed(
-          "the topic has new partitions, so a key that moves would get a second row");
+    if (hasKeys && hasRows) {
+      requireSamePartitions(from, bounds, losses);
     }
-    long knownMs =
-        !hasRows || config.resumeToken().equals(from.token())
-            ? roundMs
-            : Math.max(completeMs, from.completeMs());
-    if (layout.mode() != Layout.Mode.APPEND
-        && config.isCompacted()
-        && roundMs - knownMs > config.tombstoneMs()) {
-      read.refuseGaps();
+    read.guardAgainstCompaction(layout.mode(), hasRows);
+    errors.skipKnown(read.position(0, Map.of()));
+    Reading.of(config, layout).storeIn(table);
+    var keys = new ChangeKeys(table, losses);
+    var mapper = new RowMapper(layout.mode(), layout.decodes(), reader, keys, losses);
+    if (layout.mode() == Layout.Mode.CHANGES) {
+      keys.learnFirstSchema(() -> topics.apply(Position.parse("")), reader, turns(LONG_TURNS));
     }
-    try (var sink =
-        new RowSink(table, errors, index, config, layout, reader, read::blockUnlessResumed)) {
+    try (var sink = new RowSink(table, errors, hasKeys ? index : null, config, mapper)) {
       read.readInto(sink, turns(1));
-      Position next = read.position(read.isAtEnd() ? roundMs : knownMs, errors.flush());
-      if (!next.offsets().equals(from.offsets())
-          || !next.epochs().equals(from.epochs())
-          || !next.topicId().equals(from.topicId())) {
+      Position next = read.position(read.isAtEnd() ? roundMs : from.completeMs(), errors.flush());
+      if (isForeign || !next.repeats(from)) {
         sink.commit(next);
         errors.follow(table);
+      }
+      if (warning == null && sink.warning() != null) {
+        warning = sink.warning();
+        LOG.warn("in the table of {}, {}", topic, warning);
       }
     }
     return read;
   }
 
+  private Position position(
+      TableConfig config, PinnedTable table, ErrorTable errors, Losses losses) {
+    try {
+      return new ForeignCommits(context, config, table, errors).position(losses, turns(LONG_TURNS));
+    } catch (Blocked e) {
+      foreignBlock = e;
+      version = table.metadata().metadataFileLocation();
+      throw e;
+    }
+  }
+
+  private static void requireSamePartitions(Position from, TopicBounds bounds, Losses losses) {
+    if (from.offsets().size() != bounds.partitionCount()) {
+      losses.blockUnlessAccepted(
+          "partitions", "the topic has new partitions, so a key that moves would get a second row");
+    }
+  }
+
   /// @return whether no work is left
   private boolean maintainIfDue(TableConfig config, PinnedTable table, ErrorTable errors) {
     if (maintenanceFailure.isEmpty()
-        ? --roundsUntilRewrite > 0 && table.metadata().currentSchemaId() == maintainedSchemaId
+        ? --roundsUntilRewrite > 0
+            && table.metadata().currentSchemaId() == maintainedSchemaId
+            && table.total("total-data-files") < maintainedFileCount + BACKLOG_FILES
+            && roundMs - maintainedMs < erasureWaitMs(config)
         : roundMs - maintainedMs < MAINTENANCE_BACKOFF_MS) {
       return true;
     }
@@ -269,9 +338,13 @@ final class TableWriter implements AutoCloseable {
     boolean more = false;
     for (PinnedTable each :
         errors.table() instanceof PinnedTable second ? List.of(table, second) : List.of(table)) {
+      boolean hasKeys =
+          Layout.stored(each, config) instanceof Layout layout
+              && layout.mode() != Layout.Mode.APPEND;
+      long erasedBeforeMs = hasKeys ? roundMs - config.erasureMs() / ERASURE_STEPS : Long.MIN_VALUE;
       var cleanup = new Cleanup(each);
-      if (config.isMaintained() || each.isBuiltIn()) {
-        cleanup.expireSnapshots(config.snapshots());
+      if ((config.isMaintained() || each.isBuiltIn()) && !verifier.readsFiles()) {
+        cleanup.expireSnapshots(config.snapshots(), erasedBeforeMs, roundMs);
       }
       if (!config.isMaintained()) {
         continue;
@@ -279,14 +352,26 @@ final class TableWriter implements AutoCloseable {
       if (sweeps) {
         cleanup.deleteOrphans(roundMs);
       }
-      boolean upserts =
-          Layout.stored(each, config) instanceof Layout layout
-              && layout.mode() != Layout.Mode.APPEND;
-      more |= new Rewrites(each, upserts ? index : null).run(turns(1));
+      more |= rewrite(new Rewrites(each, hasKeys ? index : null, erasedBeforeMs));
     }
     sweptMs = sweeps ? roundMs : sweptMs;
     roundsUntilRewrite = more ? 0 : ROUNDS_PER_REWRITE;
+    maintainedFileCount = table.total("total-data-files");
     return !more;
+  }
+
+  /// Takes further turns while it is behind the writing, which would otherwise add files faster.
+  ///
+  /// @return whether work is left
+  private boolean rewrite(Rewrites rewrites) {
+    boolean isBehind =
+        rewrites.table().total("total-data-files") >= maintainedFileCount + BACKLOG_FILES;
+    return rewrites.run(turns(isBehind ? LONG_TURNS : 1));
+  }
+
+  /// Each step of an erasure waits for a round, and for maintenance in it.
+  private static long erasureWaitMs(TableConfig config) {
+    return config.erasureMs() / (2 * ERASURE_STEPS * ERASURE_STEPS);
   }
 
   /// The group's offsets only feed the lag metrics and the warnings about retention.
@@ -340,7 +425,9 @@ final class TableWriter implements AutoCloseable {
             token,
             context.node(),
             TableStatus.hashOf(config.values()),
-            contents);
+            contents,
+            warning,
+            verifier.result());
     try {
       if (!status.equals(context.log().catchUp().statuses().get(topic))) {
         context.log().report(status);
@@ -354,7 +441,9 @@ final class TableWriter implements AutoCloseable {
     return failure instanceof CommitFailedException
         || failure.getCause() instanceof CommitFailedException
         || failure instanceof CommitStateUnknownException
-        || failure instanceof AlreadyExistsException;
+        || failure instanceof AlreadyExistsException
+        // The next round logs in again.
+        || failure instanceof NotAuthorizedException;
   }
 
   private static BooleanSupplier turns(int count) {

@@ -13,25 +13,27 @@ import barnabas.record.BoundedRecords;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.schemas.client.RegistryException;
+import barnabas.wire.OwnTimestamps;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Reads a topic's committed records from a table's position on, and checks that none is missing.
 /// Owned by one thread.
 final class TopicReader {
-  private static final Logger LOG = LoggerFactory.getLogger(TopicReader.class);
   private static final int FETCH_BYTES = 1 << 20;
   private static final int FETCH_WAIT_MS = 200;
+  private static final int NAMED_MAX = 5;
 
   /// A larger record is read without its bytes.
   private static final int RECORD_BYTES_MAX = 8 << 20;
@@ -39,14 +41,25 @@ final class TopicReader {
   private final BlockingAdmin admin;
   private final TableConfig config;
   private final TopicBounds bounds;
-  private final Position from;
+  private final FormerIds formerIds;
+  private final Losses losses;
   private final FetchBuffer buffer = new FetchBuffer(Runtime.getRuntime().maxMemory() / 5);
   private final long[] offsets;
   private final int[] epochs;
   private final Deque<TopicPartition> unfinished = new ArrayDeque<>();
-  private boolean refusesGaps;
-  private boolean hasWarned;
+
+  /// See [Position#compacted].
+  private final long[] compacted;
+
+  /// Null while gaps are no loss.
+  private Layout.@Nullable Mode guarded;
+
   private @Nullable RuntimeException failure;
+
+  /// The first records of a partition, which another topic has too.
+  ///
+  /// @param isSameEpoch false if an election may have replaced the last ones in one of the topics
+  private record Shared(long end, boolean isSameEpoch) {}
 
   /// Takes records, which are valid until it returns.
   interface Sink {
@@ -56,32 +69,31 @@ final class TopicReader {
   }
 
   /// @throws Blocked if the topic lacks the records at the position
-  TopicReader(BlockingAdmin admin, TableConfig config, TopicBounds bounds, Position from) {
+  TopicReader(
+      BlockingAdmin admin, TableConfig config, TopicBounds bounds, Position from, Losses losses) {
     this.admin = admin;
     this.config = config;
     this.bounds = bounds;
-    this.from = from;
+    this.losses = losses;
+    formerIds = FormerIds.parse(config.formerIds());
     offsets = new long[bounds.partitionCount()];
+    compacted = new long[offsets.length];
     epochs = new int[offsets.length];
     Arrays.fill(epochs, -1);
-    boolean same = from.topicId().equals(bounds.id().toString());
-    if (same && from.offsets().size() > offsets.length) {
+    if (from.topicId().isEmpty()) {
+      bounds.starts().forEach((partition, start) -> offsets[partition.partition()] = start);
+      bounds.ends().forEach((partition, end) -> compacted[partition.partition()] = end);
+    } else if (!from.topicId().equals(bounds.id().toString())) {
+      continueInCopy(from);
+    } else if (from.offsets().size() > offsets.length) {
       throw new ToolFailure("the broker does not know all partitions yet");
-    }
-    FormerIds formerIds = config.formerIds();
-    for (int i = 0; i < from.offsets().size(); i++) {
-      long next = from.offsets().get(i);
-      long shared = same ? next : formerIds.stableEnd(from.topicId(), i).orElse(0);
-      if (shared < next) {
-        blockUnlessResumed("the topic was created again, or restored to an earlier point");
-      } else if (!same) {
-        checkRestoredEpoch(new TopicPartition(config.topic(), i), formerIds);
-      }
-      if (i < offsets.length) {
-        offsets[i] = Math.min(shared, next);
-        epochs[i] = same ? from.epochs().get(i) : -1;
+    } else {
+      for (int i = 0; i < from.offsets().size(); i++) {
+        seek(i, from.offsets().get(i), from.epochs().get(i));
+        compacted[i] = from.compacted(i);
       }
     }
+    requireUnreadRecords();
     List<TopicPartition> online = new ArrayList<>(bounds.starts().keySet());
     // A round may end before it has reached all.
     Collections.shuffle(online);
@@ -96,9 +108,18 @@ final class TopicReader {
     unfinished.removeIf(each -> offsets[each.partition()] == end(each));
   }
 
-  /// Blocks at a gap from now on, because compaction may have removed a tombstone there.
-  void refuseGaps() {
-    refusesGaps = true;
+  /// Blocks from now on where compaction has removed what the table needs: any record of a table
+  /// that appends, and a tombstone of a table with keys.
+  ///
+  /// @param hasRows false if no tombstone that is gone by now can concern the table
+  void guardAgainstCompaction(Layout.Mode mode, boolean hasRows) {
+    guarded = mode;
+    if (mode != Layout.Mode.APPEND) {
+      notePurged(
+          bounds.starts().keySet().stream()
+              .filter(each -> !hasRows || offsets[each.partition()] == 0)
+              .toList());
+    }
   }
 
   /// Reads up to the bounds, or until the sink is full or the time is over. It fetches at least
@@ -137,47 +158,130 @@ final class TopicReader {
         Arrays.stream(offsets).boxed().toList(),
         Arrays.stream(epochs).boxed().toList(),
         completeMs,
-        errorFiles);
+        errorFiles,
+        Arrays.stream(compacted).boxed().toList(),
+        config.formerIds());
   }
 
-  /// @throws Blocked unless the operator has accepted the loss
-  void blockUnlessResumed(String loss) {
-    blockUnlessResumed(loss, from.token());
-  }
-
-  private void blockUnlessResumed(String loss, String token) {
-    if (!List.of(token, from.token()).contains(config.resumeToken())) {
-      throw new Blocked(loss, token);
-    } else if (!hasWarned) {
-      hasWarned = true;
-      LOG.warn("the table of {} continues by iceberg.resume, although {}", config.topic(), loss);
+  /// Continues in another topic with the same name, as far as both have the same records: one is a
+  /// copy of the other, or both are copies of a third.
+  private void continueInCopy(Position from) {
+    FormerIds earlier = FormerIds.parse(from.formerIds());
+    List<TopicPartition> unsure = new ArrayList<>();
+    for (int i = 0; i < from.offsets().size(); i++) {
+      var partition = new TopicPartition(config.topic(), i);
+      long next = from.offsets().get(i);
+      int epoch = from.epochs().get(i);
+      var direct =
+          new Shared(
+              formerIds.stableEnd(from.topicId(), i).orElse(0),
+              epoch < 0 || epoch == formerIds.lastEpoch(from.topicId(), i));
+      Shared longest = followCommonSources(direct, earlier, i);
+      long shared = longest.end;
+      if (shared < next) {
+        losses.blockUnlessAccepted(
+            "restore",
+            "the topic was created again, or restored to an earlier point; resuming keeps all rows, also those of the offsets %d to %d of %s, and adds those of the new topic from offset %1$d on"
+                .formatted(shared, next - 1, partition));
+      } else if (!longest.isSameEpoch && next > bounds.starts().getOrDefault(partition, 0L)) {
+        unsure.add(partition);
+      }
+      if (i < offsets.length) {
+        offsets[i] = Math.min(shared, next);
+        compacted[i] = Math.min(shared, from.compacted(i));
+      }
     }
-  }
-
-  /// Restored batches have new leader epochs, so a fetch no longer detects an unclean election.
-  private void checkRestoredEpoch(TopicPartition partition, FormerIds formerIds) {
-    int index = partition.partition();
-    int epoch = from.epochs().get(index);
-    // The election was probably clean, so this token accepts no other loss.
-    String token = "epoch-" + from.token();
-    if (epoch >= 0
-        && epoch != formerIds.lastEpoch(from.topicId(), index)
-        && from.offsets().get(index) > bounds.starts().getOrDefault(partition, 0L)) {
-      blockUnlessResumed(
+    if (!unsure.isEmpty()) {
+      // Restored batches have new leader epochs, so a fetch no longer detects an unclean election.
+      losses.blockUnlessAccepted(
+          "epoch",
           "the backup of %s ends in another leader epoch than the table; if that election was unclean, resuming keeps the lost records' rows and skips their replacements"
-              .formatted(partition),
-          token);
+              .formatted(some(unsure)));
     }
+  }
+
+  /// The longest run of records that this topic and an earlier one both have from a third.
+  private Shared followCommonSources(Shared direct, FormerIds earlier, int partition) {
+    Shared longest = direct;
+    for (String id : earlier.ends().keySet()) {
+      long end =
+          Math.min(
+              earlier.stableEnd(id, partition).orElse(0),
+              formerIds.stableEnd(id, partition).orElse(0));
+      if (FormerIds.isId(id) && end > longest.end) {
+        longest =
+            new Shared(end, earlier.lastEpoch(id, partition) == formerIds.lastEpoch(id, partition));
+      }
+    }
+    return longest;
+  }
+
+  private void requireUnreadRecords() {
+    List<String> lost = new ArrayList<>();
+    bounds
+        .starts()
+        .forEach(
+            (partition, start) -> {
+              long next = offsets[partition.partition()];
+              if (next < start) {
+                lost.add("%d to %d of %s".formatted(next, start - 1, partition));
+              }
+            });
+    if (!lost.isEmpty()) {
+      losses.blockUnlessAccepted(
+          "retention", "the offsets " + some(lost) + " were deleted before the table had them");
+    }
+  }
+
+  private void requireUncompacted(TopicPartition partition, CheckedBatches batches) {
+    int index = partition.partition();
+    long known = Math.max(offsets[index], compacted[index]);
+    if (guarded == Layout.Mode.APPEND && batches.lacksRecordFrom(known)) {
+      losses.blockUnlessAccepted(
+          "compaction",
+          "compaction has removed records before the table had them, from offset %d of %s on; to prevent that, set min.compaction.lag.ms well above the commit interval"
+              .formatted(known, partition));
+      bounds.ends().forEach((each, end) -> compacted[each.partition()] = end);
+      compacted[index] = Math.max(compacted[index], batches.nextOffset());
+    } else if (guarded != null
+        && guarded != Layout.Mode.APPEND
+        && batches.mayLackTombstone(
+            known, () -> requireNonNull(purged(List.of(partition)).get(partition)))) {
+      losses.blockUnlessAccepted(
+          "compaction",
+          "compaction may have removed tombstones before the table had them, from offset %d of %s on, so resuming may keep the rows of deleted keys; to prevent that, raise delete.retention.ms"
+              .formatted(known, partition));
+      notePurged(bounds.starts().keySet());
+    }
+  }
+
+  private void notePurged(Collection<TopicPartition> partitions) {
+    if (!partitions.isEmpty()) {
+      purged(partitions).forEach((each, offset) -> compacted[each.partition()] = offset);
+    }
+  }
+
+  /// The offsets before which tombstones may be gone.
+  private Map<TopicPartition, Long> purged(Collection<TopicPartition> partitions) {
+    Map<TopicPartition, Long> asked = new TreeMap<>();
+    partitions.forEach(each -> asked.put(each, OwnTimestamps.PURGED));
+    SortedMap<TopicPartition, Long> answer =
+        admin.ask((one, reply) -> one.listOffsets(asked, reply));
+    Map<TopicPartition, Long> purged = new TreeMap<>(answer);
+    purged.replaceAll((each, offset) -> Math.max(offset, formerIds.copiedEnd(each.partition())));
+    return purged;
+  }
+
+  private static String some(List<?> all) {
+    return all.stream().limit(NAMED_MAX).map(Object::toString).collect(Collectors.joining(", "))
+        + (all.size() > NAMED_MAX
+            ? " and of " + (all.size() - NAMED_MAX) + " more partitions"
+            : "");
   }
 
   private void begin(TopicPartition partition) {
     int index = partition.partition();
     long start = requireNonNull(bounds.starts().get(partition));
-    if (offsets[index] < start && !from.topicId().isEmpty()) {
-      blockUnlessResumed(
-          "the offsets %d to %d of %s were deleted before the table had them"
-              .formatted(offsets[index], start - 1, partition));
-    }
     if (offsets[index] <= start) {
       seek(index, start, -1);
     }
@@ -204,7 +308,8 @@ final class TopicReader {
                         reply));
     CopyAdmin.Fetched fetched = requireNonNull(all.get(partition));
     if (fetched.hasDiverged() || (fetched.isOutOfRange() && offsets[index] > end(partition))) {
-      blockUnlessResumed(
+      losses.blockUnlessAccepted(
+          "election " + partition,
           partition + " has lost records that the table has, as after an unclean election");
       seek(
           index,
@@ -212,15 +317,13 @@ final class TopicReader {
               offsets[index],
               fetched.hasDiverged() ? fetched.data().divergingEpoch().endOffset() : end(partition)),
           -1);
+      compacted[index] = Math.min(compacted[index], offsets[index]);
       return;
     } else if (fetched.isOutOfRange()) {
       throw new ToolFailure(partition + " no longer has offset " + offsets[index]);
     }
     var batches = CheckedBatches.of(partition, offsets[index], fetched);
-    if (refusesGaps && batches.hasGap()) {
-      blockUnlessResumed(
-          "the table was behind for longer than delete.retention.ms, so it may keep rows whose tombstones are gone");
-    }
+    requireUncompacted(partition, batches);
     for (RecordBatch batch : batches.visible()) {
       if (!read(index, batch, sink, hasTime)) {
         return;

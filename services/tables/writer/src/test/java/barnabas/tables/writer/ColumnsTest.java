@@ -42,13 +42,21 @@ class ColumnsTest {
     topic.send(SchemaType.AVRO, record("n", "'int'"), "{'n':3}");
     topic.send(SchemaType.AVRO, record("n", "'string'", "x", "'int'"), "{'n':'four','x':1}");
 
-    assertThat(topic.write().columns()).containsExactly("n long", "f double", "s string");
-    assertThat(topic.rows()).containsExactly("1|0.5|null", "5000000000|0.1|é", "3|null|null");
-    assertThat(topic.reasons())
-        .containsExactly("field n: a string does not fit the column of type long");
+    assertThat(topic.write().columns())
+        .containsExactly("n long", "f double", "s string", "n_2 string", "x int");
+    assertThat(topic.rows())
+        .containsExactly(
+            "1|0.5|null|null|null",
+            "5000000000|0.1|é|null|null",
+            "3|null|null|null|null",
+            "null|null|null|four|1");
     var table = topic.table().table();
     try (var files = table.newScan().includeColumnStats().planFiles()) {
       assertThat(files)
+          .filteredOn(
+              each ->
+                  each.file().lowerBounds().containsKey(table.schema().findField("n").fieldId()))
+          .isNotEmpty()
           .extracting(
               each ->
                   each.file()
@@ -124,8 +132,38 @@ class ColumnsTest {
         "{'t':'2026-01-01T00:00:00.000000001Z'}");
 
     assertThat(topic.write().rows())
-        .containsExactly("18446744073709551615|4294967295|2026-01-01T00:00:00.000001Z");
-    assertThat(topic.reasons()).singleElement().asString().contains("below a microsecond");
+        .containsExactly(
+            "18446744073709551615|4294967295|2026-01-01T00:00:00.000001Z", "0|0|2026-01-01T00:00Z");
+    assertThat(TableRig.read(topic.table()))
+        .map(row -> TableRig.kafka(row, "value") != null)
+        .containsExactly(false, true);
+  }
+
+  @Test
+  void aRecursiveMessageMayHoldAnAny() {
+    var topic = rig.topic();
+
+    topic.send(
+        SchemaType.PROTOBUF,
+        "syntax='proto3'; import 'google/protobuf/any.proto'; message M { M next=1; google.protobuf.Any any=2; } message N { int32 n=1; }",
+        "{'next':{'any':{'@type':'type.googleapis.com/N','n':1}}}");
+
+    assertThat(topic.write().rows())
+        .containsExactly("{\"any\":{\"@type\":\"type.googleapis.com/N\",\"n\":1}}|null");
+  }
+
+  @Test
+  void anInfiniteTimeIsTheLastThatReadersShowAndOtherLateOnesAreRejected() {
+    var topic = rig.topic();
+
+    for (String micros :
+        List.of("9223372036825200000", "-9223372036832400000", "1766224800000000000")) {
+      update(topic, micros, "'type':'int64','name':'io.debezium.time.MicroTimestamp'", micros);
+    }
+
+    assertThat(topic.write().rows())
+        .containsExactly("9999-12-31T23:59:59.999999", "0001-01-01T00:00");
+    assertThat(topic.reasons()).singleElement().asString().contains("years 1 to 9999");
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.client.TopicPartition;
-import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.Warehouse;
 import barnabas.tables.files.Cleanup;
 import barnabas.tables.files.PinnedTable;
@@ -129,7 +128,7 @@ class ExactlyOnceTest {
       topic.send(null, "b");
       rig.cluster.admin().deleteRecords(Map.of(new TopicPartition(topic.name, 0), start)).join();
 
-      resume(topic, "were deleted before");
+      topic.resume("were deleted before");
     }
 
     assertThat(topic.rows()).containsExactly("a", "b", "b");
@@ -144,7 +143,7 @@ class ExactlyOnceTest {
     rig.broker.createTopic(topic.name, 1);
     rig.cluster.producer().send(topic.name, "new").join();
 
-    resume(topic, "created again");
+    topic.resume("created again");
 
     assertThat(topic.rows()).containsExactlyInAnyOrder("old", "new");
   }
@@ -153,7 +152,7 @@ class ExactlyOnceTest {
   void aRestoredTopicContinuesTheTableOnlyInTheSameLeaderEpoch() {
     assertThat(restored(0).write().rows()).containsExactly("a", "b");
 
-    resume(restored(1), "another leader epoch");
+    restored(1).resume("another leader epoch");
   }
 
   @Test
@@ -162,7 +161,7 @@ class ExactlyOnceTest {
 
     topic.configs.put("iceberg.resume", topic.run(topic.writer).resumeToken());
 
-    resume(topic, "new partitions");
+    topic.resume("new partitions");
   }
 
   @Test
@@ -223,7 +222,7 @@ class ExactlyOnceTest {
       topic.send(null, "x".repeat(1 << 20));
       topic.write();
     }
-    new Rewrites(topic.table(), null).run(() -> true);
+    new Rewrites(topic.table(), null, 0).run(() -> true);
 
     var table = topic.table().table();
     try (var files = table.newScan().includeColumnStats().planFiles();
@@ -317,7 +316,7 @@ class ExactlyOnceTest {
     bytes[10_000] ^= 1;
     Files.write(file, bytes);
 
-    assertThatThrownBy(() -> new Rewrites(topic.table(), null).run(() -> true))
+    assertThatThrownBy(() -> new Rewrites(topic.table(), null, 0).run(() -> true))
         .hasMessageContaining(file.toString())
         .hasStackTraceContaining("checksum");
   }
@@ -328,7 +327,7 @@ class ExactlyOnceTest {
     topic.send(null, "a");
     topic.configs.put("barnabas.recoveries", "1");
 
-    resume(topic, "was recovered");
+    topic.resume("was recovered");
 
     assertThat(topic.rows()).containsExactly("a");
   }
@@ -340,7 +339,7 @@ class ExactlyOnceTest {
 
     rig.cluster.admin().deleteRecords(Map.of(new TopicPartition(topic.name, 0), 1L)).join();
 
-    resume(topic, "were deleted before");
+    topic.resume("were deleted before");
   }
 
   @Test
@@ -353,15 +352,19 @@ class ExactlyOnceTest {
       Position first = Position.parse(table.position());
       // As if it had read a second record, which only the first leader had.
       table.append(
-          new Position(1, first.topicId(), List.of(2L, 0L), first.epochs(), 0, Map.of()).text(),
+          new Position(
+                  1, first.topicId(), List.of(2L, 0L), first.epochs(), 0, Map.of(), List.of(), "")
+              .text(),
           List.of());
 
       three.broker.kill(leader);
       topic.send(null, "b");
 
-      resume(topic, "has lost records");
-      assertThat(Position.parse(topic.table().position()).token())
-          .isNotEqualTo(topic.configs.get("iceberg.resume"));
+      topic.resume("has lost records");
+      assertThat(
+              Losses.after(topic.table(), new TableConfig(topic.name, topic.configs))
+                  .isAccepted("election " + topic.name + "-0"))
+          .isFalse();
       assertThat(topic.rows()).containsExactly("a", "b");
     }
   }
@@ -396,7 +399,8 @@ class ExactlyOnceTest {
 
     topic.send("new", "d");
 
-    assertThat(topic.write().rows()).containsExactly("a", "d");
+    topic.resume("another engine");
+    assertThat(topic.rows()).containsExactly("a", "d");
     assertThat(topic.writer.status().contents().rows()).isEqualTo(2);
   }
 
@@ -419,14 +423,6 @@ class ExactlyOnceTest {
         "%s:2 %<s-epochs:%d"
             .formatted(position.topicId(), position.epochs().getFirst() + 1 + furtherEpochs));
     return topic;
-  }
-
-  private static void resume(TableRig.Topic topic, String reason) {
-    TableStatus status = topic.run(topic.writer);
-    assertThat(status.state()).isEqualTo(TableStatus.State.BLOCKED);
-    assertThat(status.reason()).contains(reason);
-    topic.configs.put("iceberg.resume", status.resumeToken());
-    topic.write();
   }
 
   /// Some operations of its store fail after they have had their effect.

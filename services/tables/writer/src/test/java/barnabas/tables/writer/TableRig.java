@@ -24,9 +24,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.Table;
 import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.data.Record;
 
@@ -98,7 +103,7 @@ final class TableRig implements AutoCloseable {
     final String name;
     final Map<String, String> configs = new HashMap<>();
     final TableWriter writer;
-    private int subjects;
+    private final Map<String, Integer> ids = new HashMap<>();
 
     Topic(String name) {
       this.name = name;
@@ -125,17 +130,31 @@ final class TableRig implements AutoCloseable {
 
     /// Registers a schema, and sends values in JSON. Both have `'` for quotes.
     void send(SchemaType type, String schema, String... values) {
+      Stream.of(values).forEach(value -> sendBytes(null, encode(type, schema, value)));
+    }
+
+    byte[] encode(SchemaType type, String schema, String value) {
       String text = schema.replace('\'', '"');
       int id =
-          new RegistryClient(context.registry())
-              .register(
-                  name + "-" + subjects++, RegistryClient.request(type, text, List.of()), false);
+          ids.computeIfAbsent(
+              text,
+              _ ->
+                  new RegistryClient(context.registry())
+                      .register(
+                          name + "-" + ids.size(),
+                          RegistryClient.request(type, text, List.of()),
+                          false));
       PayloadCodec codec = Schemas.parse(new SchemaSource(type, text)).codec(null);
-      for (String value : values) {
-        sendBytes(
-            null,
-            WireFormat.write(id, codec.messageIndexes(), codec.fromJson(value.replace('\'', '"'))));
-      }
+      return WireFormat.write(id, codec.messageIndexes(), codec.fromJson(value.replace('\'', '"')));
+    }
+
+    /// As `tables verify`.
+    TableStatus.Verification verify() {
+      configs.put("iceberg.verify", UUID.randomUUID().toString());
+      TableStatus.Verification result = run(writer).verification();
+      assertThat(result.token()).isEqualTo(configs.remove("iceberg.verify"));
+      assertThat(result.failure()).isEmpty();
+      return result;
     }
 
     /// Runs rounds until the writer waits.
@@ -151,6 +170,17 @@ final class TableRig implements AutoCloseable {
       TableStatus status = run(writer);
       assertThat(status.state()).as(status.reason()).isEqualTo(TableStatus.State.RUNNING);
       return this;
+    }
+
+    /// Expects the table to be blocked for each reason in turn, and then to run.
+    void resume(String... reasons) {
+      for (String reason : reasons) {
+        TableStatus status = run(writer);
+        assertThat(status.state()).as(status.reason()).isEqualTo(TableStatus.State.BLOCKED);
+        assertThat(status.reason()).contains(reason);
+        configs.put("iceberg.resume", status.resumeToken());
+      }
+      write();
     }
 
     PinnedTable table() {
@@ -185,6 +215,21 @@ final class TableRig implements AutoCloseable {
 
     List<String> reasons() {
       return errors().stream().map(row -> (String) row.get(1)).toList();
+    }
+  }
+
+  /// From the oldest to the newest.
+  static List<DataFile> filesWithoutDeletes(Table table) {
+    try (var tasks = table.newScan().planFiles()) {
+      return StreamSupport.stream(tasks.spliterator(), false)
+          .filter(each -> each.deletes().isEmpty())
+          .map(FileScanTask::file)
+          .sorted(
+              Comparator.comparing(DataFile::dataSequenceNumber)
+                  .thenComparing(DataFile::recordCount))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -1,0 +1,320 @@
+package barnabas.tables.writer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.schemas.format.SchemaType;
+import barnabas.testkit.Barnabas;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.avro.file.DataFileReader;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.iceberg.Table;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Examples of the ways in which a table could differ from its topic. [TableModelTest] draws their
+/// combinations, and [TableMutants] shows that each safeguard is needed.
+class EqualityTest {
+  @TempDir Path folder;
+  @AutoClose TableRig rig;
+
+  @BeforeEach
+  void start() throws IOException {
+    rig = new TableRig(folder, Barnabas.builder().config("log.cleaner.backoff.ms", "1000").start());
+  }
+
+  @Test
+  void equalKeysOfTwoSourceTablesAreDifferentRows() {
+    var topic = rig.topic();
+    for (String id : List.of("1", "2")) {
+      change(topic, "users", "user_id", "int32", id, "user " + id);
+      change(topic, "orders", "order_id", "int32", id, "order " + id);
+    }
+    topic.write();
+
+    change(topic, "orders", "order_id", "int32", "1", null);
+    change(topic, "users", "id", "int64", "2", "renamed");
+
+    assertThat(topic.write().rows()).containsExactly("user 1", "order 2", "renamed");
+    assertThat(topic.verify().differences()).isZero();
+  }
+
+  @Test
+  void aKeyThatChangesItsTypeOrItsColumnBlocksTheTable() {
+    var retyped = rig.topic();
+    var moved = rig.topic();
+    for (var topic : List.of(retyped, moved)) {
+      change(topic, "users", "id", "int32", "1", "a");
+      topic.write();
+    }
+
+    change(retyped, "users", "id", "string", "'1'", "b");
+    change(moved, "users", "v", "int32", "1", "b");
+
+    retyped.resume("the key schema (id string) follows (id integer)");
+    moved.resume("the key schema (v integer) follows (id integer)");
+  }
+
+  @Test
+  void aTableOfRelease04KeepsItsKeysAndIsBlockedByASecondSource() {
+    var topic = rig.topic();
+    change(topic, "users", "user_id", "int32", "1", "old");
+    change(topic, "users", "user_id", "int32", "2", "kept");
+    topic.write().table().table().updateProperties().remove("barnabas.keys").commit();
+
+    change(topic, "orders", "order_id", "int32", "2", "order");
+    change(topic, "users", "user_id", "int32", "1", "new");
+
+    topic.resume("the key schema (order_id integer) follows (user_id integer)");
+    assertThat(topic.rows()).containsExactly("kept", "order", "new");
+  }
+
+  @Test
+  void aTypeThatFitsNoColumnGetsAnother() {
+    var topic = rig.topic("iceberg.mode=upsert");
+    topic.sendBytes("a", avro(topic, "'long'", "1"));
+    topic.sendBytes("b", avro(topic, "'long'", "2"));
+    topic.write();
+
+    topic.sendBytes("a", avro(topic, "'double'", "1.5"));
+    topic.sendBytes("b", avro(topic, "'double'", "3"));
+    topic.sendBytes("c", avro(topic, "['null','string','long']", "'text'"));
+
+    assertThat(topic.write().columns())
+        .containsExactly("v long", "v_2 double", "v_3 struct<string string, long long>");
+    assertThat(topic.rows())
+        .containsExactly("null|1.5|null", "3|3.0|null", "null|null|Record(text, null)");
+  }
+
+  @Test
+  void aSchemaBeyondTheLimitsBlocksATableWithKeys() {
+    var topic = rig.topic("iceberg.mode=upsert");
+    topic.sendBytes("a", avro(topic, "'long'", "1"));
+    topic.write();
+
+    topic.sendBytes(
+        "a", avro(topic, "{'type':'array','items':".repeat(20) + "'int'" + "}".repeat(20), "[]"));
+
+    topic.resume("more than 16 levels");
+  }
+
+  @Test
+  void newPartitionsAndPurgedTombstonesAreNamedEach() {
+    var topic = rig.topic("iceberg.mode=upsert");
+    var log = new ModelTopic(rig, topic);
+    topic.send("deleted", "a");
+    topic.write().send("deleted", null);
+    topic.send("last", "b");
+
+    log.grow();
+    log.compact(true);
+
+    topic.resume("new partitions", "compaction may have removed tombstones");
+    assertThat(topic.verify().examples())
+        .containsExactly(
+            "offset 0 of t0-0: it has a row, but the topic no longer has it, as after a tombstone");
+  }
+
+  @Test
+  void tombstonesThatWerePurgedBeforeABackupBlockTheTable() {
+    var topic = rig.topic("iceberg.mode=upsert");
+    var log = new ModelTopic(rig, topic);
+    log.send(record(1, "deleted", "a"));
+    topic.write();
+    log.send(record(2, "deleted", null));
+    log.send(record(3, "last", "b"));
+    log.compact(true);
+
+    log.restore(log.backUp());
+
+    topic.resume("compaction may have removed tombstones");
+  }
+
+  @Test
+  void compactionBlocksATableThatAppendsOnlyIfItIsLaterThanTheTable() {
+    var topic = rig.topic("iceberg.mode=append");
+    var log = new ModelTopic(rig, topic);
+    List.of("a", "b", "c").forEach(value -> topic.send("k", value));
+    log.compact(false);
+    topic.write();
+
+    List.of("d", "e", "f").forEach(value -> topic.send("k", value));
+    log.compact(false);
+
+    topic.resume("compaction has removed records");
+  }
+
+  @Test
+  void aTopicThatIsRestoredTwiceContinuesItsTable() {
+    var topic = rig.topic();
+    var log = new ModelTopic(rig, topic);
+    log.send(record(1, "k", "a"));
+    ModelTopic.Backup backup = log.backUp();
+
+    for (int i = 0; i < 3; i++) {
+      topic.write();
+      log.restore(backup);
+    }
+
+    assertThat(topic.write().rows()).containsExactly("a");
+  }
+
+  @Test
+  void aRollbackToAnotherEnginesTagIsWrittenAgainWithoutNewRecords() {
+    var topic = rig.topic("iceberg.json.columns=n INT");
+    topic.send(null, "{'n':1}");
+    Table other = topic.write().table().table();
+    other.rewriteManifests().clusterBy(_ -> 0).commit();
+    long tagged = other.currentSnapshot().snapshotId();
+    other.manageSnapshots().createTag("tag", tagged).commit();
+    List.of("bad", "{'n':2}").forEach(value -> topic.send(null, value));
+
+    other = topic.write().table().table();
+    other.expireSnapshots().expireOlderThan(Long.MAX_VALUE).commit();
+    other.manageSnapshots().setCurrentSnapshot(tagged).commit();
+
+    assertThat(topic.write().rows()).containsExactly("1", "2");
+    assertThat(topic.errors()).hasSize(1);
+  }
+
+  @Test
+  void eachDeletionByAnotherEngineBlocksTheTableUnlessRetentionWasFirst() {
+    var topic = rig.topic();
+    for (String value : List.of("expired", "a", "b")) {
+      topic.send(null, value);
+      topic.write();
+    }
+    new ModelTopic(rig, topic).deleteBefore(0, 1);
+
+    deleteOldestFile(topic).write();
+
+    deleteOldestFile(topic).resume("offset 1 of t0-0: it has no row");
+    deleteOldestFile(topic).resume("2 records differ");
+  }
+
+  @Test
+  void expiryKeepsStagedSnapshotsAndTheTablesOwnRetention() {
+    var staging = rig.topic("iceberg.snapshots=2");
+    var retaining = rig.topic("iceberg.snapshots=2");
+    Table other = staging.write().table().table();
+    other.newAppend().set("wap.id", "1").stageOnly().commit();
+    retaining
+        .write()
+        .table()
+        .table()
+        .updateProperties()
+        .set("history.expire.max-snapshot-age-ms", "604800000")
+        .commit();
+
+    for (int i = 0; i < 7; i++) {
+      for (var topic : List.of(staging, retaining)) {
+        topic.send(null, "a");
+        topic.write();
+      }
+    }
+
+    assertThat(staging.table().table().snapshots())
+        .hasSizeLessThan(8)
+        .anyMatch(each -> each.summary().containsKey("wap.id"));
+    assertThat(retaining.table().table().snapshots()).hasSizeGreaterThan(7);
+  }
+
+  @Test
+  void anErasedValueLeavesAllFilesOfTheTable() throws IOException {
+    var topic = rig.topic("iceberg.mode=upsert");
+    topic.send("erased", "a secret");
+    List.of("b", "c", "d").forEach(key -> topic.send(key, "kept"));
+    topic.write().send("erased", null);
+    assertThat(filesWith(topic.write(), "a secret")).isNotEmpty();
+
+    topic.configs.put("max.compaction.lag.ms", "1");
+    for (int round = 0; round < 6; round++) {
+      topic.write();
+    }
+
+    assertThat(filesWith(topic, "a secret")).isEmpty();
+    assertThat(topic.rows()).containsExactly("kept", "kept", "kept");
+  }
+
+  @Test
+  void verifyFindsRepeatedAndChangedRowsAndAcceptsEarlierColumns() {
+    var topic = rig.topic("iceberg.json.columns=n INT");
+    List.of("{'n':1}", "bad").forEach(value -> topic.send(null, value));
+    topic.write().configs.put("iceberg.json.columns", "n STRING, m INT");
+    topic.send(null, "{'n':2,'m':3}");
+    assertThat(topic.write().verify())
+        .extracting("rows", "errors", "differences")
+        .containsExactly(2L, 1L, 0L);
+
+    Table other = topic.table().table();
+    other.newAppend().appendFile(TableRig.filesWithoutDeletes(other).getFirst()).commit();
+    other.updateSchema().deleteColumn("m").commit();
+
+    assertThat(topic.verify().examples())
+        .containsExactly(
+            "offset 0 of t0-0: it has 2 rows", "offset 2 of t0-0: its row has other values");
+  }
+
+  /// Searches the bytes of each file, with those of manifests and Parquet's pages unpacked.
+  private static List<Path> filesWith(TableRig.Topic topic, String value) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(Path.of(URI.create(topic.table().table().location())))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        // A Parquet file has its lowest value in the statistics of its footer.
+        var text = new StringBuilder(Files.readString(file, ISO_8859_1));
+        if (file.toString().endsWith(".avro")) {
+          try (var entries = new DataFileReader<>(file.toFile(), new GenericDatumReader<>())) {
+            entries.forEach(text::append);
+          }
+        }
+        if (text.indexOf(value) >= 0) {
+          found.add(file);
+        }
+      }
+    }
+    return found;
+  }
+
+  private static TableRig.Topic deleteOldestFile(TableRig.Topic topic) {
+    Table other = topic.table().table();
+    other.newDelete().deleteFile(TableRig.filesWithoutDeletes(other).getFirst()).commit();
+    return topic;
+  }
+
+  private static ModelRecords.Sent record(int serial, String key, String value) {
+    return new ModelRecords.Sent(
+        serial, 0, key, key, value == null ? null : value.getBytes(UTF_8), null, false);
+  }
+
+  private static byte[] avro(TableRig.Topic topic, String type, String value) {
+    return topic.encode(
+        SchemaType.AVRO,
+        "{'type':'record','name':'R','fields':[{'name':'v','type':" + type + "}]}",
+        "{'v':" + value + "}");
+  }
+
+  /// @param text null for a delete
+  private static void change(
+      TableRig.Topic topic, String table, String field, String type, String id, String text) {
+    topic.send(
+        "{'schema':{'type':'struct','fields':[{'field':'%s','type':'%s'}]},'payload':{'%1$s':%3$s}}"
+            .formatted(field, type, id)
+            .replace('\'', '"'),
+        """
+        {'schema':{'type':'struct','fields':[{'field':'op','type':'string'},
+          {'field':'source','type':'struct','fields':[{'field':'table','type':'string'}]},
+          {'field':'after','type':'struct','fields':[{'field':'v','type':'string'}]}]},
+         'payload':{'op':'%s','source':{'table':'%s'},'after':%s}}"""
+            .formatted(
+                text == null ? "d" : "u", table, text == null ? null : "{'v':'" + text + "'}"));
+  }
+}

@@ -1,0 +1,455 @@
+package barnabas.tables.writer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.writer.ModelRecords.Format;
+import barnabas.tables.writer.ModelRecords.Sent;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.data.Record;
+
+/// One seed of [TableModelTest]: random steps on a topic and its table. After each run of the
+/// writer, each loss must have been named, no other loss may have been named, and the table must
+/// have the model's rows.
+final class TableModel {
+  private static final int STEPS = 40;
+
+  private final long seed;
+  private final Random random;
+  private final TableRig.Topic table;
+  private final ModelTopic topic;
+  private final ModelRecords records;
+  private final boolean hasKeys;
+  private final boolean hasChanges;
+  private final Map<Integer, Sent> sent = new HashMap<>();
+  private final List<String> steps = new ArrayList<>();
+  private final List<ModelTopic.Backup> backups = new ArrayList<>();
+  private final Map<Long, State> snapshots = new HashMap<>();
+  private final Set<Long> staged = new HashSet<>();
+  private State state = new State(List.of(), List.of(List.of(), List.of()), 2);
+  private int writtenPartitionCount;
+  private boolean hasStarted;
+
+  /// Whether another engine has done more than to rewrite files, since the last run.
+  private boolean isChanged;
+
+  /// Whether snapshots with the writer's position may have been expired.
+  private boolean isCut;
+
+  /// Whether a row has got two keys, by the operator's decision. The model ends there.
+  private boolean isSplit;
+
+  /// A part of the reason of a blocked table.
+  private enum Loss {
+    RETENTION("were deleted before"),
+    COMPACTION("compaction"),
+    PARTITIONS("new partitions"),
+    RESTORE("restored to an earlier point"),
+    KEYS("key schema"),
+    ENGINE("another engine");
+
+    private final String words;
+
+    Loss(String words) {
+      this.words = words;
+    }
+  }
+
+  /// A table.
+  ///
+  /// @param read for each partition, the records before its position
+  /// @param lacking the rows that another engine has deleted
+  private record State(
+      List<Sent> rows, List<List<Sent>> read, int partitionCount, List<Sent> lacking) {
+    State(List<Sent> rows, List<List<Sent>> read, int partitionCount) {
+      this(rows, read, partitionCount, List.of());
+    }
+  }
+
+  TableModel(TableRig rig, long seed) {
+    this.seed = seed;
+    random = new Random(seed * 0x9E3779B97F4A7C15L);
+    Format format = Format.values()[Math.floorMod(seed, Format.values().length)];
+    hasChanges = format == Format.CHANGES;
+    hasKeys = hasChanges || random.nextInt(3) > 0;
+    table = rig.topic("iceberg.mode=" + (hasKeys ? "upsert" : "append"), "iceberg.snapshots=6");
+    topic = new ModelTopic(rig, table);
+    records = new ModelRecords(random, table, format);
+    steps.add(format + " " + table.configs);
+  }
+
+  void run() {
+    try {
+      send(true);
+      if (random.nextInt(3) == 0) {
+        IntStream.range(0, 8).forEach(_ -> send(false));
+        topic.compact(true);
+        send(true);
+      }
+      write();
+      for (int i = 0; i < STEPS && !isSplit; i++) {
+        step();
+      }
+      write();
+    } catch (AssertionError | RuntimeException e) {
+      throw new AssertionError("seed " + seed + ":\n" + String.join("\n", steps), e);
+    } finally {
+      table.writer.close();
+    }
+  }
+
+  private void step() {
+    switch (random.nextInt(24)) {
+      case 0, 1, 2, 3, 4 -> write();
+      case 5, 6 -> steps.add("schema " + records.changeSchema());
+      case 7 -> steps.add("key schema " + records.changeKeySchema());
+      case 8, 9 -> {
+        boolean purges = random.nextInt(4) > 0;
+        steps.add("compact, purges: " + purges);
+        topic.compact(purges);
+      }
+      case 10 -> changeTopic();
+      case 11 -> {
+        steps.add("backup " + backups.size());
+        backups.add(topic.backUp());
+      }
+      case 12, 13 -> restore();
+      case 14, 15, 16 -> useAnotherEngine(table.table().table());
+      default -> IntStream.range(0, 1 + random.nextInt(5)).forEach(_ -> send(false));
+    }
+  }
+
+  private void send(boolean isRow) {
+    for (Sent each : records.draw(isRow)) {
+      steps.add("send " + each + " to " + each.partition());
+      sent.put(each.serial(), each);
+      topic.send(each);
+    }
+  }
+
+  private void changeTopic() {
+    if (random.nextBoolean()) {
+      steps.add("grow");
+      topic.grow();
+    } else {
+      int partition = random.nextInt(2);
+      long offset = random.nextInt(1 + topic.history().get(partition).size());
+      steps.add("delete before " + offset + " in " + partition);
+      topic.deleteBefore(partition, offset);
+    }
+  }
+
+  private void restore() {
+    if (backups.isEmpty()) {
+      steps.add("backup 0");
+      backups.add(topic.backUp());
+    }
+    int index = random.nextBoolean() ? backups.size() - 1 : random.nextInt(backups.size());
+    steps.add("restore " + index);
+    topic.restore(backups.get(index));
+    if (random.nextBoolean()) {
+      write();
+      steps.add("restore again");
+      topic.restore(backups.get(index));
+    }
+  }
+
+  private void useAnotherEngine(Table other) {
+    List<DataFile> files = TableRig.filesWithoutDeletes(other);
+    int kind = random.nextInt(6);
+    steps.add("another engine: " + kind);
+    if (kind == 0 && !files.isEmpty()) {
+      other.newDelete().deleteFile(files.get(random.nextInt(files.size()))).commit();
+      List<Sent> left = rows();
+      List<Sent> lacking = new ArrayList<>(state.lacking);
+      state.rows.stream().filter(each -> !left.contains(each)).forEach(lacking::add);
+      state = new State(left, state.read, state.partitionCount, lacking);
+      isChanged = true;
+    } else if (kind == 1 && !files.isEmpty()) {
+      other.newDelete().deleteFile(files.getFirst()).commit();
+      other.newAppend().appendFile(copy(other, files.getFirst())).commit();
+      isChanged = true;
+    } else if (kind == 2) {
+      other.newAppend().stageOnly().commit();
+      other.snapshots().forEach(this::noteIfStaged);
+    } else if (kind == 3) {
+      other.expireSnapshots().expireOlderThan(Long.MAX_VALUE).retainLast(1).commit();
+      staged.clear();
+      isCut = true;
+    } else {
+      other.rewriteManifests().clusterBy(_ -> 0).commit();
+      other.manageSnapshots().createTag("t" + steps.size(), snapshotId(other)).commit();
+    }
+    snapshots.put(snapshotId(other), state);
+    if (random.nextInt(3) == 0) {
+      rollBack(other);
+    }
+  }
+
+  private DataFile copy(Table other, DataFile file) {
+    String location = other.location() + "/data/copy-" + steps.size() + ".parquet";
+    try {
+      Files.copy(Path.of(URI.create(file.location())), Path.of(URI.create(location)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return DataFiles.builder(other.specs().get(file.specId()))
+        .copy(file)
+        .withPath(location)
+        .build();
+  }
+
+  private void noteIfStaged(Snapshot snapshot) {
+    if (snapshot.sequenceNumber() == table.table().metadata().lastSequenceNumber()) {
+      staged.add(snapshot.snapshotId());
+    }
+  }
+
+  private void rollBack(Table other) {
+    List<Snapshot> known =
+        table.table().metadata().snapshots().stream()
+            .filter(each -> snapshots.containsKey(each.snapshotId()))
+            .toList();
+    Snapshot target = known.get(random.nextInt(known.size()));
+    steps.add("roll back to sequence number " + target.sequenceNumber());
+    other.manageSnapshots().setCurrentSnapshot(target.snapshotId()).commit();
+    state = snapshots.get(target.snapshotId());
+    isChanged = true;
+    isCut |= !target.summary().containsKey("barnabas.position");
+  }
+
+  private void write() {
+    if (isSplit) {
+      return;
+    }
+    List<List<Sent>> history = topic.history();
+    Set<Integer> present = topic.present();
+    Predicate<Sent> isPresent = each -> present.contains(each.serial());
+    Set<Loss> certain = EnumSet.noneOf(Loss.class);
+    Set<Loss> possible = EnumSet.noneOf(Loss.class);
+    List<Sent> unread = new ArrayList<>();
+    for (int i = 0; i < history.size(); i++) {
+      unread.addAll(unread(i, history.get(i), certain));
+    }
+    List<Sent> readable = apply(unread.stream().filter(isPresent).toList());
+    if (hasStarted) {
+      predict(unread, isPresent, certain, possible);
+    }
+
+    Set<Loss> named = resumeUntilRunning();
+
+    steps.add("write: named " + named + ", certain " + certain + ", possible " + possible);
+    possible.addAll(certain);
+    assertThat(possible).as("the losses that may be named").containsAll(named);
+    if (isCut && named.contains(Loss.ENGINE)) {
+      // Without a position, the writer can only tell that the rows differ from the topic.
+      certain.clear();
+    }
+    assertThat(named).as("the named losses").containsAll(certain);
+    isSplit = named.contains(Loss.KEYS);
+    List<Sent> rows = rows();
+    assertThat(rows).doesNotHaveDuplicates();
+    if (named.isEmpty() || (!isCut && !isSplit)) {
+      assertThat(rows).as("the rows").containsExactlyInAnyOrderElementsOf(readable);
+    }
+    assertThat(table.errors().stream().map(this::source).toList())
+        .doesNotHaveDuplicates()
+        .allMatch(Sent::isBad);
+    state = new State(rows, history, topic.partitionCount());
+    writtenPartitionCount = topic.partitionCount();
+    hasStarted = true;
+    isChanged = false;
+    isCut = false;
+    Table written = table.table().table();
+    snapshots.put(snapshotId(written), state);
+    assertThat(staged).as("staged snapshots").allMatch(id -> written.snapshot(id) != null);
+    if (!isSplit && random.nextInt(3) == 0) {
+      assertThat(table.verify().differences() == 0)
+          .as("the verdict %s", table.writer.status())
+          .isEqualTo(equalsTopic(isPresent));
+    }
+  }
+
+  /// The records of a partition from the first that the table has not read, up to the end.
+  private List<Sent> unread(int partition, List<Sent> history, Set<Loss> certain) {
+    List<Sent> read = state.read.get(partition);
+    int shared = 0;
+    while (shared < Math.min(read.size(), history.size())
+        && read.get(shared).equals(history.get(shared))) {
+      shared++;
+    }
+    if (shared < read.size()) {
+      certain.add(Loss.RESTORE);
+    }
+    long start = topic.start(partition);
+    if (hasStarted && start > shared) {
+      certain.add(Loss.RETENTION);
+    }
+    return history.subList((int) Math.max(start, shared), history.size());
+  }
+
+  private void predict(
+      List<Sent> unread, Predicate<Sent> isPresent, Set<Loss> certain, Set<Loss> possible) {
+    if (!apply(unread).equals(apply(unread.stream().filter(isPresent).toList()))) {
+      certain.add(Loss.COMPACTION);
+    }
+    if (!unread.stream().allMatch(isPresent)) {
+      possible.add(Loss.COMPACTION);
+      if (hasChanges) {
+        possible.add(Loss.KEYS);
+      }
+    }
+    if (hasKeys && state.partitionCount != topic.partitionCount()) {
+      boolean wasAccepted = isCut && writtenPartitionCount == topic.partitionCount();
+      (state.rows.isEmpty() || wasAccepted ? possible : certain).add(Loss.PARTITIONS);
+    }
+    if (isCut) {
+      predictWithoutPosition(isPresent, possible);
+    }
+    if (state.lacking.stream().anyMatch(isPresent.and(this::isNewestRead))) {
+      (isCut ? possible : certain).add(Loss.ENGINE);
+    }
+    if ((isChanged || isCut) && !equalsTopic(isPresent)) {
+      possible.add(Loss.ENGINE);
+    }
+  }
+
+  /// The writer continues after each partition's last row, so it can't tell whether the records
+  /// from there on that are gone had rows.
+  private void predictWithoutPosition(Predicate<Sent> isPresent, Set<Loss> possible) {
+    for (int i = 0; i < state.read.size(); i++) {
+      List<Sent> read = state.read.get(i);
+      int next = 1 + state.rows.stream().mapToInt(read::indexOf).max().orElse(-1);
+      if (!read.subList(next, read.size()).stream().allMatch(isPresent)) {
+        possible.add(Loss.COMPACTION);
+      }
+      if (topic.start(i) > next) {
+        possible.add(Loss.RETENTION);
+      }
+    }
+  }
+
+  private Set<Loss> resumeUntilRunning() {
+    Set<Loss> named = EnumSet.noneOf(Loss.class);
+    for (int count = 0; ; count++) {
+      TableStatus status = table.run(table.writer);
+      if (status.state() == TableStatus.State.RUNNING) {
+        return named;
+      }
+      steps.add(status.state() + ": " + status.reason());
+      assertThat(status.state()).isEqualTo(TableStatus.State.BLOCKED);
+      assertThat(count).as("the number of resumptions").isLessThan(10);
+      named.add(
+          Stream.of(Loss.values())
+              .filter(each -> status.reason().contains(each.words))
+              .findFirst()
+              .orElseThrow());
+      table.configs.put("iceberg.resume", status.resumeToken());
+    }
+  }
+
+  /// The rows after some further records.
+  private List<Sent> apply(List<Sent> further) {
+    List<Sent> rows = new ArrayList<>(state.rows);
+    for (Sent each : further) {
+      rows.removeIf(row -> hasKeys && row.identity().equals(each.identity()));
+      if (hasKeys ? each.values() != null : !each.isBad()) {
+        rows.add(each);
+      }
+    }
+    rows.sort(Comparator.comparing(Sent::serial));
+    return rows;
+  }
+
+  private boolean isNewestRead(Sent record) {
+    List<Sent> read = state.read.get(record.partition());
+    return read.contains(record)
+        && (!hasKeys
+            || read.subList(read.indexOf(record) + 1, read.size()).stream()
+                .noneMatch(each -> each.identity().equals(record.identity())));
+  }
+
+  /// Whether the rows are those of the read records, as far as the topic still has these.
+  private boolean equalsTopic(Predicate<Sent> isPresent) {
+    Map<Object, Sent> newest = new HashMap<>();
+    state.read.stream()
+        .flatMap(List::stream)
+        .filter(isPresent)
+        .forEach(each -> newest.put(hasKeys ? each.identity() : each, each));
+    List<List<Sent>> history = topic.history();
+    for (Sent row : state.rows) {
+      Sent record = newest.get(hasKeys ? row.identity() : row);
+      int offset = history.get(row.partition()).indexOf(row);
+      if (record == null
+          ? offset < 0 || (hasKeys && offset >= topic.start(row.partition()))
+          : !record.equals(row)) {
+        return false;
+      }
+    }
+    return newest.values().stream()
+        .filter(each -> hasKeys ? each.values() != null : !each.isBad())
+        .allMatch(state.rows::contains);
+  }
+
+  /// The records of the table's rows. Each row must have its record's values.
+  private List<Sent> rows() {
+    List<Sent> found = new ArrayList<>();
+    int columnCount = table.columns().size();
+    for (Record row : TableRig.read(table.table())) {
+      Sent record = source(row);
+      Set<String> values = new HashSet<>();
+      IntStream.rangeClosed(1, columnCount).forEach(i -> addValues(row.get(i), values));
+      assertThat(values)
+          .as("the values of %s", record)
+          .isEqualTo(record.values() == null ? Set.of() : record.values());
+      found.add(record);
+    }
+    return found;
+  }
+
+  private Sent source(Record row) {
+    long timestampMs =
+        ((OffsetDateTime) TableRig.kafka(row, "timestamp")).toInstant().toEpochMilli();
+    return sent.get((int) (timestampMs - Sent.FIRST_MS));
+  }
+
+  private static void addValues(Object value, Set<String> values) {
+    switch (value) {
+      case null -> {}
+      case Record struct ->
+          IntStream.range(0, struct.size()).forEach(i -> addValues(struct.get(i), values));
+      case Collection<?> list -> list.forEach(each -> addValues(each, values));
+      case Map<?, ?> map -> addValues(map.values(), values);
+      case Number number ->
+          values.add(new BigDecimal(number.toString()).stripTrailingZeros().toPlainString());
+      default -> values.add(TableRig.shown(value));
+    }
+  }
+
+  private static long snapshotId(Table table) {
+    return table.currentSnapshot().snapshotId();
+  }
+}

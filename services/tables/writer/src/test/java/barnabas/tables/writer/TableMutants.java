@@ -1,0 +1,84 @@
+package barnabas.tables.writer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.sim.ports.Mutant;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/// Mutation tests of the safeguards that keep a table equal to its topic: without one, its test
+/// must fail. `./check table-model` runs them.
+class TableMutants {
+  private static final int SEEDS_MAX = 100;
+
+  @TempDir Path folder;
+
+  /// The seed is the first that noticed the mutant. A change of the model moves it, so later ones
+  /// are tried too.
+  @ParameterizedTest
+  @CsvSource({
+    "writer.Losses, blockUnlessAccepted, 0",
+    "writer.TopicReader, requireUnreadRecords, 0",
+    "writer.TopicReader, requireUncompacted, 0",
+    "writer.TopicReader, guardAgainstCompaction, 0",
+    "writer.TopicReader, followCommonSources, 0",
+    "writer.TableWriter, requireSamePartitions, 0",
+    "writer.TableWriter, isChangedByOthers, 0",
+    "writer.ChangeKeys, withSpace, 0",
+    "writer.ChangeKeys, isRenamed, 0",
+    "writer.ChangeKeys, isOtherSource, 0",
+    "writer.ForeignCommits, afterRows, 0",
+    "writer.ForeignCommits, requireEqualRows, 0",
+    "writer.ErrorTable, skipKnown, 0",
+    "writer.Reading, storeIn, 0",
+    "writer.Verdicts, differ, 0",
+    "files.Cleanup, addRetained, 0"
+  })
+  void theModelRevealsAMissingSafeguard(String type, String method, long firstSeed)
+      throws Exception {
+    Object test = new Mutant("tables." + type, method, "tables").create(TableModelTest.class);
+    for (long seed = firstSeed; seed < firstSeed + SEEDS_MAX; seed++) {
+      field(test, "folder").set(test, Files.createDirectory(folder.resolve("" + seed)));
+      if (Mutant.fails(test, "aRunningTableEqualsItsTopic", seed)) {
+        System.out.println("SEED " + method + " " + seed);
+        return;
+      }
+    }
+    throw new AssertionError("no seed has noticed it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "writer.ChangeKeys, learnFirstSchema, aTableOfRelease04KeepsItsKeysAndIsBlockedByASecondSource",
+    "writer.ChangeKeys, wasColumn, aKeyThatChangesItsTypeOrItsColumnBlocksTheTable",
+    "writer.RowMapper, requireFittingSchema, aSchemaBeyondTheLimitsBlocksATableWithKeys",
+    "files.Rewrites, hasErasedRows, anErasedValueLeavesAllFilesOfTheTable",
+    "files.Rewrites, hasErasedBounds, anErasedValueLeavesAllFilesOfTheTable"
+  })
+  void anExampleRevealsAMissingSafeguard(String type, String method, String example)
+      throws Exception {
+    assertThat(fails(type, "unchanged", example)).isFalse();
+    assertThat(fails(type, method, example)).isTrue();
+  }
+
+  private boolean fails(String type, String method, String example) throws Exception {
+    Object test = new Mutant("tables." + type, method, "tables").create(EqualityTest.class);
+    field(test, "folder").set(test, Files.createDirectory(folder.resolve(method)));
+    ReflectionSupport.invokeMethod(
+        ReflectionSupport.findMethod(test.getClass(), "start").orElseThrow(), test);
+    try (var _ = (AutoCloseable) field(test, "rig").get(test)) {
+      return Mutant.fails(test, example);
+    }
+  }
+
+  private static Field field(Object test, String name) throws NoSuchFieldException {
+    var field = test.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+}
