@@ -17,6 +17,7 @@ import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.Values;
 import barnabas.testkit.Barnabas;
+import barnabas.wire.OwnTimestamps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -261,7 +263,13 @@ class StoredTableTest {
       admin
           .alterTopic(topic, Map.of("max.compaction.lag.ms", "1", "delete.retention.ms", "0"))
           .join();
-      BROKER.advance(Duration.ofMinutes(2));
+      var asked = Map.of(new TopicPartition(topic, 0), OwnTimestamps.PURGED);
+      while (admin
+          .<SortedMap<TopicPartition, Long>>ask((one, reply) -> one.listOffsets(asked, reply))
+          .join()
+          .containsValue(0L)) {
+        BROKER.advance(Duration.ofSeconds(30));
+      }
       admin.alterTopic(topic, Map.of("delete.retention.ms", "86400000")).join();
     }
   }

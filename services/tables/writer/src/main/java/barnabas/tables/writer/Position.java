@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /// @param compacted for each partition, the offset before which compaction has lost nothing that
 ///   the table should have; empty in a commit of release 0.4
 /// @param formerIds the topic's config `import.former.ids`
+/// @param rewound whether the table has rows of records that a restore has taken from its topic
 record Position(
     int format,
     String topicId,
@@ -31,7 +32,8 @@ record Position(
     long completeMs,
     Map<String, Long> errorFiles,
     List<Long> compacted,
-    String formerIds) {
+    String formerIds,
+    boolean rewound) {
   static final int FORMAT = 1;
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -45,7 +47,15 @@ record Position(
   static Position parse(String text) {
     if (text.isEmpty()) {
       return new Position(
-          FORMAT, "", List.of(), List.of(), System.currentTimeMillis(), Map.of(), List.of(), "");
+          FORMAT,
+          "",
+          List.of(),
+          List.of(),
+          System.currentTimeMillis(),
+          Map.of(),
+          List.of(),
+          "",
+          false);
     }
     try {
       if (JSON.readTree(text).path("format").asInt() > FORMAT) {
@@ -90,7 +100,8 @@ record Position(
         harmless.set(i, Math.min(ends[i], compacted(i)));
       }
     }
-    return new Position(format, topicId, lower, known, completeMs, Map.of(), harmless, formerIds);
+    return new Position(
+        format, topicId, lower, known, completeMs, Map.of(), harmless, formerIds, rewound);
   }
 
   private boolean isComplete() {

@@ -269,6 +269,8 @@ final class TableWriter implements AutoCloseable {
     boolean hasRows = table.total("total-records") > 0;
     if (hasKeys && hasRows) {
       requireSamePartitions(from, bounds, losses);
+    } else if (hasRows) {
+      read.requireNoRepetition();
     }
     read.guardAgainstCompaction(layout.mode(), hasRows);
     errors.skipKnown(read.position(0, Map.of()));

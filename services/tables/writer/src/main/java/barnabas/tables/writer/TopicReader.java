@@ -54,6 +54,11 @@ final class TopicReader {
   /// Null while gaps are no loss.
   private Layout.@Nullable Mode guarded;
 
+  private boolean rewound;
+
+  /// Whether a restore may have brought back records that an earlier one had taken.
+  private boolean mayRepeat;
+
   private @Nullable RuntimeException failure;
 
   /// The first records of a partition, which another topic has too.
@@ -80,6 +85,7 @@ final class TopicReader {
     compacted = new long[offsets.length];
     epochs = new int[offsets.length];
     Arrays.fill(epochs, -1);
+    rewound = from.rewound();
     if (from.topicId().isEmpty()) {
       bounds.starts().forEach((partition, start) -> offsets[partition.partition()] = start);
       bounds.ends().forEach((partition, end) -> compacted[partition.partition()] = end);
@@ -122,6 +128,15 @@ final class TopicReader {
     }
   }
 
+  /// For a table that appends. In a table with keys, a record replaces its own earlier row.
+  void requireNoRepetition() {
+    if (mayRepeat) {
+      losses.blockUnlessAccepted(
+          "repetition",
+          "the table has kept its rows when the topic was restored to an earlier point, and the topic now comes from a later backup; resuming gives a second row to each record that has come back");
+    }
+  }
+
   /// Reads up to the bounds, or until the sink is full or the time is over. It fetches at least
   /// once.
   void readInto(Sink sink, BooleanSupplier hasTime) {
@@ -160,7 +175,8 @@ final class TopicReader {
         completeMs,
         errorFiles,
         Arrays.stream(compacted).boxed().toList(),
-        config.formerIds());
+        config.formerIds(),
+        rewound);
   }
 
   /// Continues in another topic with the same name, as far as both have the same records: one is a
@@ -178,7 +194,10 @@ final class TopicReader {
               epoch < 0 || epoch == formerIds.lastEpoch(from.topicId(), i));
       Shared longest = followCommonSources(direct, earlier, i);
       long shared = longest.end;
+      mayRepeat |=
+          from.rewound() && formerIds.copiedEnd(i) > Math.max(direct.end, Math.min(shared, next));
       if (shared < next) {
+        rewound = true;
         losses.blockUnlessAccepted(
             "restore",
             "the topic was created again, or restored to an earlier point; resuming keeps all rows, also those of the offsets %d to %d of %s, and adds those of the new topic from offset %1$d on"

@@ -116,7 +116,7 @@ class EqualityTest {
     topic.send("last", "b");
 
     log.grow();
-    log.compact(true);
+    log.compactTo(0, 1);
 
     topic.resume("new partitions", "compaction may have removed tombstones");
     assertThat(topic.verify().examples())
@@ -132,7 +132,7 @@ class EqualityTest {
     topic.write();
     log.send(record(2, "deleted", null));
     log.send(record(3, "last", "b"));
-    log.compact(true);
+    log.compactTo(0, 1);
 
     log.restore(log.backUp());
 
@@ -144,11 +144,11 @@ class EqualityTest {
     var topic = rig.topic("iceberg.mode=append");
     var log = new ModelTopic(rig, topic);
     List.of("a", "b", "c").forEach(value -> topic.send("k", value));
-    log.compact(false);
+    log.compactTo(0, 2);
     topic.write();
 
     List.of("d", "e", "f").forEach(value -> topic.send("k", value));
-    log.compact(false);
+    log.compactTo(0, 2);
 
     topic.resume("compaction has removed records");
   }
@@ -166,6 +166,23 @@ class EqualityTest {
     }
 
     assertThat(topic.write().rows()).containsExactly("a");
+  }
+
+  @Test
+  void recordsThatALaterBackupBringsBackBlockTheTable() {
+    var topic = rig.topic();
+    var log = new ModelTopic(rig, topic);
+    log.send(record(1, "k", "a"));
+    ModelTopic.Backup earlier = log.backUp();
+    log.send(record(2, "k", "b"));
+    ModelTopic.Backup later = log.backUp();
+    topic.write();
+    log.restore(earlier);
+    topic.resume("resuming keeps all rows");
+
+    log.restore(later);
+
+    topic.resume("a second row");
   }
 
   @Test

@@ -353,7 +353,15 @@ class ExactlyOnceTest {
       // As if it had read a second record, which only the first leader had.
       table.append(
           new Position(
-                  1, first.topicId(), List.of(2L, 0L), first.epochs(), 0, Map.of(), List.of(), "")
+                  1,
+                  first.topicId(),
+                  List.of(2L, 0L),
+                  first.epochs(),
+                  0,
+                  Map.of(),
+                  List.of(),
+                  "",
+                  false)
               .text(),
           List.of());
 

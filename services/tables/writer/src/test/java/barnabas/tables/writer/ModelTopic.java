@@ -84,6 +84,16 @@ final class ModelTopic {
     rig.broker.advance(Duration.ofMillis(1));
   }
 
+  /// Compacts until a partition has only so many records. One call of [#compact] may do less.
+  void compactTo(int partition, int recordCount) {
+    for (int tries = 0;
+        batches(partition).stream().mapToInt(RecordBatch::recordCount).sum() > recordCount;
+        tries++) {
+      assertThat(tries).as("the passes of compaction").isLessThan(50);
+      compact(true);
+    }
+  }
+
   void deleteBefore(int partition, long offset) {
     rig.cluster.admin().deleteRecords(Map.of(partition(partition), offset)).join();
   }

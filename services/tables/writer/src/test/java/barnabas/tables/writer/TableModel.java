@@ -52,6 +52,7 @@ final class TableModel {
   private State state = new State(List.of(), List.of(List.of(), List.of()), 2);
   private int writtenPartitionCount;
   private boolean hasStarted;
+  private boolean isRewound;
 
   /// Whether another engine has done more than to rewrite files, since the last run.
   private boolean isChanged;
@@ -59,7 +60,8 @@ final class TableModel {
   /// Whether snapshots with the writer's position may have been expired.
   private boolean isCut;
 
-  /// Whether a row has got two keys, by the operator's decision. The model ends there.
+  /// Whether a row has got two keys, or a record two rows, by the operator's decision. The model
+  /// ends there.
   private boolean isSplit;
 
   /// A part of the reason of a blocked table.
@@ -67,6 +69,7 @@ final class TableModel {
     RETENTION("were deleted before"),
     COMPACTION("compaction"),
     PARTITIONS("new partitions"),
+    REPETITION("a later backup"),
     RESTORE("restored to an earlier point"),
     KEYS("key schema"),
     ENGINE("another engine");
@@ -269,11 +272,22 @@ final class TableModel {
       certain.clear();
     }
     assertThat(named).as("the named losses").containsAll(certain);
-    isSplit = named.contains(Loss.KEYS);
+    isSplit = named.contains(Loss.KEYS) || named.contains(Loss.REPETITION);
+    isRewound |= named.contains(Loss.RESTORE);
+    if (isSplit) {
+      return;
+    }
     List<Sent> rows = rows();
     assertThat(rows).doesNotHaveDuplicates();
-    if (named.isEmpty() || (!isCut && !isSplit)) {
+    if (!isCut) {
       assertThat(rows).as("the rows").containsExactlyInAnyOrderElementsOf(readable);
+    } else if (named.isEmpty()) {
+      // Rows that another engine has deleted at a partition's end may be written again.
+      assertThat(rows)
+          .as("the rows")
+          .filteredOn(
+              each -> readable.contains(each) || !isPresent.test(each) || !isNewest(each, history))
+          .containsExactlyInAnyOrderElementsOf(readable);
     }
     assertThat(table.errors().stream().map(this::source).toList())
         .doesNotHaveDuplicates()
@@ -286,7 +300,7 @@ final class TableModel {
     Table written = table.table().table();
     snapshots.put(snapshotId(written), state);
     assertThat(staged).as("staged snapshots").allMatch(id -> written.snapshot(id) != null);
-    if (!isSplit && random.nextInt(3) == 0) {
+    if (random.nextInt(3) == 0) {
       assertThat(table.verify().differences() == 0)
           .as("the verdict %s", table.writer.status())
           .isEqualTo(equalsTopic(isPresent));
@@ -326,10 +340,14 @@ final class TableModel {
       boolean wasAccepted = isCut && writtenPartitionCount == topic.partitionCount();
       (state.rows.isEmpty() || wasAccepted ? possible : certain).add(Loss.PARTITIONS);
     }
+    if (!hasKeys && isRewound) {
+      boolean repeats = unread.stream().filter(isPresent).anyMatch(state.rows::contains);
+      (repeats ? certain : possible).add(Loss.REPETITION);
+    }
     if (isCut) {
       predictWithoutPosition(isPresent, possible);
     }
-    if (state.lacking.stream().anyMatch(isPresent.and(this::isNewestRead))) {
+    if (state.lacking.stream().anyMatch(isPresent.and(each -> isNewest(each, state.read)))) {
       (isCut ? possible : certain).add(Loss.ENGINE);
     }
     if ((isChanged || isCut) && !equalsTopic(isPresent)) {
@@ -384,8 +402,8 @@ final class TableModel {
     return rows;
   }
 
-  private boolean isNewestRead(Sent record) {
-    List<Sent> read = state.read.get(record.partition());
+  private boolean isNewest(Sent record, List<List<Sent>> partitions) {
+    List<Sent> read = partitions.get(record.partition());
     return read.contains(record)
         && (!hasKeys
             || read.subList(read.indexOf(record) + 1, read.size()).stream()

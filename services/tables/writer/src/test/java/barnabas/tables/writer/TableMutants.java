@@ -18,8 +18,7 @@ class TableMutants {
 
   @TempDir Path folder;
 
-  /// The seed is the first that noticed the mutant. A change of the model moves it, so later ones
-  /// are tried too.
+  /// The search begins at a seed that has noticed the mutant.
   @ParameterizedTest
   @CsvSource({
     "writer.Losses, blockUnlessAccepted, 0",
@@ -45,7 +44,6 @@ class TableMutants {
     for (long seed = firstSeed; seed < firstSeed + SEEDS_MAX; seed++) {
       field(test, "folder").set(test, Files.createDirectory(folder.resolve("" + seed)));
       if (Mutant.fails(test, "aRunningTableEqualsItsTopic", seed)) {
-        System.out.println("SEED " + method + " " + seed);
         return;
       }
     }
@@ -57,6 +55,7 @@ class TableMutants {
     "writer.ChangeKeys, learnFirstSchema, aTableOfRelease04KeepsItsKeysAndIsBlockedByASecondSource",
     "writer.ChangeKeys, wasColumn, aKeyThatChangesItsTypeOrItsColumnBlocksTheTable",
     "writer.RowMapper, requireFittingSchema, aSchemaBeyondTheLimitsBlocksATableWithKeys",
+    "writer.TopicReader, requireNoRepetition, recordsThatALaterBackupBringsBackBlockTheTable",
     "files.Rewrites, hasErasedRows, anErasedValueLeavesAllFilesOfTheTable",
     "files.Rewrites, hasErasedBounds, anErasedValueLeavesAllFilesOfTheTable"
   })
