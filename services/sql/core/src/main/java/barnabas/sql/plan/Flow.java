@@ -275,7 +275,9 @@ final class Flow {
     if (inputs.size() + lookups.size() == 1 && !mergesPartitions) {
       return new Upstream(List.of(), all.merged(), Set.of());
     } else if (lookups.isEmpty()) {
-      return tables.isEmpty() ? all : all.withTables(tables);
+      Set<String> streams =
+          inputs.stream().filter(each -> !each.lookedUp()).map(Input::topic).collect(toSet());
+      return tables.isEmpty() ? all : all.withTables(tables, streams);
     }
     return all.withTables(
         lookups.stream()

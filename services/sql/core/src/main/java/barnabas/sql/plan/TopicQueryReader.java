@@ -88,6 +88,7 @@ final class TopicQueryReader implements QueryReader {
                     partition -> known.get(partition) instanceof Position at ? tableEpoch(at) : -1),
             upstream,
             mine);
+    tailer.merge().keepOrder();
     tailer
         .merge()
         .decodeAhead(

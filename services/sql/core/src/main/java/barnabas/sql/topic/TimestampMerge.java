@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Merges the records of several partitions in timestamp order. Like Kafka Streams, it waits for a
 /// partition that is known to have more records, so the same input always produces the same order.
-/// Without [#requireOrder], it stops waiting when its memory is exhausted. Owned by one thread.
+/// Without [#keepOrder], it stops waiting when its memory is exhausted. Owned by one thread.
 ///
 /// @param <T> a record as decoded by the owner
 public final class TimestampMerge<T extends Timed> implements AutoCloseable {
@@ -61,6 +61,7 @@ public final class TimestampMerge<T extends Timed> implements AutoCloseable {
   private final Deque<Runnable> chunks = new ArrayDeque<>();
   private Poll poll;
   private @Nullable ChunkDecoder<T> ahead;
+  private boolean evicts;
   private boolean requiresOrder;
 
   /// The number of lanes that are empty but have not reached their end.
@@ -126,9 +127,16 @@ public final class TimestampMerge<T extends Timed> implements AutoCloseable {
     ahead = budget.equals(ReaderMemory.INTERNAL) ? decoder : null;
   }
 
-  /// From now on, a lack of memory evicts buffered records, which are fetched again later. Records
-  /// beyond the known ends wait for [#expect], since other partitions may have grown too.
+  /// From now on, a lack of memory evicts buffered records, which are fetched again later. Not for
+  /// a client's query, whose results no other query reads.
+  public void keepOrder() {
+    evicts |= budget.waitMax() == null;
+  }
+
+  /// As [#keepOrder], for any query. Records beyond the known ends wait for [#expect], since other
+  /// partitions may have grown too.
   public void requireOrder() {
+    evicts = true;
     requiresOrder = true;
   }
 
@@ -175,7 +183,7 @@ public final class TimestampMerge<T extends Timed> implements AutoCloseable {
     }
     if (poll.result().isDone() && (!canGive() || !isFull())) {
       distribute(poll.take());
-      if (requiresOrder && starving > 0 && isFull()) {
+      if (evicts && starving > 0 && isFull()) {
         long keptBytes = heldBytes / 2 / lanes.size();
         lanes.values().stream()
             .filter(lane -> lane.bytes > keptBytes)
@@ -284,9 +292,7 @@ public final class TimestampMerge<T extends Timed> implements AutoCloseable {
   }
 
   private boolean canGive() {
-    return !heads.isEmpty()
-        && limited < lanes.size()
-        && (starving == 0 || (!requiresOrder && isFull()));
+    return !heads.isEmpty() && limited < lanes.size() && (starving == 0 || (!evicts && isFull()));
   }
 
   private boolean isFull() {
@@ -351,7 +357,7 @@ public final class TimestampMerge<T extends Timed> implements AutoCloseable {
     long lagMax =
         lanes.values().stream().mapToLong(lane -> lane.end - lane.fetched).max().orElse(0);
     // Records beyond the ends must not take the memory that an eviction has freed.
-    boolean savesMemory = requiresOrder && starving > 0 && budget.isHalfUsed();
+    boolean savesMemory = evicts && starving > 0 && budget.isHalfUsed();
     boolean tails = ending == Ending.GOES_ON && lagMax <= LAG_MAX && !savesMemory;
     List<TopicPartition> wanted = new ArrayList<>();
     List<TopicPartition> resting = new ArrayList<>();

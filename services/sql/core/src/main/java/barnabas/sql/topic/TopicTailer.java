@@ -245,7 +245,7 @@ public final class TopicTailer<T extends Timed> implements AutoCloseable {
   /// Only for the results that were committed before a wait are all older ones known to be there.
   private void limit(Map<TopicPartition, Long> stable) {
     if (!upstream.merged().isEmpty()) {
-      merge().limit(stable);
+      merge().limit(streams.own(stable));
     }
   }
 

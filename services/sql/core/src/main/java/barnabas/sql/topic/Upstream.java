@@ -53,6 +53,16 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
     return new Upstream(queries, Set.of(), Set.copyOf(topics));
   }
 
+  /// The same, whose streams in these topics are merged like the input of other queries.
+  public Upstream withTables(Set<String> topics, Set<String> streams) {
+    return new Upstream(
+        queries,
+        streams.stream()
+            .filter(each -> merged.contains(each) && !topics.contains(each))
+            .collect(Collectors.toSet()),
+        Set.copyOf(topics));
+  }
+
   /// Whether a reader must not go beyond the [#ends].
   boolean limitsReads() {
     return !queries.isEmpty() || !tables.isEmpty();
@@ -67,6 +77,17 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
   /// @param wanted whether the caller is still waiting for the result
   CompletableFuture<Ends> ends(
       Topics topics, List<TopicPartition> partitions, BooleanSupplier wanted) {
+    if (!tables.isEmpty() && !merged.isEmpty()) {
+      // The tables must be awaited after all records that the streams may read.
+      return new Upstream(List.of(), merged, Set.of())
+          .ends(topics, partitions, wanted)
+          .thenCompose(
+              ofStreams ->
+                  withTables(tables)
+                      .ends(topics, partitions, wanted)
+                      .thenApply(
+                          later -> new Ends(ofStreams.stable, ofStreams.readable, later.written)));
+    }
     return topics
         .ends(partitions)
         .thenCompose(

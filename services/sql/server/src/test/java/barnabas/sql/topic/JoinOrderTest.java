@@ -142,6 +142,26 @@ class JoinOrderTest extends BrokerFixture {
     assertThat(usedBytes).hasValue(othersBytes);
   }
 
+  /// Another query may regroup its results.
+  @Test
+  void aQueryThatKeepsPartitionsApartStaysInTimestampOrderWhenMemoryIsShort() {
+    int rows = 30_000;
+    write("s", IntStream.of(1, 3, 5, 7, 9, 11), 900_000);
+    write("s", IntStream.range(0, rows - 6).map(id -> 100 + 2 * id), 0);
+    AtomicLong usedBytes = writeWithLittleMemoryLeft(0, 0);
+    long othersBytes = usedBytes.get();
+
+    try (Dataflow flow = plan(List.of(), S, "SELECT k, COUNT(*) FROM s GROUP BY k EMIT CHANGES");
+        QueryReader reader = flow.intake(0, 1, List.of())) {
+      while (reads.size() < rows) {
+        advance(reader);
+      }
+    }
+
+    assertThat(reads.stream().mapToLong(Read::timeMs).toArray()).isSorted().doesNotHaveDuplicates();
+    assertThat(usedBytes).hasValue(othersBytes);
+  }
+
   /// As when another query commits the results of its backlog. One partition needs more fetches.
   @ParameterizedTest
   @CsvSource({"0,''", "40,''", "0,WINDOW TUMBLING (SIZE 1 HOUR)"})
@@ -192,6 +212,20 @@ class JoinOrderTest extends BrokerFixture {
       write("s", IntStream.of(2), 0);
 
       readAround(plan(List.of("s"), S, count(key)), () -> writer.commit().join(), 2);
+    }
+
+    assertThat(reads).extracting(Read::timeMs).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void theStreamOfAJoinStaysInOrderIfItsPartitionsAreCommittedApart() {
+    try (Producer writer = cluster.producer(Map.of("transactional.id", "writer"))) {
+      writer.initTransactions().join();
+      writer.begin().join();
+      writer.send(record("s", 1, 0)).join();
+      write("s", IntStream.of(2), 0);
+
+      readAround(plan(List.of("Q s"), S, table("t"), JOIN), () -> writer.commit().join(), 2);
     }
 
     assertThat(reads).extracting(Read::timeMs).containsExactly(1L, 2L);
