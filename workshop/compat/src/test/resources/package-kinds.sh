@@ -4,7 +4,9 @@
 #   package-kinds.sh CHECKOUT
 set -euo pipefail
 mkdir packaging
-echo 'name_version() { version=$VERSION name=barnabas-$VERSION; }' >packaging/version.sh
+cat >packaging/version.sh <<'VERSION'
+name_version() { version=$VERSION name=barnabas-$VERSION; }
+VERSION
 cat >steps <<'STEPS'
 lay_out() { mkdir -p "$tree"; }
 add_kafka_tools() { :; }
