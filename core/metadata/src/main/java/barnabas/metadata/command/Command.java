@@ -68,7 +68,7 @@ public sealed interface Command<A> extends ControllerRequest<A>
           ResignFromIsr,
           ResignFromIsr.WithLog,
           ReturnLeaders,
-          SetLastGroups,
+          AlterUsers.SetLastGroups,
           SettlePartitions,
           SkipProducerIds,
           UnregisterBroker,
