@@ -25,6 +25,7 @@ import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.wire.DescribeNodeResponse.StoreStatus;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
+import barnabas.world.RemoteStorage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -114,6 +115,11 @@ record Services(
   @Override
   public SchemaValidator schemaValidator() {
     return registry;
+  }
+
+  @Override
+  public @Nullable RemoteStorage warehouse() {
+    return tables.warehouse();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package barnabas.host;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.host.child.RunningService;
@@ -10,6 +11,7 @@ import barnabas.host.tables.CatalogReader;
 import barnabas.host.tables.RestCatalog;
 import barnabas.host.tables.RunningWriter;
 import barnabas.host.tables.TableSettings;
+import barnabas.host.tables.WarehouseStorage;
 import barnabas.http.Admission;
 import barnabas.http.Endpoint;
 import barnabas.http.HttpError;
@@ -21,6 +23,7 @@ import barnabas.metadata.image.Features;
 import barnabas.metadata.image.RecoveredImage;
 import barnabas.process.ServiceState;
 import barnabas.tables.catalog.WriterOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class TablesService extends Service<String> implements CatalogProvider {
   private volatile Map<String, Map<String, String>> tables = Map.of();
   private volatile @Nullable RestCatalog catalog;
+  private final @Nullable WarehouseStorage warehouse;
 
   TablesService(ServerSettings settings) {
     boolean off = TableSettings.isOff(settings);
@@ -38,6 +42,17 @@ final class TablesService extends Service<String> implements CatalogProvider {
     super(
         jars,
         Services.obstacle(jars, "Iceberg tables", off ? TableSettings.WAREHOUSE + " is off" : ""));
+    boolean writes = !off && jars != null && Files.isDirectory(jars);
+    warehouse =
+        writes
+            ? new WarehouseStorage(
+                () -> context() instanceof Context on ? new TableSettings(on.keys()) : null)
+            : null;
+  }
+
+  /// Null if this broker writes no tables.
+  @Nullable WarehouseStorage warehouse() {
+    return warehouse;
   }
 
   @Override
@@ -58,7 +73,11 @@ final class TablesService extends Service<String> implements CatalogProvider {
         all.putIfAbsent(
             "max.compaction.lag.ms", configs.getOrDefault("log.cleaner.max.compaction.lag.ms", ""));
         all.put(WriterOptions.FINALIZED, "" + Features.reached(image, Features.OWNERSHIP_LEVEL));
-        all.put(WriterOptions.RECOVERIES, "" + RecoveredImage.recoveries(image));
+        all.put(
+            WriterOptions.RECOVERIES,
+            ""
+                + (RecoveredImage.recoveries(image)
+                    + image.remoteLogs().tables().token().generation()));
         found.put(each.getKey().name(), all);
       }
     }
@@ -67,7 +86,12 @@ final class TablesService extends Service<String> implements CatalogProvider {
 
   @Override
   RunningService<String> start(Path directory, Context on) {
-    return new RunningWriter(directory, new TableSettings(on.keys()), () -> tables, on.meter());
+    return new RunningWriter(
+        directory,
+        new TableSettings(on.keys()),
+        () -> tables,
+        requireNonNull(warehouse),
+        on.meter());
   }
 
   @Override

@@ -8,6 +8,7 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.ClusterListener;
+import barnabas.metadata.image.Ownership;
 import barnabas.quorum.NodeFailure;
 import barnabas.world.Invariant;
 import java.util.List;
@@ -51,6 +52,8 @@ final class ImagePublisher implements ClusterListener {
         || delta.deletedTopics().stream()
             .anyMatch(each -> hasTable(delta, ConfigResource.topic(each.name())))
         || delta.before().brokers().size() != delta.after().brokers().size()
+        || changesTableWriters(
+            delta.before().remoteLogs().tables(), delta.after().remoteLogs().tables())
         || !delta.before().features().equals(delta.after().features())) {
       configListener.accept(delta.after());
     }
@@ -72,5 +75,10 @@ final class ImagePublisher implements ClusterListener {
   private static boolean hasTable(ClusterDelta delta, ConfigResource topic) {
     return delta.before().configs(topic).containsKey(TopicSettings.TABLE)
         || delta.after().configs(topic).containsKey(TopicSettings.TABLE);
+  }
+
+  private static boolean changesTableWriters(Ownership before, Ownership after) {
+    return before.nextBrokerEpoch() != after.nextBrokerEpoch()
+        || !before.refusal().equals(after.refusal());
   }
 }

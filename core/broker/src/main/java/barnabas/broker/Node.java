@@ -198,7 +198,8 @@ public final class Node {
   }
 
   /// Registers a listener that receives the image, on the quorum's loop, whenever broker configs,
-  /// tables, feature levels or the number of brokers may have changed. Call it before the start.
+  /// tables, the ownership of their warehouse, feature levels or the number of brokers may have
+  /// changed. Call it before the start.
   public void onConfigs(Consumer<ClusterImage> listener) {
     imagePublisher.onConfigs(listener);
   }

@@ -19,6 +19,7 @@ import barnabas.broker.session.LoopLoad;
 import barnabas.broker.session.OpenSessions;
 import barnabas.broker.session.RequestDispatcher;
 import barnabas.broker.shard.AclAuthorizer;
+import barnabas.broker.shard.OwnedStorage;
 import barnabas.broker.shard.ReplicaSelector;
 import barnabas.broker.shard.Replication;
 import barnabas.broker.shard.SecurityUpdates;
@@ -48,6 +49,7 @@ final class NodeServices {
   private final Ports ports;
   private final NodeSettings settings;
   private final List<Shard> shards;
+  private final List<OwnedStorage> storages = new ArrayList<>();
   private final List<Replication> replications = new ArrayList<>();
   private final List<List<ListenerContext>> listenerContexts = new ArrayList<>();
   private final List<Coordinators> coordinators = new ArrayList<>();
@@ -133,16 +135,22 @@ final class NodeServices {
     return schemaLogs.getFirst();
   }
 
+  /// The remote store, for use on a shard's loop.
+  OwnedStorage storage(Shard shard) {
+    return storages.get(shard.number());
+  }
+
   private void enableTiering() {
     var shared =
         new ShardTierHost.Shared(
-            ports.remote(),
             ports.meter(),
             settings.configs(),
             settings.requestBytesMax() / 2,
             new HashMap<>(),
             new MemoryQueue(settings.requestBytesMax() / 4));
     for (Shard shard : shards) {
+      var storage = new OwnedStorage(ports.remote(), shard, node.id());
+      storages.add(storage);
       shard
           .partitions()
           .tier(
@@ -150,6 +158,7 @@ final class NodeServices {
                   new ShardTierHost(
                       shard,
                       shared,
+                      storage,
                       node.controllerClient(shard.loop()),
                       new SeededRandom(node.incarnation().low() + shard.number())));
     }

@@ -1,15 +1,19 @@
 package barnabas.broker;
 
 import barnabas.broker.shard.Shard;
+import barnabas.log.directory.LogDirectory;
 import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.InternalTopicRules;
 import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Ownership;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.quorum.NodeFailure;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
+import barnabas.world.RemoteStorage;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +46,9 @@ final class NodeStart {
   private final AutoJoin autoJoin;
   private @Nullable Outcome<NodeStart> outcome;
   private boolean admitted;
+
+  /// The previous registration, if that process was the whole cluster and has stopped cleanly.
+  private long cleanEpoch = -1;
 
   NodeStart(
       NodeContext node,
@@ -146,6 +153,11 @@ final class NodeStart {
 
   private void join() {
     if (node.settings().cluster().broker()) {
+      if (node.image().brokers().get(node.id()) instanceof Broker before
+          && node.isAlone()
+          && nodeLogs.directories().stream().allMatch(LogDirectory::clean)) {
+        cleanEpoch = before.epoch();
+      }
       registration.begin();
       return;
     }
@@ -243,13 +255,26 @@ final class NodeStart {
             first, node.settings().configs(), node.controllerClient(quorumLoop), services.watches())
         .start();
     if (!node.settings().configs().fixed().getOrDefault(TierConfigs.URL, "").isBlank()) {
+      new OwnershipRenewer(
+              node, Ownership.Store.TIERS, node.ports().remote(), cleanEpoch, this::renewalEnded)
+          .start();
       StateUploader.start(node, services);
     } else if (node.settings().cluster().broker()) {
+      renewalEnded(new IOException("this broker has no " + TierConfigs.URL));
       warnOfTieredTopics(node.image());
+    }
+    if (node.ports().process().warehouse() instanceof RemoteStorage warehouse) {
+      new OwnershipRenewer(node, Ownership.Store.TABLES, warehouse, cleanEpoch, _ -> {}).start();
     }
     Outcome<NodeStart> hearing = Objects.requireNonNull(outcome);
     outcome = null;
     hearing.done(this);
+  }
+
+  private void renewalEnded(@Nullable IOException failure) {
+    for (Shard shard : node.shards()) {
+      shard.loop().post(() -> services.storage(shard).renewalEnded(failure));
+    }
   }
 
   private static void warnOfTieredTopics(ClusterImage image) {

@@ -95,6 +95,10 @@ final class StateUploader {
   private List<Version> versions() {
     ClusterImage image = shard.image();
     List<Version> all = new ArrayList<>();
+    if (image.remoteLogs().tiers().isRefused()) {
+      // Each attempt fails, which the metrics show. After a take-over, all is copied at once.
+      stored.clear();
+    }
     if (!Features.reached(image, Features.TIERING_LEVEL) || !image.isActive(node.id())) {
       return all;
     }
@@ -105,7 +109,7 @@ final class StateUploader {
               StateFolder.METADATA,
               new PartitionId(Uuid.ZERO, 0),
               topicChanges,
-              shard.imageIndex()));
+              shard.imageIndex() - claimChanges(image)));
     }
     // Uploaded records name new schemas, so those don't wait.
     if (led(InternalTopic.SCHEMAS, 0) instanceof Partition led) {
@@ -127,6 +131,11 @@ final class StateUploader {
       }
     }
     return all;
+  }
+
+  /// The entries of the metadata log that only renew the ownership, which a copy does not have.
+  private static long claimChanges(ClusterImage image) {
+    return image.remoteLogs().tiers().version() + image.remoteLogs().tables().version();
   }
 
   private @Nullable Partition led(String name, int index) {
@@ -287,8 +296,8 @@ final class StateUploader {
     }
 
     private <T> void run(RemoteStorage.Task<T> task, Consumer<T> next) {
-      node.ports()
-          .remote()
+      services
+          .storage(shard)
           .run(shard.loop(), RemoteStorage.Pool.COPIER, task, Outcome.of(next, failed));
     }
 

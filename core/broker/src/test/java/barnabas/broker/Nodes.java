@@ -91,7 +91,7 @@ public final class Nodes {
       Map<String, String> settings,
       ListenerSecurity outside,
       List<InitialUser> users) {
-    this(world, count, voters, settings, users, outside);
+    this(new SimObjectStore(world), world, count, voters, settings, users, outside);
     start(IntStream.rangeClosed(1, count).toArray());
     await(
         "all brokers are known",
@@ -99,6 +99,7 @@ public final class Nodes {
   }
 
   private Nodes(
+      SimObjectStore store,
       SimWorld world,
       int count,
       int voters,
@@ -108,7 +109,7 @@ public final class Nodes {
     this.outside = outside;
     this.users = users;
     this.world = world;
-    this.store = new SimObjectStore(world);
+    this.store = store;
     this.count = count;
     this.voters = voters;
     this.settings = settings;
@@ -116,7 +117,12 @@ public final class Nodes {
 
   /// Voters of which none is started yet.
   static Nodes stopped(SimWorld world, int count, Map<String, String> settings) {
-    return new Nodes(world, count, count, settings, List.of(), ListenerSecurity.PLAINTEXT);
+    return stopped(new SimObjectStore(world), world, count, settings);
+  }
+
+  static Nodes stopped(
+      SimObjectStore store, SimWorld world, int count, Map<String, String> settings) {
+    return new Nodes(store, world, count, count, settings, List.of(), ListenerSecurity.PLAINTEXT);
   }
 
   static String host(int id) {
@@ -296,7 +302,7 @@ public final class Nodes {
     boolean votes = id <= voters;
     return new NodeSettings(
         new Configs(CATALOGUE, id, fixed),
-        null,
+        settings.get("cluster.id"),
         settings.containsKey("broker.rack") ? settings.get("broker.rack") + id : null,
         List.of(
             listener("PLAINTEXT", id, 9092),

@@ -373,7 +373,19 @@ public final class OneNode {
     UnloadSettings usual = LogDirectorySettings.DEFAULT.unload();
     String idleMs = settings.get("log.unload.idle.ms");
     String threshold = settings.get("log.unload.replicas.threshold");
-    return LogDirectorySettings.DEFAULT.withUnload(
+    LogDirectorySettings others = LogDirectorySettings.DEFAULT;
+    String retentionMs = settings.get("log.retention.check.interval.ms");
+    return new LogDirectorySettings(
+        others.checkpointMs(),
+        others.checkpointBytes(),
+        retentionMs == null ? others.retentionDelayMs() : 0,
+        retentionMs == null ? others.retentionIntervalMs() : Long.parseLong(retentionMs),
+        others.journal(),
+        others.cache(),
+        others.compactor(),
+        others.scrub(),
+        others.producersMax(),
+        others.filesMax(),
         new UnloadSettings(
             idleMs == null ? usual.idleMs() : Long.parseLong(idleMs),
             threshold == null ? usual.replicasThreshold() : Integer.parseInt(threshold)));

@@ -48,7 +48,7 @@ class StateUploaderTest {
   private final SimObjectStore store = nodes.store;
 
   @Test
-  void anIdleClusterMakesNoRequest() throws IOException {
+  void anIdleClusterOnlyRenewsItsOwnership() throws IOException {
     nodes.submit(
         new CreateTopics(List.of(CreateTopics.Wanted.withDefaults("__consumer_offsets")), false));
     nodes.world.runFor(ROUND_MS);
@@ -56,10 +56,15 @@ class StateUploaderTest {
         .extracting(StateFolder::kind)
         .containsExactly("groups-0", "groups-1", "metadata");
     long before = requests();
+    long renewalsBefore = store.renewalRequests();
 
     nodes.world.runFor(5 * ROUND_MS);
 
     assertThat(requests()).isEqualTo(before);
+    // A write, a listing and a deletion, at most once a second.
+    assertThat(store.renewalRequests() - renewalsBefore)
+        .isBetween(3L, 3L * (5 * ROUND_MS / 1_000 + 1));
+    assertThat(store.objects().keySet()).filteredOn(name -> name.endsWith(".owner")).hasSize(2);
   }
 
   @Test
@@ -99,7 +104,7 @@ class StateUploaderTest {
     nodes.world.runFor(10 * ROUND_MS);
 
     assertThat(image().topics()).isEmpty();
-    assertThat(store.objects()).hasSize(1);
+    assertThat(store.objects().keySet()).filteredOn(name -> !name.endsWith(".owner")).hasSize(1);
   }
 
   @Test
@@ -117,7 +122,7 @@ class StateUploaderTest {
     nodes.world.runFor(1_000);
 
     assertThat(image().topics()).hasSize(11);
-    assertThat(store.objects()).hasSize(2);
+    assertThat(store.objects().keySet()).filteredOn(name -> !name.endsWith(".owner")).hasSize(2);
   }
 
   @Test

@@ -7,6 +7,7 @@ import barnabas.broker.measure.TierMetrics;
 import barnabas.broker.peer.BrokerMessage;
 import barnabas.broker.peer.LoadMeasured;
 import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.Ownership;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimObjectStore.Faults;
@@ -78,6 +79,7 @@ final class TieredMonitoringTest {
 
   @Test
   void failingUploadsAreReportedUntilTheySucceed() {
+    topic.await(() -> Ownership.mayChange(nodes.image(), Ownership.Store.TIERS, topic.leader()));
     topic.store.faults(Faults.OUTAGE);
     topic.write(10);
     nodes.world.runFor(10_000);

@@ -22,6 +22,8 @@ import barnabas.wire.Payload;
 import barnabas.wire.PrepareBackupRequest;
 import barnabas.wire.PrepareBackupResponse;
 import barnabas.wire.Reader;
+import barnabas.wire.TakeOverStoresRequest;
+import barnabas.wire.TakeOverStoresResponse;
 import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -146,6 +148,14 @@ public record CopyAdmin(Admin admin) {
     admin.anywhere(
         admin.call(request, AdoptTopicResponse.class),
         Admin.Part.whole(AdoptTopicResponse::errorMessage),
+        outcome);
+  }
+
+  /// Describes the cluster's claims to its stores, or makes it their owner.
+  public void takeOver(TakeOverStoresRequest request, Reply<TakeOverStoresResponse> outcome) {
+    admin.anywhere(
+        admin.call(request, TakeOverStoresResponse.class),
+        Admin.Part.whole(TakeOverStoresResponse::errorMessage),
         outcome);
   }
 

@@ -3,10 +3,12 @@ package barnabas.metadata;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.EventCodec;
 import barnabas.metadata.image.Features;
+import barnabas.metadata.image.Ownership;
 import barnabas.metadata.image.Predecessors;
 import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.StoredImage;
 import barnabas.metadata.schema.ClusterCreated;
+import barnabas.metadata.schema.Event;
 import barnabas.quorum.Survivor;
 import barnabas.wire.MalformedMessageException;
 import barnabas.world.Folder;
@@ -50,7 +52,8 @@ public record QuorumRecovery(Survivor survivor, ClusterImage image) {
     return RecoveredImage.of(image, survivors);
   }
 
-  /// Makes the node the only voter, unless it is that already. Finishes an interrupted run.
+  /// Makes the node the only voter, unless it is that already. A rehearsal also gets its own
+  /// cluster id in the metadata, even on a single node. Finishes an interrupted run.
   ///
   /// @param others the other brokers that have their data
   public static void execute(Folder folder, Collection<Integer> others, Randomness randomness)
@@ -60,17 +63,12 @@ public record QuorumRecovery(Survivor survivor, ClusterImage image) {
     }
     QuorumRecovery stored = read(folder);
     Survivor survivor = stored.survivor;
-    if (survivor.isQuorum()) {
+    if (survivor.isQuorum() && !stored.isRehearsal()) {
       return;
     }
-    // The directory of a rehearsal has another cluster id.
-    ClusterImage recovered =
-        stored.recovered(others).with(List.of(new ClusterCreated(survivor.identity().clusterId())));
-    if (!recovered.clusterId().equals(stored.image.clusterId())
-        && !recovered.remoteLogs().pointers().isEmpty()) {
-      recovered =
-          recovered.with(
-              Predecessors.events(Predecessors.ofCopy(stored.image.clusterId(), stored.image)));
+    ClusterImage recovered = stored.recovered(others);
+    if (stored.isRehearsal()) {
+      recovered = recovered.with(stored.rehearsalEvents());
     }
     Invariant.equal(
         RecoveredImage.recoveries(recovered),
@@ -80,5 +78,23 @@ public record QuorumRecovery(Survivor survivor, ClusterImage image) {
     List<ByteBuffer> pieces = new ArrayList<>();
     EventCodec.pieces(recovered, survivor.lastIndex() + 1).forEach(pieces::add);
     survivor.found(folder, pieces, randomness);
+  }
+
+  /// Whether the directory was given another cluster id than its metadata has.
+  public boolean isRehearsal() {
+    return !image.clusterId().equals(survivor.identity().clusterId());
+  }
+
+  /// The copy reads the original's objects, and has no claim under its own id yet.
+  private List<Event> rehearsalEvents() {
+    List<Event> events = new ArrayList<>();
+    events.add(new ClusterCreated(survivor.identity().clusterId()));
+    if (!image.remoteLogs().pointers().isEmpty()) {
+      events.addAll(Predecessors.events(Predecessors.ofCopy(image.clusterId(), image)));
+    }
+    if (image.remoteLogs().tiers().version() > 0) {
+      events.add(Ownership.NONE.event(Ownership.Store.TIERS));
+    }
+    return events;
   }
 }

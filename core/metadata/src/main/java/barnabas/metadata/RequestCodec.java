@@ -10,6 +10,8 @@ import barnabas.metadata.command.AlterUsers.SetLastGroups;
 import barnabas.metadata.command.BeginCluster;
 import barnabas.metadata.command.ChangeBrokerState;
 import barnabas.metadata.command.ClaimStore;
+import barnabas.metadata.command.ClaimStore.SetOwnership;
+import barnabas.metadata.command.ClaimStore.TakeOverStores;
 import barnabas.metadata.command.Command;
 import barnabas.metadata.command.ControllerRequest;
 import barnabas.metadata.command.CreateAcls;
@@ -88,7 +90,10 @@ final class RequestCodec {
           AlterRemoteLogs.Purged.class,
           AdoptTopic.class,
           ClaimStore.class,
-          SetLastGroups.class);
+          SetLastGroups.class,
+          SetOwnership.class,
+          TakeOverStores.class,
+          ResignFromIsr.InFavourOf.class);
 
   private RequestCodec() {}
 

@@ -139,13 +139,18 @@ public record Identity(String clusterId, int nodeId, Uuid directoryId) {
   /// refuse each other. All copies of a cluster get the same id. For use inside a disk task.
   public static Identity detachForRehearsal(Folder folder) throws IOException {
     Identity found = parse(readText(folder));
-    if (found.clusterId.endsWith(REHEARSAL_SUFFIX)) {
+    if (isRehearsal(found.clusterId)) {
       return found;
     }
     var detached =
         new Identity(found.clusterId + REHEARSAL_SUFFIX, found.nodeId, found.directoryId);
     StoredFiles.replace(folder, FILE, detached.text());
     return detached;
+  }
+
+  /// Whether a cluster id is one that [#detachForRehearsal] gives.
+  public static boolean isRehearsal(String clusterId) {
+    return clusterId.endsWith(REHEARSAL_SUFFIX);
   }
 
   private static String readText(Folder folder) throws IOException {

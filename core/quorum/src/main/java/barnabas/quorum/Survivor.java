@@ -132,7 +132,10 @@ public final class Survivor {
   /// @param pieces the state, as a snapshot of the entry after [#lastIndex]
   public void found(Folder folder, List<ByteBuffer> pieces, Randomness randomness)
       throws IOException {
-    Invariant.check(!isQuorum(), "a quorum that is not lost must not be replaced", key());
+    Invariant.check(
+        !isQuorum() || Identity.isRehearsal(identity.clusterId()),
+        "a quorum that is not lost must not be replaced",
+        key());
     Invariant.ordered(lastTerm(), log.ballot().term(), "no entry may be of a later term", key());
     long index = lastIndex() + 1;
     int term = skip(log.ballot().term());

@@ -1,12 +1,15 @@
 package barnabas.replica;
 
+import barnabas.log.PartitionLog;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionId;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.leader.Followers;
+import barnabas.replica.model.ReplicaStarts;
 import barnabas.replica.tier.Tiering;
 import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
 
 /// Gives [Tiering] the partitions of its loop. Used on that loop.
 ///
@@ -39,6 +42,16 @@ record TierTable(
   @Override
   public boolean followersMayPurge(LocalReplica leader) {
     return ((Replica) leader).followers() instanceof Followers followers && followers.mayPurge();
+  }
+
+  @Override
+  public @Nullable ReplicaStarts reviewStarts(LocalReplica leader) {
+    if (((Replica) leader).followers() instanceof Followers followers) {
+      return followers.reviewStarts();
+    }
+    return !leader.leadership().isReplicated() && leader.log() instanceof PartitionLog log
+        ? ReplicaStarts.of(log.startOffset())
+        : null;
   }
 
   @Override

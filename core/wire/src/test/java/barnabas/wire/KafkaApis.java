@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
       "PREPARE_BACKUP",
       "EXPORT_CREDENTIALS",
       "IMPORT_CREDENTIALS",
-      "ADOPT_TOPIC"
+      "ADOPT_TOPIC",
+      "TAKE_OVER_STORES"
     })
 @interface KafkaApis {}

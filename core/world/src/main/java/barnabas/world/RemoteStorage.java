@@ -24,12 +24,14 @@ public interface RemoteStorage {
   /// @param owner where the outcome is delivered, after this call has returned
   <T> void run(Loop owner, Pool pool, Task<T> task, Outcome<T> outcome);
 
-  /// The tasks of one pool never wait for those of the other.
+  /// The tasks of one pool never wait for those of another.
   enum Pool {
     /// A client waits for the task.
     READER,
     /// Uploads, compaction and deletions.
-    COPIER
+    COPIER,
+    /// The renewal of the store's ownership, which another cluster must see on time.
+    OWNER
   }
 
   /// A piece of blocking work.

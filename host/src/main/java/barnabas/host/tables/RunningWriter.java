@@ -9,6 +9,7 @@ import barnabas.host.child.SupervisorLoop;
 import barnabas.host.os.HostMeter;
 import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Ownership;
 import barnabas.process.JavaCommands;
 import barnabas.process.Message;
 import barnabas.world.Loop;
@@ -42,7 +43,10 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
   private final Path jars;
   private final TableSettings settings;
   private final Supplier<Map<String, Map<String, String>>> tables;
+  private final WarehouseStorage warehouse;
   private final RestartPolicy writer;
+  private boolean owned;
+  private String refusal = "";
   private Loop.Timer linger = Loop.Timer.NONE;
   private Map<String, String> login = Map.of();
   private @Nullable Child child;
@@ -53,7 +57,9 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
       Path jars,
       TableSettings settings,
       Supplier<Map<String, Map<String, String>>> tables,
+      WarehouseStorage warehouse,
       HostMeter meter) {
+    this.warehouse = warehouse;
     this.jars = jars;
     this.settings = settings;
     this.tables = tables;
@@ -67,6 +73,11 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
         .loop()
         .post(
             () -> {
+              Ownership claim = image.remoteLogs().tables();
+              owned =
+                  Ownership.mayChange(
+                      image, Ownership.Store.TABLES, settings.keys().settings().nodeId());
+              refusal = claim.isRefused() ? claim.warning(Ownership.Store.TABLES) : "";
               linger.cancel();
               if (!wanted) {
                 linger = thread.loop().after(LINGER_MS, () -> writer.stop("no topic has a table"));
@@ -79,7 +90,7 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
 
   @Override
   public String status(String listener) {
-    return problem;
+    return problem.isEmpty() && !tables.get().isEmpty() ? warehouse.problem() : problem;
   }
 
   @Override
@@ -107,13 +118,15 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
     Map<String, String> now = settings.keys().watched(TableSettings.CLIENT_CONFIG);
     if (stopped != null) {
       writer.stop("the broker is stopping");
+    } else if (!refusal.isEmpty()) {
+      writer.stop("this cluster is not the owner of the warehouse");
     } else if (writer.hasProcess() && !now.isEmpty() && !now.equals(login)) {
       writer.stop("the file of " + TableSettings.CLIENT_CONFIG + " has changed");
     } else if (wanted && !writer.hasProcess()) {
       login = now;
       writer.start(this::start);
     }
-    problem = writer.failure();
+    problem = refusal.isEmpty() ? writer.failure() : refusal;
     metrics = wanted ? writer.metrics() : List.of();
     if (stopped != null && !writer.hasProcess()) {
       stopped.run();
@@ -140,8 +153,9 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
     return child;
   }
 
+  /// The writer changes the warehouse only for the tables that it is sent (ADR 43).
   private void sendTables() {
-    if (child != null && writer.isReady()) {
+    if (child != null && writer.isReady() && (owned || tables.get().isEmpty())) {
       List<String> fields = new ArrayList<>();
       tables
           .get()

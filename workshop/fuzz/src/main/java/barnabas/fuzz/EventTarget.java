@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.EventCodec;
 import barnabas.metadata.image.ImageEvents;
+import barnabas.metadata.image.Ownership;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.Predecessors;
 import barnabas.metadata.image.RemotePointer;
@@ -38,7 +39,8 @@ final class EventTarget implements Target {
                     .event(id)
                     .withNumber(1)
                     .withCompaction(RemotePointerSet.Compaction.DEFAULT.withNumber(1))),
-            List.of(new RemoteTopicDeleted(id.topicId(), false)),
+            List.of(new RemoteTopicDeleted(id.topicId(), false, 1)),
+            List.of(Ownership.NONE.attempting("origin", 1).event(Ownership.Store.TIERS)),
             Predecessors.events(List.of("a", "b")))
         .map(events -> Inputs.bytes(EventCodec.encode(events)))
         .toList();

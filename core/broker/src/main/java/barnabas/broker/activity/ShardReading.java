@@ -5,6 +5,7 @@ import barnabas.broker.measure.Slices;
 import barnabas.broker.measure.TierMetrics;
 import barnabas.broker.shard.Shard;
 import barnabas.log.PartitionLog;
+import barnabas.metadata.image.Ownership;
 import barnabas.replica.Partition;
 import barnabas.replica.model.PartitionCounts;
 import barnabas.wire.ApiKey;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The counters of one loop at one time. Filled on that loop, and not changed once it is handed
@@ -33,7 +35,14 @@ final class ShardReading {
     this.samples = sampler.read();
     this.produceLatency = shard.requests().latency(ApiKey.PRODUCE);
     this.connections = connections;
-    if (shard.stateUploadProblem() instanceof String problem) {
+    List<String> refusals =
+        Stream.of(Ownership.Store.values())
+            .filter(store -> shard.image().remoteLogs().ownership(store).isRefused())
+            .map(store -> shard.image().remoteLogs().ownership(store).warning(store))
+            .toList();
+    if (!refusals.isEmpty()) {
+      tierProblems.add(new TierProblem("", -1, false, String.join(". ", refusals), 0));
+    } else if (shard.stateUploadProblem() instanceof String problem) {
       tierProblems.add(new TierProblem("", -1, false, problem, 0));
     }
   }

@@ -8,6 +8,7 @@ import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.wire.DescribeNodeResponse.StoreStatus;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
+import barnabas.world.RemoteStorage;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -101,5 +102,11 @@ public interface NodeProcess {
     public void checkRestart(Loop asking, Outcome<Successor> outcome) {
       outcome.failed(new IOException("it was not started by the launcher"));
     }
+  }
+
+  /// The warehouse of Iceberg tables, for the renewal of its ownership; null if this process writes
+  /// no tables.
+  default @Nullable RemoteStorage warehouse() {
+    return null;
   }
 }

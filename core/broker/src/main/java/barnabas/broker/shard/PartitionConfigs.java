@@ -68,7 +68,8 @@ public final class PartitionConfigs {
         tier.copyLag("ms"),
         tier.copyLag("bytes"),
         Math.min(TierSettings.OBJECT_BYTES_MAX, total.segmentBytes()),
-        tier.number("file.delete.delay.ms"),
+        tier.deleteDelayMs(),
+        tier.image().remoteLogs().tiers().isRefused(),
         Boolean.parseBoolean(
             tier.configs().broker(tier.image(), "follower.fetch.last.tiered.offset.enable")));
   }

@@ -4,6 +4,7 @@ import barnabas.broker.session.BufferCache;
 import barnabas.metadata.command.Command;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.TierConfigs;
 import barnabas.replica.common.LoopRef;
 import barnabas.replica.tier.TierHost;
 import barnabas.world.HeapAccount;
@@ -27,6 +28,7 @@ public final class ShardTierHost implements TierHost {
 
   private final Shard shard;
   private final Shared shared;
+  private final OwnedStorage storage;
   private final ControllerClient controller;
   private final Randomness randomness;
   private final BufferCache buffers;
@@ -37,7 +39,6 @@ public final class ShardTierHost implements TierHost {
   /// @param memoryBytes for the downloads of all loops
   /// @param quotas by config; owned by the first loop, like `largeBlocks`
   public record Shared(
-      RemoteStorage storage,
       Meter meter,
       Configs configs,
       long memoryBytes,
@@ -45,7 +46,12 @@ public final class ShardTierHost implements TierHost {
       MemoryQueue largeBlocks) {}
 
   public ShardTierHost(
-      Shard shard, Shared shared, ControllerClient controller, Randomness randomness) {
+      Shard shard,
+      Shared shared,
+      OwnedStorage storage,
+      ControllerClient controller,
+      Randomness randomness) {
+    this.storage = storage;
     this.shard = shard;
     this.shared = shared;
     this.controller = controller;
@@ -55,7 +61,7 @@ public final class ShardTierHost implements TierHost {
 
   @Override
   public RemoteStorage storage() {
-    return new CountingStorage(shared.storage, shard, shared.meter);
+    return new CountingStorage(storage, shard, shared.meter);
   }
 
   @Override
@@ -71,6 +77,11 @@ public final class ShardTierHost implements TierHost {
   @Override
   public long setting(String key) {
     return shared.configs.brokerNumber(image(), key);
+  }
+
+  @Override
+  public long deleteDelayMs() {
+    return new TierConfigs(shared.configs, image(), Map.of()).deleteDelayMs();
   }
 
   @Override

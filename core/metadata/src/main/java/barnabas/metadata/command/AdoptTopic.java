@@ -20,7 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Creates a topic of another cluster with its id, so that its leaders continue from that cluster's
-/// manifests (ADR 38). Epochs and producer ids skip ahead, as in a recovery of the quorum.
+/// manifests (ADR 38). In a take-over, those manifests are under this cluster's own prefix. Epochs
+/// and producer ids skip ahead, as in a recovery of the quorum.
 ///
 /// @param leaderEpoch the highest that the other cluster is known to have used in the topic
 /// @param nextProducerId likewise
@@ -33,7 +34,7 @@ public record AdoptTopic(
     long nextProducerId,
     List<Remote> partitions)
     implements Command.WithVerdict {
-  private static final int EPOCH_MAX = 2_000_000_000;
+  static final int EPOCH_MAX = 2_000_000_000;
 
   /// @param manifestNumber 0 if the partition has no manifest
   public record Remote(long manifestNumber, long startOffset) {}
@@ -52,7 +53,9 @@ public record AdoptTopic(
     }
     List<Event> events =
         new ArrayList<>(
-            Predecessors.of(image).isEmpty() ? Predecessors.events(predecessors) : List.of());
+            Predecessors.of(image).equals(predecessors)
+                ? List.of()
+                : Predecessors.events(predecessors));
     created.events().forEach(event -> events.add(adopted(event)));
     for (int index = 0; index < partitions.size(); index++) {
       Remote remote = partitions.get(index);
@@ -100,7 +103,6 @@ public record AdoptTopic(
   private boolean isValid() {
     return topicId.isUsable()
         && InternalTopic.named(topic.name()) == null
-        && !predecessors.isEmpty()
         && predecessors.stream().allMatch(Identity::legalClusterId)
         && leaderEpoch >= 0
         && leaderEpoch <= EPOCH_MAX

@@ -2,8 +2,10 @@ package barnabas.metadata.command;
 
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Features;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.metadata.image.Topic;
@@ -45,7 +47,8 @@ public record AlterRemoteLogs(List<Change> changes) implements Command<List<Erro
     for (Change change : changes) {
       RemotePointer before = changed.getOrDefault(change.id, image.remoteLogs().pointer(change.id));
       codes.add(check(image, before, change));
-      RemotePointer after = codes.getLast() == ErrorCode.NONE ? apply(before, change) : before;
+      RemotePointer after =
+          codes.getLast() == ErrorCode.NONE ? apply(image, before, change) : before;
       if (!after.equals(before)) {
         changed.put(change.id, after);
       }
@@ -95,12 +98,23 @@ public record AlterRemoteLogs(List<Change> changes) implements Command<List<Erro
     return change.baseNumber != pointer.number();
   }
 
-  private static RemotePointer apply(RemotePointer before, Change change) {
+  private static RemotePointer apply(ClusterImage image, RemotePointer before, Change change) {
     RemotePointer.Summary manifest = change.manifest == null ? before.manifest() : change.manifest;
+    long sweptNumber = Math.max(before.sweptNumber(), change.sweptNumber);
+    RemotePointer.Sweep sweep = before.sweep();
+    if (sweptNumber >= manifest.number() || !Features.reached(image, Features.OWNERSHIP_LEVEL)) {
+      sweep = null;
+    } else if (sweep == null
+        || sweep.number() <= sweptNumber
+        || RecoveredImage.isRecoveryBetween(sweep.leaderEpoch(), manifest.leaderEpoch())) {
+      sweep = RemotePointer.Sweep.of(manifest, image.remoteLogs().tiers().ownedMs());
+    }
     return new RemotePointer(
         manifest,
         Math.max(before.startOffset(), Math.max(change.startOffset, manifest.startOffset())),
-        Math.max(before.sweptNumber(), change.sweptNumber));
+        sweptNumber,
+        sweep,
+        manifest.equals(before.manifest()) ? before.takeOver() : before.takeOver().after(manifest));
   }
 
   /// Reports that a deleted topic has no objects left.
@@ -108,7 +122,7 @@ public record AlterRemoteLogs(List<Change> changes) implements Command<List<Erro
     @Override
     public Decision<Verdict> decide(Situation situation) {
       return situation.image().remoteLogs().deletedTopics().contains(topicId)
-          ? new Decision<>(List.of(new RemoteTopicDeleted(topicId, true)), Verdict.NONE)
+          ? new Decision<>(List.of(new RemoteTopicDeleted(topicId, true, 0)), Verdict.NONE)
           : Decision.nothing(Verdict.NONE);
     }
   }

@@ -79,7 +79,8 @@ public record DeleteTopics(List<Wanted> topics) implements Command<DeleteTopics.
         events.add(new TopicDeleted(topic.id()));
         if (TierConfigs.isEnabled(image, topic.name())
             || image.remoteLogs().pointers().containsKey(topic.id())) {
-          events.add(new RemoteTopicDeleted(topic.id(), false));
+          events.add(
+              new RemoteTopicDeleted(topic.id(), false, image.remoteLogs().tiers().ownedMs()));
         }
       }
     }

@@ -90,4 +90,37 @@ public record ResignFromIsr(int brokerId, long brokerEpoch, List<Replica> replic
       return true;
     }
   }
+
+  /// The planned resignation of a healthy leader that lacks old records of one follower, after
+  /// tiering was switched off. Needs `Features.OWNERSHIP_LEVEL`.
+  public record InFavourOf(PartitionId id, int leaderEpoch, int successorId)
+      implements Command.WithVerdict {
+    @Override
+    public Decision<Verdict> decide(Situation situation) {
+      if (!(situation.image().partition(id) instanceof PartitionState partition)
+          || partition.leaderEpoch() != leaderEpoch
+          || !partition.isr().containsAll(partition.replicas())) {
+        return Decision.nothing(Verdict.NONE);
+      }
+      Elections elections = new Elections(situation, List.of());
+      elections.change(
+          id,
+          replicas ->
+              replicas.resign(
+                  partition.leader(), Comparator.comparing(each -> each != successorId)));
+      return elections.decision(
+          Verdict.NONE,
+          "broker " + partition.leader() + " resigns, to copy the records that were tiered");
+    }
+
+    @Override
+    public boolean changesLeadersByPlan() {
+      return true;
+    }
+
+    @Override
+    public boolean repeatable() {
+      return true;
+    }
+  }
 }

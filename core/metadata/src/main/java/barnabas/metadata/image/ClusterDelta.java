@@ -204,9 +204,11 @@ public record ClusterDelta(
       keys.removeIf(key -> Objects.equals(before.get(key), after.get(key)));
     }
 
-    /// Adds what [MinIsr] sees differently, although none of its own configs changed.
+    /// Adds what [MinIsr] or the ownership of the remote store affects, although none of its own
+    /// configs changed.
     void defaults(ClusterImage before, ClusterImage after) {
-      if (MinIsr.ofBrokers(before) != MinIsr.ofBrokers(after)) {
+      if (MinIsr.ofBrokers(before) != MinIsr.ofBrokers(after)
+          || before.remoteLogs().tiers().isRefused() != after.remoteLogs().tiers().isRefused()) {
         configs.add(ConfigResource.ALL_BROKERS);
       }
       for (InternalTopic internal : InternalTopic.values()) {

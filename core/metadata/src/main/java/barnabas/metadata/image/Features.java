@@ -8,6 +8,7 @@ import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
 import barnabas.metadata.schema.LastGroupsSet;
+import barnabas.metadata.schema.OwnershipSet;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.RemotePointerSet;
 import barnabas.metadata.schema.RemoteTopicDeleted;
@@ -280,6 +281,9 @@ public final class Features {
     }
     if (event instanceof PartitionSet set && !set.target().isEmpty()) {
       return MOVES_LEVEL;
+    }
+    if (event instanceof OwnershipSet) {
+      return OWNERSHIP_LEVEL;
     }
     if (event instanceof RemotePointerSet || event instanceof RemoteTopicDeleted) {
       return TIERING_LEVEL;

@@ -15,6 +15,7 @@ import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
 import barnabas.metadata.schema.LastGroupsSet;
+import barnabas.metadata.schema.OwnershipSet;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ProducerIdsTaken;
 import barnabas.metadata.schema.QuotaSet;
@@ -151,6 +152,8 @@ final class ImageBuilder {
       remoteLogs = remoteLogs.with(set);
     } else if (event instanceof RemoteTopicDeleted deleted) {
       remoteLogs = remoteLogs.with(deleted);
+    } else if (event instanceof OwnershipSet set) {
+      remoteLogs = remoteLogs.with(set);
     } else {
       throw new AssertionError("no handler for the event " + event);
     }

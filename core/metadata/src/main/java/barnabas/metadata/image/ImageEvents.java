@@ -44,7 +44,7 @@ public record ImageEvents(ClusterImage image, long index) {
             configs(),
             quotas(),
             image.users().events(),
-            image.remoteLogs().deletions(),
+            image.remoteLogs().otherEvents(),
             counters());
     return Stream.concat(Stream.concat(first, topics), Stream.concat(acls, last))
         .flatMap(events -> events)

@@ -44,6 +44,12 @@ public final class RecoveredImage {
     }
     events.add(new BrokerEpochsTaken(firstBrokerEpoch(recoveries(image) + 1), -1));
     events.add(new ProducerIdsTaken(skipProducerIds(image.nextProducerId()), -1, -1));
+    for (Ownership.Store store : Ownership.Store.values()) {
+      Ownership claim = image.remoteLogs().ownership(store);
+      if (claim.version() > 0 && !claim.isRefused()) {
+        events.add(claim.superseding(true).event(store));
+      }
+    }
     ClusterImage after = image.with(events);
     Invariant.ordered(
         image.nextBrokerEpoch(), after.nextBrokerEpoch(), "broker epochs must rise", image);

@@ -9,10 +9,78 @@ import org.jspecify.annotations.Nullable;
 /// @param startOffset the log start offset. DeleteRecords raises it ahead of the manifest's, even
 ///   beyond the manifest's end
 /// @param sweptNumber the objects that the manifest with this number does not name are deleted
-public record RemotePointer(Summary manifest, long startOffset, long sweptNumber) {
+/// @param sweep the manifest by which the next sweep deletes. Null if nothing waits for one, and
+///   before the store has an owner
+public record RemotePointer(
+    Summary manifest,
+    long startOffset,
+    long sweptNumber,
+    @Nullable Sweep sweep,
+    TakeOver takeOver) {
   /// Of a partition that has never been tiered.
   public static final RemotePointer NONE =
       new RemotePointer(new Summary(0, 0, 0, 0, -1, 0, -1, 0, 0, 0, -1, 0, Compaction.NONE), 0, 0);
+
+  public RemotePointer(Summary manifest, long startOffset, long sweptNumber) {
+    this(manifest, startOffset, sweptNumber, null, TakeOver.NONE);
+  }
+
+  /// A committed manifest, and the [Ownership#ownedMs] from which the delay of its sweep counts.
+  public record Sweep(long number, int leaderEpoch, int nonce, long sinceMs) {
+    public static Sweep of(Summary manifest, long sinceMs) {
+      return new Sweep(manifest.number, manifest.leaderEpoch, manifest.nonce, sinceMs);
+    }
+  }
+
+  /// What is left to do after a take-over of the store.
+  ///
+  /// @param adoption the operator's decision, until the next manifest
+  /// @param replacedEndOffset the end of the replicas' logs that the operator has agreed to replace
+  /// @param formerEndOffset the remote end before the take-over, until a manifest reaches it again.
+  ///   Replicas may have deleted records before it that the store has lost
+  public record TakeOver(Adoption adoption, long replacedEndOffset, long formerEndOffset) {
+    public static final TakeOver NONE = new TakeOver(Adoption.NONE, 0, 0);
+
+    /// The state once a manifest is committed.
+    public TakeOver after(Summary manifest) {
+      return manifest.endOffset < formerEndOffset
+          ? new TakeOver(Adoption.NONE, 0, formerEndOffset)
+          : NONE;
+    }
+  }
+
+  /// How a partition continues after a take-over.
+  public enum Adoption {
+    /// There is no take-over. After a recovery or a rebuild, the leader uses the newest manifest
+    /// only if that loses nothing.
+    NONE(0),
+    /// From the newest manifest in the store, and with the replicas' logs.
+    NEWEST(1),
+    /// From the newest manifest. The replicas' logs don't continue it, and begin again at its end.
+    NEWEST_WITHOUT_LOGS(2),
+    /// From the pointer's manifest. The newer ones are given up.
+    OWN(3);
+
+    private final byte code;
+
+    Adoption(int code) {
+      this.code = (byte) code;
+    }
+
+    public byte code() {
+      return code;
+    }
+
+    /// NONE for an unknown code.
+    public static Adoption of(byte code) {
+      for (Adoption each : values()) {
+        if (each.code == code) {
+          return each;
+        }
+      }
+      return NONE;
+    }
+  }
 
   /// A manifest's name and totals; see [RemotePointerSet].
   public record Summary(
@@ -75,6 +143,16 @@ public record RemotePointer(Summary manifest, long startOffset, long sweptNumber
     return manifest.compaction;
   }
 
+  /// Whether a recovery, rebuild or take-over came between the manifest and a leader epoch, so that
+  /// the store may have a newer manifest.
+  public boolean awaitsAdoption(int leaderEpoch) {
+    return RecoveredImage.isRecoveryBetween(manifest.leaderEpoch, leaderEpoch);
+  }
+
+  public Adoption adoption() {
+    return takeOver.adoption;
+  }
+
   /// The manifest's number; 0 if there is none.
   public long number() {
     return manifest.number;
@@ -111,7 +189,14 @@ public record RemotePointer(Summary manifest, long startOffset, long sweptNumber
         manifest.oldestBytes,
         manifest.maxTimestamp,
         manifest.uploadedMs,
-        manifest.compaction.event());
+        manifest.compaction.event(),
+        sweep == null
+            ? null
+            : new RemotePointerSet.Sweep(
+                sweep.number, sweep.leaderEpoch, sweep.nonce, sweep.sinceMs),
+        takeOver.adoption.code,
+        takeOver.formerEndOffset,
+        takeOver.replacedEndOffset);
   }
 
   static RemotePointer of(RemotePointerSet set) {
@@ -131,6 +216,10 @@ public record RemotePointer(Summary manifest, long startOffset, long sweptNumber
             set.uploadedMs(),
             Compaction.of(set.compaction())),
         set.startOffset(),
-        set.sweptNumber());
+        set.sweptNumber(),
+        set.sweep() instanceof RemotePointerSet.Sweep next
+            ? new Sweep(next.number(), next.leaderEpoch(), next.nonce(), next.sinceMs())
+            : null,
+        new TakeOver(Adoption.of(set.adoption()), set.replacedEndOffset(), set.formerEndOffset()));
   }
 }

@@ -58,6 +58,15 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
     return lag < 0 || exceeds(lag, localRetention(unit)) ? localRetention(unit) : lag;
   }
 
+  /// How long obsolete objects stay. Kafka's keys count if they are set, but their default of a
+  /// minute would leave nobody the time to notice a mistake.
+  public long deleteDelayMs() {
+    return own.containsKey("file.delete.delay.ms")
+            || configs.inForce(image).containsKey("log.segment.delete.delay.ms")
+        ? number("file.delete.delay.ms")
+        : configs.brokerNumber(image, "remote.log.delete.delay.ms");
+  }
+
   /// The changes that make the limits valid again, with the same effect. A lowered default of the
   /// brokers is not checked against the topics' configs.
   public Map<String, String> correctedLimits() {
@@ -82,7 +91,7 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
   /// Whether a new or an existing topic may get these configs.
   public Verdict check(String topic) {
     if (!isEnabled()) {
-      return isEnabled(image, topic) ? checkDisabling(topic) : Verdict.NONE;
+      return checkDisabled(topic);
     }
     Verdict verdict = isEnabled(image, topic) ? Verdict.NONE : checkEnabling(topic);
     if (!verdict.refused() && hasPolicy("compact") && !isCopying()) {
@@ -94,7 +103,7 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
     return verdict.refused() ? verdict : checkLimits("bytes");
   }
 
-  private Verdict checkDisabling(String name) {
+  private Verdict checkDisabled(String name) {
     if (image.topic(name) instanceof Topic topic
         && image.remoteLogs().of(topic.id()).values().stream().anyMatch(this::hasLiveKeys)) {
       return Verdict.of(
@@ -102,7 +111,7 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
           "Disabling %s would lose the keys whose latest records are only in remote storage. Copy them to another topic, or set cleanup.policy=delete to give them up.",
           ENABLE);
     }
-    return !isTrue(own, "remote.log.delete.on.disable")
+    return isEnabled(image, name) && !isTrue(own, "remote.log.delete.on.disable")
         ? Verdict.of(
             ErrorCode.INVALID_CONFIG,
             "Disabling %s deletes the topic's remote records, and needs remote.log.delete.on.disable=true. To keep them and stop uploading, set remote.log.copy.disable=true instead.",

@@ -10,6 +10,7 @@ import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
 import barnabas.metadata.schema.LastGroupsSet;
+import barnabas.metadata.schema.OwnershipSet;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ProducerIdsTaken;
 import barnabas.metadata.schema.QuotaSet;
@@ -143,6 +144,8 @@ final class UnknownTags {
     } else if (event instanceof RemoteTopicDeleted e) {
       return e.withUnknownTags(
           visitor.tags(e.purged() ? List.of() : e.unknownTags(), "remote", e.topicId()));
+    } else if (event instanceof OwnershipSet e) {
+      return e.withUnknownTags(visitor.tags(e.unknownTags(), "ownership", e.store()));
     }
     return event;
   }

@@ -4,7 +4,6 @@ import barnabas.log.PartitionLog;
 import barnabas.log.file.Damage;
 import barnabas.log.producer.ProducerEntry;
 import barnabas.log.readiness.Need;
-import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.TierSettings;
@@ -24,9 +23,27 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
   /// Whether readers get records from the store. A local log begins after the remote end only if
   /// the records before it were deleted for good, by a replica that did not tier them.
   public boolean hasRemoteRecords() {
-    return settings.enabled()
-        && pointer().hasRecords()
-        && log.startOffset() <= pointer().endOffset();
+    return pointer().hasRecords()
+        && log.startOffset() <= pointer().endOffset()
+        && (settings.enabled() || completesLog());
+  }
+
+  /// After tiering is switched off, the objects stay readable until each replica has the records
+  /// that another one has. That needs objects that this log is known to continue.
+  private boolean completesLog() {
+    return log.endOffset() >= pointer().endOffset()
+        && !log.settings().compaction().enabled()
+        && !pointer().awaitsAdoption(leadership.leaderEpoch());
+  }
+
+  /// Whether tiering is switched off, and the store still has records.
+  public boolean isEnding() {
+    return !settings.enabled() && hasRemoteRecords();
+  }
+
+  /// Whether the local log has all of the partition's records.
+  public boolean isWhole() {
+    return log.startOffset() <= startOffset();
   }
 
   /// The first offset of either tier.
@@ -66,10 +83,16 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
 
   /// See `LogListener.uploadedOffset`.
   public long uploadedOffset() {
-    if (!settings.copying() && !hasRemoteRecords()) {
+    if (!settings.enabled() || (!settings.copying() && !hasRemoteRecords())) {
       return -1;
     }
-    return hasPurgedTail() || (knowsEpochs() && diverges()) ? 0 : pointer().endOffset();
+    // Another owner may delete the objects, and a restored store may lack them.
+    return settings.disowned()
+            || pointer().adoption() != RemotePointer.Adoption.NONE
+            || hasPurgedTail()
+            || (knowsEpochs() && diverges())
+        ? 0
+        : pointer().endOffset();
   }
 
   /// Whether the log's producers lack uploaded batches that its recovery could not read. The
@@ -96,14 +119,21 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
 
   /// Whether the log continues the remote records, as a leader's must.
   public boolean continuesRemote() {
-    return !mustAdopt() && !isBehind() && knowsEpochs() && !diverges();
+    return !mustAdopt() && !followsGap() && !isBehind() && knowsEpochs() && !diverges();
   }
 
   /// Whether a recovery of the quorum may have moved the pointer back.
   public boolean mustAdopt() {
+    return settings.enabled() && pointer().awaitsAdoption(leadership.leaderEpoch());
+  }
+
+  /// Whether this log begins after the remote end because the store has lost objects. The earlier
+  /// objects stay readable once a placeholder joins them with the log.
+  public boolean followsGap() {
     return settings.enabled()
-        && RecoveredImage.isRecoveryBetween(
-            pointer().manifest().leaderEpoch(), leadership.leaderEpoch());
+        && pointer().hasRecords()
+        && pointer().endOffset() < log.startOffset()
+        && log.startOffset() <= pointer().takeOver().formerEndOffset();
   }
 
   private boolean isBehind() {

@@ -1,5 +1,6 @@
 package barnabas.replica.leader;
 
+import barnabas.log.file.EpochHistory;
 import barnabas.metadata.image.Broker;
 import barnabas.replica.common.LinkTimeout;
 import barnabas.replica.common.LogComparison.Match;
@@ -23,6 +24,7 @@ final class FollowerState {
   private long startOffset = -1;
   private long safeOffset = -1;
   private long restartOffset = -1;
+  private int lastEpoch = EpochHistory.NONE;
 
   /// The leader's end offset when the stream began. Not below the start of the leader epoch.
   private long joinOffset;
@@ -86,6 +88,15 @@ final class FollowerState {
 
   void restartOffset(long offset) {
     restartOffset = offset;
+  }
+
+  /// The leader epoch of its last record when its stream began.
+  int lastEpoch() {
+    return lastEpoch;
+  }
+
+  void lastEpoch(int epoch) {
+    lastEpoch = epoch;
   }
 
   IsrStatus status() {

@@ -12,6 +12,7 @@ import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.common.Tiers;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.ReadRequest;
+import barnabas.replica.model.ReplicaStarts;
 import barnabas.replica.schema.Delivery;
 import barnabas.replica.schema.Poll;
 import barnabas.replica.sender.ReplicationSenders;
@@ -118,11 +119,15 @@ public final class Followers implements FollowerView, StreamAcceptor {
     return wasCompacted || all.stream().anyMatch(FollowerState::mayPurge);
   }
 
+  public ReplicaStarts reviewStarts() {
+    return isr.reviewStarts();
+  }
+
   @Override
   public long lowWatermark() {
     long least = log.startOffset();
     for (FollowerState follower : all) {
-      if (mayBeComplete(follower)) {
+      if (isr.mayBeElected(follower)) {
         least = Math.min(least, follower.startOffset());
       }
     }
@@ -210,7 +215,8 @@ public final class Followers implements FollowerView, StreamAcceptor {
   private boolean awaitsRepair(FollowerState follower, Poll.Open position) {
     var damage = new LeaderDamage(log);
     Match match = comparison().match(position);
-    boolean hasOtherDonor = all.stream().anyMatch(each -> each != follower && mayBeComplete(each));
+    boolean hasOtherDonor =
+        all.stream().anyMatch(each -> each != follower && isr.mayBeElected(each));
     if (mayLead(follower, position) || !damage.hidesDivergence(match, hasOtherDonor)) {
       return false;
     }
@@ -223,10 +229,6 @@ public final class Followers implements FollowerView, StreamAcceptor {
         || (isDoubtful(follower) && position.endOffset() >= commits.highWatermark());
   }
 
-  private boolean mayBeComplete(FollowerState follower) {
-    return isComplete(follower) || isDoubtful(follower);
-  }
-
   /// Compaction of either log may rest on lost records. Leader epochs don't show that: a replica
   /// can have copied a compacted prefix without the records that superseded the removed ones.
   private boolean mayDifferByCompaction(Poll.Open position) {
@@ -236,7 +238,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   private boolean mustCopyAgain(FollowerState follower, Poll.Open position) {
-    return mayDifferByCompaction(position) && !position.resumes() && !mayBeComplete(follower);
+    return mayDifferByCompaction(position) && !position.resumes() && !isr.mayBeElected(follower);
   }
 
   /// A log that a follower discards may be the only intact copy, so this log is verified and
@@ -317,6 +319,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
     if (position.damaged() && position.endOffset() < log.writtenOffset()) {
       log.suspect(position.endOffset());
     }
+    follower.lastEpoch(position.lastEpoch());
     follower.served(stream, log.writtenOffset());
     stream.serve(new Source(follower));
   }

@@ -5,8 +5,12 @@ import barnabas.metadata.command.AlterIsr;
 import barnabas.replica.common.IsrRequests;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.ReplicationContext;
+import barnabas.replica.common.Tiers;
 import barnabas.replica.leader.FollowerState.IsrStatus;
 import barnabas.replica.model.Leadership;
+import barnabas.replica.model.ReplicaStarts;
+import barnabas.replica.schema.Delivery;
+import barnabas.replica.sender.SenderStream;
 import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +81,14 @@ final class IsrPolicy implements IsrRequests.Proposer {
   }
 
   void tick() {
+    for (FollowerState follower : followers) {
+      if (lacksStart(follower)
+          && !mayBeElected(follower)
+          && follower.stream() instanceof SenderStream stream) {
+        // Its next stream makes it copy the log again.
+        stream.end(Delivery.Correction.DEFAULT);
+      }
+    }
     boolean wasIsolated = isIsolated();
     unsettledTicks = isUnsettled() ? unsettledTicks + 1 : 0;
     if (!wasIsolated && isIsolated()) {
@@ -137,7 +149,62 @@ final class IsrPolicy implements IsrRequests.Proposer {
   private boolean mayJoin(FollowerState follower) {
     return hasAllCommitted(follower)
         && follower.startOffset() >= replica.startOffset(log)
-        && keepsUp(follower);
+        && keepsUp(follower)
+        && (!lacksStart(follower) || isEligible(follower));
+  }
+
+  /// Whether the controller may count a follower as complete. It must then not discard its log.
+  boolean mayBeElected(FollowerState follower) {
+    return follower.mayBeInSync() || isEligible(follower);
+  }
+
+  private boolean isEligible(FollowerState follower) {
+    return commits.leadership().isComplete(follower.brokerId())
+        || commits.leadership().doubtful().contains(follower.brokerId());
+  }
+
+  /// See [TailCopy#lacksStart].
+  private boolean lacksStart(FollowerState follower) {
+    return replica.isTiered()
+        && follower.stream() != null
+        && new TailCopy(Tiers.of(replica, log))
+            .lacksStart(follower.startOffset(), follower.lastEpoch());
+  }
+
+  /// Where the replicas' logs begin. Also reviews the ISR, which depends on that once tiering is
+  /// switched off.
+  ReplicaStarts reviewStarts() {
+    long least = log.startOffset();
+    long completeMax = least;
+    int earliest = -1;
+    for (FollowerState follower : followers) {
+      long start = follower.startOffset();
+      if (start < least) {
+        least = start;
+        earliest = follower.brokerId();
+      }
+      if (mayBeElected(follower)) {
+        completeMax = Math.max(completeMax, start < 0 ? Long.MAX_VALUE : start);
+      }
+    }
+    review();
+    return new ReplicaStarts(least, completeMax, least >= 0 && canSpareOne() ? earliest : -1);
+  }
+
+  /// Whether a member must leave, to copy the records that the store is about to lose. One replica
+  /// does so at a time, and only if writes go on without it.
+  private boolean mustCopyAgain(FollowerState member) {
+    return lacksStart(member)
+        && Tiers.of(replica, log).isEnding()
+        && canSpareOne()
+        && member == followers.stream().filter(this::lacksStart).findFirst().orElseThrow();
+  }
+
+  private boolean canSpareOne() {
+    Leadership leadership = commits.leadership();
+    return leadership.inSync().size() == leadership.replicas().size()
+        && leadership.inSync().size()
+            > leadership.minIsr(replica.settings().leader().inSyncReplicasMin());
   }
 
   private boolean hasAllCommitted(FollowerState follower) {
@@ -150,7 +217,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
 
   private boolean isWanted(FollowerState follower) {
     return switch (follower.status()) {
-      case IN_SYNC -> keepsUp(follower);
+      case IN_SYNC -> keepsUp(follower) && !mustCopyAgain(follower);
       case PROPOSED -> mayJoin(follower);
       case OUTSIDE, CLOSING_IN -> false;
     };
@@ -167,12 +234,14 @@ final class IsrPolicy implements IsrRequests.Proposer {
 
   private boolean isUnsettled(FollowerState follower) {
     return follower.status() == IsrStatus.PROPOSED
-        || (follower.status() == IsrStatus.IN_SYNC && !keepsUp(follower));
+        || (follower.status() == IsrStatus.IN_SYNC && !isWanted(follower));
   }
 
   private String describeChange(FollowerState follower) {
     if (follower.status() == IsrStatus.PROPOSED) {
       return "has caught up; requesting to add it to the ISR";
+    } else if (keepsUp(follower)) {
+      return "lacks records that tiering no longer keeps; requesting to remove it from the ISR while it copies them";
     }
     return follower.isUnreachable()
         ? "is not connected; requesting to remove it from the ISR"

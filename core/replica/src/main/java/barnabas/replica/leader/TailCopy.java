@@ -6,7 +6,8 @@ import barnabas.replica.schema.Delivery;
 import barnabas.replica.schema.Poll;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a follower of a tiered partition skip the uploaded records (KIP-1023).
+/// Lets a follower of a tiered partition skip the uploaded records (KIP-1023), and makes it copy
+/// them once tiering is switched off.
 record TailCopy(Tiers tiers) {
   /// Amends the result of a comparison with the leader's local log.
   ///
@@ -18,7 +19,11 @@ record TailCopy(Tiers tiers) {
       Poll.Open follower,
       boolean complete,
       long restartOffset) {
-    if (!tiers.hasRemoteRecords() || tiers.hasPurgedTail()) {
+    if (!tiers.settings().enabled()) {
+      return !complete && lacksStart(follower.startOffset(), follower.lastEpoch())
+          ? Delivery.Correction.DEFAULT.withRestartOffset(tiers.log().startOffset())
+          : local;
+    } else if (!tiers.hasRemoteRecords() || tiers.hasPurgedTail()) {
       return local;
     }
     long tail = tiers.settings().copiesTail() ? tiers.pendingOffset() : tiers.log().startOffset();
@@ -35,6 +40,17 @@ record TailCopy(Tiers tiers) {
             ? (empty && end < tail) || lacksRemoteEpoch(follower)
             : local.restartOffset() >= 0;
     return restarts ? Delivery.Correction.DEFAULT.withRestartOffset(tail) : local;
+  }
+
+  /// Whether a follower has relied on the store for records that this log has, and tiering is now
+  /// switched off. A follower with a record from after the last manifest has passed this test
+  /// before; its start differs only by retention.
+  boolean lacksStart(long startOffset, int lastEpoch) {
+    return !tiers.settings().enabled()
+        && tiers.pointer().number() > 0
+        && tiers.isWhole()
+        && startOffset > tiers.startOffset()
+        && (tiers.isEnding() || lastEpoch <= tiers.pointer().manifest().leaderEpoch());
   }
 
   /// A leader that has restarted at the remote end has no epochs that would show this.

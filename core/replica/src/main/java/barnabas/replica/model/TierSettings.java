@@ -7,7 +7,9 @@ package barnabas.replica.model;
 /// @param retentionMs with `retentionBytes`, the retention of both tiers together
 /// @param lagMs with `lagBytes`, the delay of uploads (KIP-1241)
 /// @param objectBytes the size of a full object
-/// @param deleteDelayMs how long an obsolete object stays for its readers
+/// @param deleteDelayMs how long an obsolete object stays, for its readers and for an operator who
+///   has made a mistake
+/// @param disowned whether the cluster has found that it is not the store's owner
 /// @param copiesTail whether an empty follower begins at the end of the uploaded records (KIP-1023)
 public record TierSettings(
     boolean enabled,
@@ -18,9 +20,10 @@ public record TierSettings(
     long lagBytes,
     int objectBytes,
     long deleteDelayMs,
+    boolean disowned,
     boolean copiesTail) {
   public static final int OBJECT_BYTES_MAX = 64 << 20;
 
   public static final TierSettings OFF =
-      new TierSettings(false, false, -1, -1, 0, 0, OBJECT_BYTES_MAX, 60_000, false);
+      new TierSettings(false, false, -1, -1, 0, 0, OBJECT_BYTES_MAX, 60_000, false, false);
 }

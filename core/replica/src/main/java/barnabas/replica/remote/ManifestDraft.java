@@ -3,8 +3,6 @@ package barnabas.replica.remote;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerSnapshot;
-import barnabas.record.ControlMarker;
-import barnabas.record.RecordBatch;
 import barnabas.replica.schema.Manifest;
 import barnabas.world.Invariant;
 import barnabas.world.ObjectStore;
@@ -89,15 +87,58 @@ public final class ManifestDraft {
     return content.entry(object, timeMs);
   }
 
+  /// Names the results of compaction instead of the objects with the same offsets.
+  void replace(List<Manifest.Entry> replacements) throws IOException {
+    swap(replacements);
+    long rewrittenOffset =
+        Math.max(replacements.getLast().endOffset(), compaction().rewrittenOffset());
+    compaction(compaction().withNumber(name.number()).withRewrittenOffset(rewrittenOffset));
+  }
+
+  /// Goes on without the objects that the store has lost. The manifest ends before the first one
+  /// whose records can be uploaded again, and names placeholders instead of the earlier ones.
+  ///
+  /// @param localOffset the leader has all records from here on
+  public void dropMissing(long localOffset) throws IOException {
+    for (Manifest.Entry lost : base.missing(store)) {
+      if (lost.endOffset() > localOffset) {
+        cutFrom(lost);
+        return;
+      }
+      long from = Math.max(lost.baseOffset(), next.startOffset());
+      Manifest.Entry placeholder =
+          put(
+              ObjectContent.withoutRecords(from, lost.endOffset(), List.of(), epochs, 0),
+              lost.retainedFromMs());
+      if (pages.contains(lost)) {
+        pages.set(pages.indexOf(lost), storePage(List.of(placeholder)));
+      } else {
+        swap(List.of(placeholder));
+      }
+    }
+  }
+
+  private void cutFrom(Manifest.Entry first) throws IOException {
+    long end = Math.max(first.baseOffset(), next.startOffset());
+    if (RemoteLog.holding(pages, end) instanceof Manifest.Entry page && !page.equals(first)) {
+      objects.addAll(0, base.page(store, page));
+    }
+    pages.removeIf(each -> each.endOffset() > end);
+    objects.removeIf(each -> each.endOffset() > end);
+    epochs.cutFrom(end);
+    next = next.withEndOffset(end).withUnmarked(List.of()).withProducers(DeletedProducers.NONE);
+    compaction(compaction().withCleanOffset(Math.min(end, compaction().cleanOffset())));
+  }
+
   /// Names adjacent objects instead of those with the same offsets. The pages that list those are
   /// merged.
-  void replace(List<Manifest.Entry> replacements) throws IOException {
+  private void swap(List<Manifest.Entry> replacements) throws IOException {
     long from = replacements.getFirst().baseOffset();
     long to = replacements.getLast().endOffset();
     Predicate<Manifest.Entry> overlaps = each -> each.endOffset() > from && each.baseOffset() < to;
     List<Manifest.Entry> listed = new ArrayList<>();
     for (Manifest.Entry page : pages.stream().filter(overlaps).toList()) {
-      listed.addAll(base.page(store, page));
+      listed.addAll(current().page(store, page));
       pages.remove(page);
       sweepLater(ObjectName.of(page).folder());
     }
@@ -125,8 +166,6 @@ public final class ManifestDraft {
     pages.sort(BY_OFFSET);
     objects.addAll(listed);
     next = next.withOldest(from <= next.startOffset() ? replacements.getFirst() : next.oldest());
-    long rewrittenOffset = Math.max(to, compaction().rewrittenOffset());
-    compaction(compaction().withNumber(name.number()).withRewrittenOffset(rewrittenOffset));
   }
 
   Manifest.Compaction compaction() {
@@ -144,20 +183,49 @@ public final class ManifestDraft {
 
   /// Appends the markers that the stored transactions lack, since the log that had them is lost.
   public void appendMarkers(long nowMs) throws IOException {
-    List<ObjectContent.Block> blocks = new ArrayList<>();
-    long offset = next.endOffset();
+    appendWithoutRecords(next.endOffset() + next.unmarked().size(), name.leaderEpoch(), nowMs);
+  }
+
+  /// The same for the log of another cluster. The rest of a committed transaction may not have been
+  /// uploaded, so each one is aborted: a reader gets all of its records or none.
+  public void abortUnmarked(long nowMs) throws IOException {
+    List<Manifest.LateAbort> aborts = new ArrayList<>(next.lateAborts());
+    Map<Long, Long> starts = TransactionStarts.ofCommitted(store, current());
+    long markerOffset = next.endOffset();
     for (Manifest.Transaction each : next.unmarked()) {
-      RecordBatch marker =
-          new ControlMarker(each.committed(), 0)
-              .batch(each.producerId(), each.producerEpoch(), nowMs);
-      marker.assign(offset++, name.leaderEpoch());
-      blocks.add(ObjectContent.Block.of(marker.bytes(), offset));
+      if (starts.get(each.producerId()) instanceof Long start) {
+        aborts.add(new Manifest.LateAbort(each.producerId(), start, markerOffset));
+      }
+      markerOffset++;
     }
-    if (!blocks.isEmpty()) {
-      epochs.wrote(name.leaderEpoch(), next.endOffset());
+    next =
+        next.withLateAborts(List.copyOf(aborts))
+            .withUnmarked(next.unmarked().stream().map(each -> each.withCommitted(false)).toList());
+    appendMarkers(nowMs);
+  }
+
+  /// Appends a placeholder for lost records, which readers skip as they do after compaction.
+  public void skipTo(long offset, long nowMs) throws IOException {
+    appendWithoutRecords(offset, Math.max(0, epochs.latest()), nowMs);
+  }
+
+  /// Ends the manifest with an epoch that no replica's log has, so that none continues it.
+  public void beginEpoch() {
+    epochs.wrote(name.leaderEpoch(), next.endOffset());
+  }
+
+  /// Sets the origin of the cluster that stores the manifest.
+  public void origin(String origin) {
+    next = next.withOrigin(origin);
+  }
+
+  /// Fills the offsets up to `end` with the missing markers, and then with placeholders.
+  private void appendWithoutRecords(long end, int leaderEpoch, long nowMs) throws IOException {
+    if (next.endOffset() < end) {
+      epochs.wrote(leaderEpoch, next.endOffset());
       append(
-          new ObjectContent(next.endOffset(), blocks, List.of(), epochs),
-          ProducerSnapshot.of(offset, base.producers()),
+          ObjectContent.withoutRecords(next.endOffset(), end, next.unmarked(), epochs, nowMs),
+          ProducerSnapshot.of(end, base.producers()),
           nowMs);
     }
   }
@@ -198,8 +266,12 @@ public final class ManifestDraft {
     }
     epochs.cutBefore(next.startOffset());
     dirtyBytes(Math.min(compaction().dirtyBytes(), bytes()));
+    // A complete pass has removed the aborted records, and a later one may remove the marker.
+    long abortsFrom = Math.max(next.startOffset(), compaction().cleanOffset());
     Manifest manifest =
         next.withTopic(topic)
+            .withLateAborts(
+                next.lateAborts().stream().filter(each -> each.lastOffset() >= abortsFrom).toList())
             .withPartitionCount(partitionCount)
             .withConfigs(
                 configs.entrySet().stream()
@@ -272,6 +344,12 @@ public final class ManifestDraft {
       next = next.withStartOffset(object.endOffset());
       sweepLater(ObjectName.of(object).folder());
     }
+  }
+
+  /// The content so far.
+  private RemoteLog current() {
+    return new RemoteLog(
+        base.prefix(), name, next.withPages(List.copyOf(pages)).withObjects(List.copyOf(objects)));
   }
 
   private void dirtyBytes(long bytes) {

@@ -1,7 +1,6 @@
 package barnabas.replica.remote;
 
 import barnabas.replica.schema.Manifest;
-import barnabas.world.MissingObject;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -78,14 +77,12 @@ public final class NewestManifest {
   }
 
   private static boolean exist(ObjectStore store, List<String> paths) throws IOException {
-    try {
-      for (String path : paths) {
-        var _ = store.get(path, 0, 1);
+    for (String path : paths) {
+      if (!RemoteLog.exists(store, path)) {
+        return false;
       }
-      return true;
-    } catch (MissingObject _) {
-      return false;
     }
+    return true;
   }
 
   /// A manifest can arrive after a sweep has deleted its new objects.

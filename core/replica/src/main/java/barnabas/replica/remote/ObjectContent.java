@@ -5,6 +5,8 @@ import barnabas.log.file.EpochHistory;
 import barnabas.log.producer.AbortedTransaction;
 import barnabas.record.BatchFilter;
 import barnabas.record.BatchHeader;
+import barnabas.record.ControlMarker;
+import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.replica.schema.Footer;
 import barnabas.replica.schema.Manifest;
@@ -94,6 +96,31 @@ public final class ObjectContent implements ObjectStore.Content {
         List.of(),
         new EpochHistory(List.of(new EpochHistory.Entry(leaderEpoch, from))),
         true);
+  }
+
+  /// An object for the offsets [`from`, `to`), with markers and then with placeholders, which
+  /// readers skip as they do after compaction.
+  static ObjectContent withoutRecords(
+      long from, long to, List<Manifest.Transaction> marked, EpochHistory epochs, long nowMs) {
+    List<Block> blocks = new ArrayList<>();
+    for (long offset = from; offset < to; offset = blocks.getLast().endOffset) {
+      RecordBatch batch;
+      if (blocks.size() < marked.size()) {
+        Manifest.Transaction each = marked.get(blocks.size());
+        batch =
+            new ControlMarker(each.committed(), 0)
+                .batch(each.producerId(), each.producerEpoch(), nowMs);
+        batch.assign(offset, epochs.epochAt(offset));
+      } else {
+        long end = Math.min(to, offset + Integer.MAX_VALUE);
+        for (EpochHistory.Entry each : epochs.entries()) {
+          end = each.startOffset() > offset ? Math.min(end, each.startOffset()) : end;
+        }
+        batch = BatchFilter.placeholder(offset, end - 1, epochs.epochAt(offset), -1);
+      }
+      blocks.add(Block.of(batch.bytes(), batch.nextOffset()));
+    }
+    return new ObjectContent(from, blocks, List.of(), epochs);
   }
 
   @Override

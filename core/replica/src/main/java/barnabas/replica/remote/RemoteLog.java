@@ -11,8 +11,13 @@ import barnabas.world.MissingObject;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +36,15 @@ public record RemoteLog(RemotePrefix prefix, ObjectName name, Manifest manifest)
     return pointer.number() == 0
         ? empty(prefix, name)
         : read(store, prefix, name, pointer.startOffset(), pointer.endOffset());
+  }
+
+  /// The log of a committed manifest that may be older than the pointer's.
+  public static RemoteLog read(ObjectStore store, RemotePrefix prefix, RemotePointer.Sweep sweep)
+      throws IOException {
+    var name =
+        new ObjectName(
+            sweep.number(), sweep.leaderEpoch(), sweep.nonce(), ObjectName.Kind.MANIFEST);
+    return read(store, prefix, name, 0, Long.MAX_VALUE);
   }
 
   /// A log that names no object. Its successor's sweep deletes all earlier ones.
@@ -80,7 +94,56 @@ public record RemoteLog(RemotePrefix prefix, ObjectName name, Manifest manifest)
           entry.baseOffset(),
           entry.endOffset());
     }
-    return new RemoteObject(path(entry), footer);
+    Stream<Footer.Aborted> late =
+        manifest.lateAborts().stream()
+            .filter(
+                each ->
+                    each.lastOffset() >= entry.baseOffset()
+                        && each.firstOffset() < entry.endOffset())
+            .map(
+                each ->
+                    new Footer.Aborted(each.producerId(), each.firstOffset(), each.lastOffset()));
+    return new RemoteObject(
+        path(entry),
+        footer.withAborted(Stream.concat(footer.aborted().stream(), late).distinct().toList()));
+  }
+
+  /// The objects that the store does not list, and the pages that it lacks or that are damaged.
+  public List<Manifest.Entry> missing(ObjectStore store) throws IOException {
+    List<Manifest.Entry> missing = new ArrayList<>();
+    List<Manifest.Entry> objects = new ArrayList<>();
+    for (Manifest.Entry page : manifest.pages()) {
+      try {
+        objects.addAll(page(store, page));
+      } catch (DamagedObject _) {
+        missing.add(page);
+      }
+    }
+    objects.addAll(manifest.objects());
+    Map<String, List<Manifest.Entry>> byFolder = new TreeMap<>();
+    objects.forEach(
+        each ->
+            byFolder
+                .computeIfAbsent(path(each).replaceFirst("[^/]*$", ""), _ -> new ArrayList<>())
+                .add(each));
+    for (var folder : byFolder.entrySet()) {
+      Set<String> files = store.list(folder.getKey()).keySet();
+      for (Manifest.Entry each : folder.getValue()) {
+        if (!files.contains(ObjectName.of(each).file()) && !exists(store, path(each))) {
+          missing.add(each);
+        }
+      }
+    }
+    missing.sort(Comparator.comparingLong(Manifest.Entry::endOffset));
+    return missing;
+  }
+
+  static boolean exists(ObjectStore store, String path) throws IOException {
+    try {
+      return store.get(path, 0, 1).length > 0;
+    } catch (MissingObject _) {
+      return false;
+    }
   }
 
   /// Its pages, and then its own objects.
@@ -102,6 +165,14 @@ public record RemoteLog(RemotePrefix prefix, ObjectName name, Manifest manifest)
     return Objects.requireNonNullElseGet(
         ProducerSnapshot.decode(name.file(), _ -> true, manifest.producers().slice()),
         ProducerStates::new);
+  }
+
+  /// Above the ids of those producers.
+  public long nextProducerId() throws IOException {
+    return producers().summaries().stream()
+        .mapToLong(each -> each.producerId() + 1)
+        .max()
+        .orElse(0);
   }
 
   public EpochHistory epochs() {

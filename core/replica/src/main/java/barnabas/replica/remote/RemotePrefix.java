@@ -37,6 +37,18 @@ public record RemotePrefix(String clusterId, PartitionId id) {
     return root() + folder + "/";
   }
 
+  /// The highest number of any object; 0 if there is none.
+  public long numberMax(ObjectStore store) throws IOException {
+    for (long folder : folders(store).reversed()) {
+      for (String file : store.list(folder(folder)).reversed().keySet()) {
+        if (ObjectName.parse(file) instanceof ObjectName name) {
+          return name.number();
+        }
+      }
+    }
+    return 0;
+  }
+
   /// The numbers of the existing folders, ascending.
   List<Long> folders(ObjectStore store) throws IOException {
     return store.list(root()).keySet().stream()

@@ -84,7 +84,7 @@ final class IndexCache {
               log.prefix().path(log.name()) + " names no object with offset " + offset));
     } else {
       load(
-          log.path(entry),
+          log.path(entry) + log.manifest().lateAborts().size(),
           RemoteObject.class,
           store -> Cached.of(log.object(store, entry)),
           outcome);

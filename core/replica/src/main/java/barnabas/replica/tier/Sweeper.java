@@ -1,9 +1,13 @@
 package barnabas.replica.tier;
 
 import barnabas.metadata.command.AlterRemoteLogs;
+import barnabas.metadata.image.Features;
+import barnabas.metadata.image.Ownership;
 import barnabas.metadata.image.Predecessors;
+import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.replica.common.LocalReplica;
+import barnabas.replica.model.Leadership;
 import barnabas.replica.remote.RemoteLog;
 import barnabas.replica.remote.RemotePrefix;
 import barnabas.replica.remote.RemoteSweep;
@@ -20,11 +24,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Schedules the [RemoteSweep]s of one loop, after a delay for readers and late writes. A failed
-/// one is repeated after the next periodic check. Owned by that loop.
+/// Schedules the [RemoteSweep]s of one loop. A failed one is repeated after the next periodic
+/// check. Owned by that loop.
+///
+/// A deletion waits for two things. The delay gives readers, late writes and operators time. Then a
+/// renewal of the ownership that began after the decision must succeed: any cluster that takes the
+/// store later finds that decision there, and any older disk is outdated (ADR 43).
 final class Sweeper {
   private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
   private static final int RUNNING_MAX = 2;
+  private static final long RENEWAL_CHECK_MS = 1_000;
+
+  /// The last part of a delay, which a timer counts. The rest is counted in the metadata, so that a
+  /// restart or an election does not begin a day's wait again.
+  private static final long TIMER_MS_MAX = 60_000;
 
   private final TierContext context;
   private final MemoryQueue turns = new MemoryQueue(RUNNING_MAX);
@@ -38,15 +51,23 @@ final class Sweeper {
 
   void check(LocalReplica replica) {
     RemotePointer pointer = replica.leadership().remote();
-    if (replica.isLeading() && pointer.sweptNumber() < pointer.number() && sweeping.add(replica)) {
-      later(replica.settings().tier().deleteDelayMs(), () -> sweep(replica, pointer));
+    long delayMs = replica.settings().tier().deleteDelayMs();
+    RemotePointer.Sweep next =
+        delayMs > TIMER_MS_MAX && pointer.sweep() instanceof RemotePointer.Sweep waiting
+            ? waiting
+            : RemotePointer.Sweep.of(pointer.manifest(), 0);
+    if (isWanted(replica, next) && !isEarly(next.sinceMs(), delayMs) && sweeping.add(replica)) {
+      later(delayMs, () -> sweep(replica, next));
     }
   }
 
   /// Deletes the objects of a deleted topic, until a listing after the delay finds none.
-  void purge(Uuid topicId) {
-    if (purging.add(topicId)) {
-      later(context.host().setting("log.segment.delete.delay.ms"), () -> purgeNow(topicId));
+  ///
+  /// @param sinceMs the [Ownership#ownedMs] of the deletion
+  void purge(Uuid topicId, long sinceMs) {
+    long delayMs = context.host().deleteDelayMs();
+    if (!isEarly(sinceMs, delayMs) && purging.add(topicId)) {
+      later(delayMs, () -> purgeNow(topicId));
     }
   }
 
@@ -58,13 +79,53 @@ final class Sweeper {
     problems.remove(replica);
   }
 
-  private void later(long delayMs, Runnable task) {
-    context.loop().after(Math.min(delayMs, Integer.MAX_VALUE), () -> turns.hold(1, task));
+  private boolean isEarly(long sinceMs, long delayMs) {
+    return hasOwner()
+        && (claim().isRefused() || claim().ownedMs() - sinceMs < delayMs - TIMER_MS_MAX);
   }
 
-  private void sweep(LocalReplica replica, RemotePointer pointer) {
-    // Another leader may have swept meanwhile, and deleted this manifest.
-    if (!replica.isLeading() || replica.leadership().remote().sweptNumber() >= pointer.number()) {
+  private void later(long delayMs, Runnable task) {
+    long number = claim().unbegunNumber();
+    context
+        .loop()
+        .after(
+            Math.min(delayMs, hasOwner() ? TIMER_MS_MAX : Integer.MAX_VALUE),
+            () -> afterRenewal(number, task));
+  }
+
+  /// After a refusal the task runs too, and the store rejects it.
+  private void afterRenewal(long number, Runnable task) {
+    if (awaitsRenewal(number)) {
+      context.loop().after(RENEWAL_CHECK_MS, () -> afterRenewal(number, task));
+    } else {
+      turns.hold(1, task);
+    }
+  }
+
+  private boolean awaitsRenewal(long number) {
+    return hasOwner() && !claim().isRefused() && claim().token().number() < number;
+  }
+
+  private boolean hasOwner() {
+    return Features.reached(context.host().image(), Features.OWNERSHIP_LEVEL);
+  }
+
+  private Ownership claim() {
+    return context.host().image().remoteLogs().tiers();
+  }
+
+  /// Another leader may have swept meanwhile, and deleted this manifest. After a take-over, the
+  /// partition may continue from a manifest that does not build on this one.
+  private static boolean isWanted(LocalReplica replica, RemotePointer.Sweep sweep) {
+    Leadership leadership = replica.leadership();
+    return replica.isLeading()
+        && leadership.remote().sweptNumber() < sweep.number()
+        && !(replica.settings().tier().enabled()
+            && RecoveredImage.isRecoveryBetween(sweep.leaderEpoch(), leadership.leaderEpoch()));
+  }
+
+  private void sweep(LocalReplica replica, RemotePointer.Sweep next) {
+    if (!isWanted(replica, next)) {
       sweeping.remove(replica);
       turns.release(1);
       return;
@@ -73,13 +134,14 @@ final class Sweeper {
     List<String> owned = Predecessors.owned(context.host().image());
     var swept =
         new AlterRemoteLogs.Change(
-            replica.id(), replica.leadership().leaderEpoch(), null, 0, 0, pointer.number());
+            replica.id(), replica.leadership().leaderEpoch(), null, 0, 0, next.number());
+    long sweptNumber = replica.leadership().remote().sweptNumber();
     context.run(
         RemoteStorage.Pool.COPIER,
         store -> {
-          RemoteLog log = RemoteLog.read(store, prefix, pointer);
-          new RemoteSweep(store).sweep(log, pointer.sweptNumber());
-          new RemoteSweep(store).sweepInherited(log, pointer.sweptNumber(), owned);
+          RemoteLog log = RemoteLog.read(store, prefix, next);
+          new RemoteSweep(store).sweep(log, sweptNumber);
+          new RemoteSweep(store).sweepInherited(log, sweptNumber, owned);
           return swept;
         },
         Outcome.of(

@@ -11,8 +11,6 @@ import barnabas.log.readiness.Need;
 import barnabas.metadata.command.AlterRemoteLogs;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
-import barnabas.metadata.image.Predecessors;
-import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.Topic;
 import barnabas.record.ControlMarker;
@@ -21,7 +19,6 @@ import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.MissedProducers;
 import barnabas.replica.remote.DamagedObject;
 import barnabas.replica.remote.ManifestDraft;
-import barnabas.replica.remote.NewestManifest;
 import barnabas.replica.remote.ObjectContent;
 import barnabas.replica.remote.ObjectName;
 import barnabas.replica.remote.RemoteLog;
@@ -34,10 +31,8 @@ import barnabas.world.Outcome;
 import barnabas.world.RemoteStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,9 +48,6 @@ final class TierJob {
   private static final Logger LOG = LoggerFactory.getLogger(TierJob.class);
   private static final long COMMIT_RETRY_MS = 500;
   private static final long SYNC_WAIT_MS = 200;
-
-  /// After a recovery of the quorum, numbers skip those that unknown leaders may still use.
-  private static final long NUMBER_SKIP = 1L << 32;
 
   /// Beyond this number, a manifest has only the producers that may still retry.
   private static final int IDLE_PRODUCERS_MAX = 1_000;
@@ -98,7 +90,8 @@ final class TierJob {
   void run(TierPolicy.Step step) {
     switch (step) {
       case NONE -> end(null);
-      case ADOPT -> findNewest();
+      case ADOPT -> adopt();
+      case FILL -> withManifest(this::fill);
       case RESTART -> whenLoaded(Need.READ, this::restartUnlessMatching);
       case CLEAR -> clear();
       case UPLOAD -> withManifest(this::select);
@@ -218,9 +211,11 @@ final class TierJob {
   }
 
   private void clear() {
-    boolean recovered =
-        RecoveredImage.isRecoveryBetween(pointer.manifest().leaderEpoch(), leaderEpoch);
-    change(empty(), recovered ? NUMBER_SKIP : 1, draft -> draft.deleteBefore(startOffset));
+    boolean recovered = pointer.awaitsAdoption(leaderEpoch);
+    change(
+        empty(),
+        recovered ? Continuation.NUMBER_SKIP : 1,
+        draft -> draft.deleteBefore(startOffset));
   }
 
   private void trim(RemoteLog base) {
@@ -234,63 +229,35 @@ final class TierJob {
         });
   }
 
-  /// A partition without a manifest inherits nothing: a predecessor that still runs may have
-  /// uploaded other records since.
-  private void findNewest() {
-    List<String> predecessors =
-        pointer.number() == 0 ? List.of() : Predecessors.of(context.host().image());
+  private void adopt() {
     context.run(
         RemoteStorage.Pool.COPIER,
-        store -> Optional.ofNullable(NewestManifest.find(store, prefix, predecessors)),
-        then(found -> whenLoaded(Need.READ, () -> adopt(found.orElse(null)))));
+        continuation().search(),
+        then(found -> whenLoaded(Need.READ, () -> continueFrom(found))));
   }
 
-  private void adopt(@Nullable RemoteLog found) {
-    if ((found == null ? 0 : found.name().number()) < pointer.number()) {
-      end(
-          new IOException(
-              "the store lacks " + prefix.path(empty().name()) + " and its successors"));
-    } else if (found == null) {
-      change(empty(), NUMBER_SKIP, draft -> draft.deleteBefore(startOffset));
-    } else if ((leading && !continues(found.summary()))
-        || (lacksTombstonesOf(found.manifest())
-            && startOffset <= Math.max(pointer.startOffset(), found.manifest().startOffset()))) {
-      LOG.warn(
-          "{}: deleting the remote offsets {} to {} from before a recovery: the partition has gone on without them",
-          replica.name(),
-          found.manifest().startOffset(),
-          found.manifest().endOffset() - 1);
-      change(
-          RemoteLog.empty(prefix, found.name()),
-          NUMBER_SKIP,
-          draft -> draft.deleteBefore(startOffset));
-    } else if (lacksTombstonesOf(found.manifest())) {
-      end(
-          new IOException(
-              "tombstones were removed while a recovery had forgotten the remote records, so deleted keys would return; set remote.storage.enable=false before the next election, and read those records with 'cluster rebuild'"));
-    } else if (leading && found.manifest().endOffset() > log.committedHint()) {
-      end(new IOException("the high watermark has not reached the end of the remote records"));
-    } else {
-      LOG.info(
-          "{}: continuing from manifest {} after a recovery or a rebuild",
-          replica.name(),
-          found.name().number());
-      change(found, NUMBER_SKIP, _ -> {});
+  private Continuation continuation() {
+    return new Continuation(replica.name(), policy, prefix, context.host().image(), leading);
+  }
+
+  private void continueFrom(Continuation.Found found) {
+    try {
+      Continuation.Change next = continuation().decide(found);
+      change(next.base(), next.numberStep(), next.edit());
+    } catch (IOException conflict) {
+      end(conflict);
     }
   }
 
-  /// Whether a log that was not tiered for a while continues a manifest.
-  private boolean continues(RemotePointer.Summary found) {
-    long end = found.endOffset();
-    return end <= log.endOffset()
-        && (log.startOffset() >= end || log.epochs().epochAt(end - 1) == found.lastEpoch());
-  }
-
-  private boolean lacksTombstonesOf(Manifest found) {
-    return !pointer.hasRecords()
-        && log.purgedOffset() > found.endOffset()
-        && log.startOffset() <= found.endOffset()
-        && Math.max(pointer.startOffset(), found.startOffset()) < found.endOffset();
+  private void fill(RemoteLog base) {
+    long end = log.startOffset();
+    long nowMs = policy.nowMs();
+    LOG.warn(
+        "{}: offsets {} to {} are lost: neither the store nor this replica has them",
+        replica.name(),
+        pointer.endOffset(),
+        end - 1);
+    change(base, 1, draft -> draft.skipTo(end, nowMs));
   }
 
   private void restartUnlessMatching() {
@@ -379,6 +346,7 @@ final class TierJob {
         store -> {
           var draft = new ManifestDraft(store, base, name, pointer.sweptNumber());
           edit.apply(draft);
+          draft.origin(image.remoteLogs().tiers().origin());
           return draft.store(topic.name(), topic.partitions().size(), configs);
         },
         stored);
@@ -490,7 +458,7 @@ final class TierJob {
   }
 
   /// Runs in a store task.
-  private interface Edit {
+  interface Edit {
     void apply(ManifestDraft draft) throws IOException;
   }
 }

@@ -3,6 +3,7 @@ package barnabas.replica.tier;
 import barnabas.log.PartitionLog;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.Tiers;
+import barnabas.replica.model.ReplicaStarts;
 import barnabas.world.Backoff;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -92,8 +93,22 @@ final class TierJobs {
     compactions.forget(replica);
   }
 
-  /// A whole upload goes on as long as there are stable records, since none of it is in force yet.
   private TierPolicy.Step next(LocalReplica replica, TierPolicy policy, boolean periodic) {
+    TierPolicy.Step step = due(replica, policy, periodic);
+    return step == TierPolicy.Step.CLEAR && needsObjects(replica, policy.tiers())
+        ? TierPolicy.Step.NONE
+        : step;
+  }
+
+  /// A replica counts as complete only if it, or the store, has all of the partition's records.
+  private boolean needsObjects(LocalReplica leader, Tiers tiers) {
+    return tiers.isEnding()
+        && !(context.table().reviewStarts(leader) instanceof ReplicaStarts starts
+            && starts.completeMaxOffset() <= tiers.startOffset());
+  }
+
+  /// A whole upload goes on as long as there are stable records, since none of it is in force yet.
+  private TierPolicy.Step due(LocalReplica replica, TierPolicy policy, boolean periodic) {
     wholeUploads.computeIfPresent(replica, (_, each) -> each.isValid() ? each : null);
     if (wholeUploads.get(replica) instanceof WholeUpload whole) {
       return whole.offset() < policy.stableOffset() ? TierPolicy.Step.UPLOAD : TierPolicy.Step.NONE;

@@ -23,6 +23,8 @@ record TierPolicy(Tiers tiers, long nowMs) {
     NONE,
     /// Continues from the newest manifest in the store.
     ADOPT,
+    /// Stores a placeholder for the objects that the store has lost.
+    FILL,
     /// Restarts the log of an elected replica at the remote end.
     RESTART,
     /// Drops all objects of a topic that is no longer tiered.
@@ -37,6 +39,8 @@ record TierPolicy(Tiers tiers, long nowMs) {
   Step next(boolean leading, boolean periodic) {
     if (tiers.mustAdopt()) {
       return Step.ADOPT;
+    } else if (tiers.followsGap()) {
+      return Step.FILL;
     } else if (!leading) {
       return tiers.mayLead() ? Step.NONE : Step.RESTART;
     } else if (!tiers.settings().enabled()) {
@@ -99,7 +103,7 @@ record TierPolicy(Tiers tiers, long nowMs) {
     if (bytes >= HOURLY_BYTES_MIN && local().needsSpaceOf(bytes)) {
       return true;
     }
-    if (periodic && delaysCompaction()) {
+    if ((periodic && delaysCompaction()) || from < tiers.pointer().takeOver().formerEndOffset()) {
       return true;
     }
     SegmentRetentionInfo segment = tiers.log().retentionInfoOf(from);

@@ -4,11 +4,14 @@ import barnabas.log.PartitionLog;
 import barnabas.log.TierAccess;
 import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.command.AlterRemoteLogs;
+import barnabas.metadata.command.ResignFromIsr;
+import barnabas.metadata.image.Features;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.RemoteReads;
 import barnabas.replica.common.Tiers;
+import barnabas.replica.model.ReplicaStarts;
 import barnabas.replica.model.TierStatus;
 import barnabas.replica.remote.RemoteLog;
 import barnabas.replica.remote.RemotePrefix;
@@ -25,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +69,9 @@ public final class Tiering {
 
     /// See `Followers.mayPurge`.
     boolean followersMayPurge(LocalReplica leader);
+
+    /// See `Followers.reviewStarts`; null if the leader's followers are not tracked yet.
+    @Nullable ReplicaStarts reviewStarts(LocalReplica leader);
 
     boolean isStopped();
   }
@@ -225,7 +232,7 @@ public final class Tiering {
           .forEach(this::closeReader);
       memory.dropUnused();
       if (table.purgesTopics()) {
-        context.host().image().remoteLogs().deletedTopics().forEach(sweeper::purge);
+        context.host().image().remoteLogs().deletedSinceMs().forEach(sweeper::purge);
       }
     }
     var checks = new SlicedWork(context.loop(), CHECKS_PER_SLICE);
@@ -237,11 +244,34 @@ public final class Tiering {
   private void check(LocalReplica replica, boolean periodic) {
     if (replica.isTiered() && replica.log() instanceof PartitionLog log) {
       jobs.check(replica, periodic);
+      endTiering(replica, Tiers.of(replica, log));
       trimLocal(replica, Tiers.of(replica, log));
       if (periodic) {
         sweeper.check(replica);
         expireBacklog(replica, Tiers.of(replica, log));
       }
+    }
+  }
+
+  /// After tiering is switched off, deletes the records that no replica has. A leader that lacks
+  /// some of the others hands over, so that it can copy them as a follower. The objects are dropped
+  /// once every replica that may be elected is whole.
+  private void endTiering(LocalReplica replica, Tiers tiers) {
+    if (!replica.isLeading()
+        || !tiers.isEnding()
+        || !(table.reviewStarts(replica) instanceof ReplicaStarts starts)) {
+      return;
+    }
+    if (starts.leastOffset() > tiers.startOffset() && trimming.add(replica)) {
+      deleteBefore(replica, starts.leastOffset(), _ -> trimming.remove(replica));
+    } else if (starts.successorId() >= 0
+        && !tiers.isWhole()
+        && Features.reached(context.host().image(), Features.OWNERSHIP_LEVEL)
+        && trimming.add(replica)) {
+      var handOver =
+          new ResignFromIsr.InFavourOf(
+              replica.id(), replica.leadership().leaderEpoch(), starts.successorId());
+      context.host().submit(handOver, PointerRequests.TIMEOUT_MS, _ -> trimming.remove(replica));
     }
   }
 

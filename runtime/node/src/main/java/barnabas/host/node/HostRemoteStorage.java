@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs store tasks on two thread pools, whose idle threads exit. Callable on any loop.
+/// Runs store tasks on thread pools, whose idle threads exit. Callable on any loop.
 ///
 /// No thread is ever interrupted, since that would close the segment that it reads.
 public final class HostRemoteStorage implements RemoteStorage {
@@ -39,6 +39,7 @@ public final class HostRemoteStorage implements RemoteStorage {
 
   private final ThreadPoolExecutor readers = threads("remote-reader-");
   private final ThreadPoolExecutor copiers = threads("remote-copier-");
+  private final ThreadPoolExecutor owners = threads("remote-owner-");
   private final CompletableFuture<Node> node = new CompletableFuture<>();
   private final Loop quorumLoop;
   private final int brokerId;
@@ -60,8 +61,13 @@ public final class HostRemoteStorage implements RemoteStorage {
 
   @Override
   public <T> void run(Loop owner, Pool pool, Task<T> task, Outcome<T> outcome) {
-    (pool == Pool.READER ? readers : copiers)
-        .execute(() -> owner.post(attempt(pool, task, outcome)));
+    ThreadPoolExecutor threads =
+        switch (pool) {
+          case READER -> readers;
+          case COPIER -> copiers;
+          case OWNER -> owners;
+        };
+    threads.execute(() -> owner.post(attempt(pool, task, outcome)));
   }
 
   /// Tests the store. Concurrent callers share one test.
@@ -75,12 +81,13 @@ public final class HostRemoteStorage implements RemoteStorage {
   /// Drops the queued tasks, and waits briefly for running writes, so that a test can delete a
   /// folder store. Call after the loops stop.
   public void close() {
-    for (ThreadPoolExecutor pool : List.of(readers, copiers)) {
+    for (ThreadPoolExecutor pool : List.of(readers, copiers, owners)) {
       pool.getQueue().clear();
       pool.shutdown();
     }
     try {
-      if (!copiers.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+      if (!copiers.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+          || !owners.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
         LOG.debug("stopping while a write to remote storage is running");
       }
     } catch (InterruptedException _) {

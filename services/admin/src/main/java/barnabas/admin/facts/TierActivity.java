@@ -72,7 +72,7 @@ public record TierActivity(
     add(
         lines,
         all.stream().filter(TierProblem::damaged).toList(),
-        "Consumers stop at those offsets. Put the object back from the bucket's versions or a copy. Otherwise move groups past them with './barnabas groups reset', or delete all records up to there with './barnabas topics trim'.");
+        "Consumers stop at those offsets. Put the object back from the bucket's versions or a copy. To go on without its records, delete the object if it is damaged, and run './barnabas cluster take-over'. Or move groups past them with './barnabas groups reset'.");
     add(
         lines,
         all.stream().filter(each -> !each.damaged() && !each.topic().isEmpty()).toList(),

@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 public class TestkitJarTest {
 
   /// What docs/develop/testkit.md says, rounded up.
-  private static final long BYTES_MAX = 8_150_000;
+  private static final long BYTES_MAX = 8_400_000;
 
   public static Path jar() throws IOException {
     Path folder = Path.of(System.getProperty("compat.root"), "sdk", "testkit", "target");

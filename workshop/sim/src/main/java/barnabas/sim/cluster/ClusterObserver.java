@@ -8,6 +8,7 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.TierConfigs;
 import barnabas.metadata.image.Topic;
 import barnabas.quorum.QuorumStatus;
 import barnabas.sim.check.ImagesAgree;
@@ -272,7 +273,7 @@ public final class ClusterObserver {
         PartitionState is = topic.partitions().get(number);
         if (was != null && !was.equals(is)) {
           followElection(topic, id, was, is);
-          changed(topic.name(), number, was, is);
+          changed(topic.name(), number, was, is, isTieringEnding(newest, topic, id));
           replicas.check(id);
         }
       }
@@ -294,9 +295,21 @@ public final class ClusterObserver {
     }
   }
 
-  private void changed(String topic, int number, PartitionState was, PartitionState is) {
+  private static boolean isTieringEnding(ClusterImage image, Topic topic, PartitionId id) {
+    return !TierConfigs.isEnabled(image, topic.name())
+        && image.remoteLogs().pointer(id).hasRecords();
+  }
+
+  /// @param ending whether one replica at a time may leave a full ISR, to copy the records that
+  ///   were tiered
+  private void changed(
+      String topic, int number, PartitionState was, PartitionState is, boolean ending) {
     chronicle.log(() -> "%s-%d is %s".formatted(topic, number, is));
-    calm.changed(topic + "-" + number, was, is);
+    if (!(ending
+        && was.isr().size() == was.replicas().size()
+        && is.isr().size() == was.isr().size() - 1)) {
+      calm.changed(topic + "-" + number, was, is);
+    }
     if (!is.leaderless() && is.leader() != was.leader()) {
       world.count(CoveragePoint.LEADER_ELECTED.description());
       if (was.elr().contains(is.leader())) {

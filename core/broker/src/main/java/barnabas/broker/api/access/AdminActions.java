@@ -34,6 +34,7 @@ import barnabas.wire.OffsetDeleteRequest;
 import barnabas.wire.OffsetDeleteResponse;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
+import barnabas.wire.TakeOverStoresRequest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -53,6 +54,12 @@ record AdminActions(ConfigCatalogue catalogue, BiConsumer<String, ErrorCode> act
       case ADOPT_TOPIC ->
           actions.accept(
               "adopt topic " + ((AdoptTopicRequest) request).name(), ErrorCode.firstIn(response));
+      case TAKE_OVER_STORES ->
+          actions.accept(
+              ((TakeOverStoresRequest) request).execute()
+                  ? "take over the stores"
+                  : "describe the stores' owner",
+              ErrorCode.firstIn(response));
       case DELETE_TOPICS -> deleteTopics((DeleteTopicsResponse) response);
       case CREATE_PARTITIONS ->
           createPartitions((CreatePartitionsRequest) request, (CreatePartitionsResponse) response);

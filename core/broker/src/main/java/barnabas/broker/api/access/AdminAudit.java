@@ -30,6 +30,7 @@ public final class AdminAudit {
           ApiKey.EXPORT_CREDENTIALS,
           ApiKey.IMPORT_CREDENTIALS,
           ApiKey.ADOPT_TOPIC,
+          ApiKey.TAKE_OVER_STORES,
           ApiKey.DELETE_GROUPS,
           ApiKey.OFFSET_DELETE,
           ApiKey.ALTER_SHARE_GROUP_OFFSETS,

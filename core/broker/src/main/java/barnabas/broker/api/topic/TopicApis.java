@@ -14,6 +14,8 @@ public final class TopicApis {
     handlers.addAfterCatchUp(ApiKey.METADATA, new MetadataHandler(apis, catchUp));
     handlers.add(ApiKey.CREATE_TOPICS, new CreateTopicsHandler(apis));
     handlers.add(ApiKey.ADOPT_TOPIC, new AdoptTopicHandler(apis.controller()));
+    handlers.add(
+        ApiKey.TAKE_OVER_STORES, new TakeOverStoresHandler(apis.shard(), apis.controller()));
     handlers.add(ApiKey.DELETE_TOPICS, new DeleteTopicsHandler(apis));
     handlers.add(ApiKey.CREATE_PARTITIONS, new CreatePartitionsHandler(apis));
     handlers.addAfterCatchUp(

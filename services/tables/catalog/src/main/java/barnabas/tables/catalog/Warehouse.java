@@ -4,7 +4,9 @@ import barnabas.objects.ObjectStores;
 import barnabas.objects.StoreUrl;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -97,6 +99,14 @@ public record Warehouse(StoreUrl url, ObjectStore store) implements AutoCloseabl
       }
     }
     return properties;
+  }
+
+  /// Creates a missing folder, open only to this user. Call before the first write.
+  public void createFolder() throws IOException {
+    if (url instanceof StoreUrl.InFolder(Path root) && !Files.exists(root)) {
+      Files.setPosixFilePermissions(
+          Files.createDirectories(root), PosixFilePermissions.fromString("rwx------"));
+    }
   }
 
   /// Leaves it to the permissions of the warehouse's folder who reads a file.

@@ -15,7 +15,8 @@ public final class WriterOptions {
   /// The prefix of another REST catalog's properties.
   public static final String CATALOG = "catalog.";
 
-  /// Among each table's configs: how often the cluster has been recovered.
+  /// Among each table's configs: a number that changes when the cluster is recovered, or takes over
+  /// the warehouse.
   public static final String RECOVERIES = "barnabas.recoveries";
 
   /// Among each table's configs: whether the upgrade from release 0.4 is finalized.

@@ -228,7 +228,7 @@ final class TableWriter implements AutoCloseable {
       String token = "recovery-" + config.recoveries();
       if (existing != null && !config.resumeToken().equals(token)) {
         throw new Blocked(
-            "the cluster was recovered; resume only if this is no rehearsal, and the original no longer runs",
+            "the cluster was recovered, or has taken over the warehouse, so its catalog may be outdated; after a resume, the files that only a newer catalog had are deleted",
             token);
       }
       table.table().updateProperties().set(WriterOptions.RECOVERIES, config.recoveries()).commit();

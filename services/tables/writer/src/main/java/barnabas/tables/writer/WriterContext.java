@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -77,10 +76,7 @@ record WriterContext(
     if (marker.location().isEmpty()) {
       String name = "marker-" + UUID.randomUUID();
       try {
-        if (warehouse.url() instanceof StoreUrl.InFolder(Path root) && !Files.exists(root)) {
-          Files.setPosixFilePermissions(
-              Files.createDirectories(root), PosixFilePermissions.fromString("rwx------"));
-        }
+        warehouse.createFolder();
         warehouse
             .store()
             .put(name, Utf8.bytes("Brokers check by this file that they share the warehouse.\n"));

@@ -24,6 +24,9 @@ public final class SimObjectStore implements ObjectStore {
   private final Map<Request, Long> requests = new TreeMap<>();
   private Faults faults = Faults.NONE;
   private long downloadedBytes;
+  private boolean renewing;
+  private boolean failsRenewals;
+  private long renewalRequests;
   private Consumer<String> observer = _ -> {};
 
   /// The kinds of requests.
@@ -65,6 +68,7 @@ public final class SimObjectStore implements ObjectStore {
         later(
             life,
             () -> {
+              renewing = pool == Pool.OWNER;
               try {
                 T value = task.run(SimObjectStore.this);
                 later(life, () -> owner.post(() -> outcome.done(value)));
@@ -72,6 +76,8 @@ public final class SimObjectStore implements ObjectStore {
                 later(life, () -> owner.post(() -> outcome.failed(cause)));
               } catch (SimDisk.Hanging _) {
                 world.count("store task hangs at a disk");
+              } finally {
+                renewing = false;
               }
             });
       }
@@ -83,6 +89,11 @@ public final class SimObjectStore implements ObjectStore {
     return new SimObjectStore(world, objects);
   }
 
+  /// The same objects for a cluster in another simulation, whose network is separate.
+  public SimObjectStore viewFrom(SimWorld other) {
+    return new SimObjectStore(other, objects);
+  }
+
   /// Reports the name of each object that has been written or deleted.
   public void onChange(Consumer<String> next) {
     observer = next;
@@ -92,11 +103,22 @@ public final class SimObjectStore implements ObjectStore {
     faults = next;
   }
 
+  /// Lets only the renewals of the ownership fail, or succeed again.
+  public void failRenewals(boolean fails) {
+    failsRenewals = fails;
+  }
+
   /// The content by name, which a test may change.
   public SortedMap<String, byte[]> objects() {
     return objects;
   }
 
+  /// The requests of the tasks that renew the ownership, which go on while a cluster is idle.
+  public long renewalRequests() {
+    return renewalRequests;
+  }
+
+  /// The requests of all other tasks.
   public long count(Request kind) {
     return requests.getOrDefault(kind, 0L);
   }
@@ -185,8 +207,12 @@ public final class SimObjectStore implements ObjectStore {
   }
 
   private void begin(Request kind) throws IOException {
-    requests.merge(kind, 1L, Long::sum);
-    if (random.chance(faults.failurePercent)) {
+    if (renewing) {
+      renewalRequests++;
+    } else {
+      requests.merge(kind, 1L, Long::sum);
+    }
+    if (random.chance(faults.failurePercent) || (renewing && failsRenewals)) {
       throw new IOException("503 Service Unavailable");
     }
   }

@@ -1,0 +1,73 @@
+package barnabas.broker.shard;
+
+import barnabas.metadata.image.Ownership;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import barnabas.world.RemoteStorage;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The remote store for one loop, which runs a task that may change the store only while the
+/// cluster is its owner (ADR 43). Uploads, sweeps and copies of the state all pass here. Owned by
+/// that loop.
+public final class OwnedStorage implements RemoteStorage {
+  /// Longer than a starting broker waits for the silence of its former process.
+  private static final long WAIT_NANOS = 30_000_000_000L;
+
+  private static final long CHECK_MS = 100;
+
+  private final RemoteStorage storage;
+  private final Shard shard;
+  private final int brokerId;
+  private @Nullable IOException renewalFailure;
+
+  public OwnedStorage(RemoteStorage storage, Shard shard, int brokerId) {
+    this.storage = storage;
+    this.shard = shard;
+    this.brokerId = brokerId;
+  }
+
+  /// Sets why this broker's last renewal has failed, so that waiting tasks name the cause.
+  public void renewalEnded(@Nullable IOException failure) {
+    renewalFailure = failure;
+  }
+
+  @Override
+  public <T> void run(Loop owner, Pool pool, Task<T> task, Outcome<T> outcome) {
+    if (pool == Pool.COPIER) {
+      whenOwned(
+          claim().token().generation(),
+          owner.nanos(),
+          () -> storage.run(owner, pool, task, outcome),
+          cause -> owner.post(() -> outcome.failed(cause)));
+    } else {
+      storage.run(owner, pool, task, outcome);
+    }
+  }
+
+  /// @param generation a task that was decided before a take-over must not run after it
+  private void whenOwned(
+      int generation, long sinceNanos, Runnable start, Consumer<IOException> failed) {
+    if (!mustWait(generation)) {
+      start.run();
+    } else if (claim().isRefused() || claim().token().generation() != generation) {
+      failed.accept(new IOException("this cluster is not the owner of the remote store"));
+    } else if (renewalFailure != null) {
+      failed.accept(renewalFailure);
+    } else if (shard.loop().nanos() - sinceNanos > WAIT_NANOS) {
+      failed.accept(new IOException("no broker has confirmed the ownership of the remote store"));
+    } else {
+      shard.loop().after(CHECK_MS, () -> whenOwned(generation, sinceNanos, start, failed));
+    }
+  }
+
+  private boolean mustWait(int generation) {
+    return claim().token().generation() != generation
+        || !Ownership.mayChange(shard.image(), Ownership.Store.TIERS, brokerId);
+  }
+
+  private Ownership claim() {
+    return shard.image().remoteLogs().tiers();
+  }
+}

@@ -1,0 +1,212 @@
+package barnabas.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.metadata.command.ElectLeaders;
+import barnabas.metadata.command.MovePartitions;
+import barnabas.metadata.image.Ownership;
+import barnabas.metadata.image.TierConfigs;
+import barnabas.sim.ports.SimMedium.Image;
+import barnabas.sim.ports.SimObjectStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Scripted cases of the store's ownership, for moments that [OperatorRun] rarely draws.
+class StoreOwnerTest {
+  private static final long HOUR_MS = 3_600_000;
+
+  private final Map<String, String> settings = new TreeMap<>(TieredTopic.SETTINGS);
+  private final Sites sites = new Sites(1, settings);
+  private final SortedMap<Long, Site.Record> written = new TreeMap<>();
+
+  @Test
+  void aNewReplicaThatLeadsWhenTieringIsSwitchedOffLosesNoRecord() {
+    Site site = withNewReplica();
+    lead(site, 2);
+
+    site.configure(TierConfigs.ENABLE, "false");
+
+    assertAllReplicasBecomeWhole(site);
+  }
+
+  @Test
+  void aNewReplicaThatLeadsAfterTieringIsSwitchedOffLosesNoRecord() {
+    Site site = withNewReplica();
+    lead(site, 1);
+
+    site.configure(TierConfigs.ENABLE, "false");
+    site.runFor(100);
+    site.nodes.kill(1);
+    site.nodes.kill(3);
+    site.runFor(3_000);
+    site.start();
+
+    assertAllReplicasBecomeWhole(site);
+  }
+
+  @Test
+  void aNewReplicaThatIsDownWhenTieringIsSwitchedOffCopiesAllRecordsLater() {
+    Site site = withNewReplica();
+    site.nodes.stop(2);
+
+    site.configure(TierConfigs.ENABLE, "false");
+    site.await("the objects are dropped", () -> !site.pointer().hasRecords());
+    site.start();
+
+    assertAllReplicasBecomeWhole(site);
+  }
+
+  @Test
+  void nothingIsDeletedUntilTheOwnershipIsRenewed() {
+    Site site = uploaded(1, "-2");
+    List<String> objects = data();
+
+    site.nodes.store.failRenewals(true);
+    site.deleteTopic();
+    site.runFor(30_000);
+    assertThat(data()).isEqualTo(objects);
+
+    site.nodes.store.failRenewals(false);
+    site.await("the purge", () -> data().isEmpty());
+  }
+
+  @Test
+  void theDelayOfDeletionsGoesOnAcrossRestartsButNotWhileTheClusterIsDown() {
+    settings.remove("log.segment.delete.delay.ms");
+    settings.put("remote.log.delete.delay.ms", "300000");
+    Site site = uploaded(1, "-2");
+    List<String> objects = data();
+
+    site.trim(site.endOffset());
+    site.stop();
+    site.nodes.machine(1).jumpWall(HOUR_MS);
+    for (int minute = 0; minute < 4; minute++) {
+      site.start().runFor(60_000);
+      site.stop();
+    }
+    assertThat(data()).isEqualTo(objects);
+
+    site.start().runFor(8 * 60_000);
+    assertThat(data()).isEmpty();
+  }
+
+  @Test
+  void aClusterWhoseStoreWasPutBackKeepsItsLocalRecords() throws IOException {
+    settings.put("log.retention.check.interval.ms", "500");
+    Site site = uploaded(1, "60000");
+
+    sites.store.objects().clear();
+    site.runFor(120_000);
+
+    assertThat(site.warnings()).contains("not the owner", "put back to an earlier state");
+    site.takeOver(false);
+    site.await("the upload", () -> site.pointer().hasRecords());
+    assertThat(site.read()).isEqualTo(written);
+  }
+
+  @Test
+  void aSingleNodeWaitsForItsFormerProcessOnlyAfterACrash() {
+    Site site = uploaded(1, "-2");
+
+    site.nodes.stop(1);
+    site.start().runFor(500);
+    assertThat(Ownership.mayChange(site.nodes.image(), Ownership.Store.TIERS, 1)).isTrue();
+
+    site.nodes.kill(1);
+    site.start().runFor(3_000);
+    assertThat(Ownership.mayChange(site.nodes.image(), Ownership.Store.TIERS, 1)).isFalse();
+    site.awaitOwner();
+  }
+
+  @Test
+  void ofTwoClonesThatStartAtOnceOnlyOneBecomesTheOwner() {
+    Site original = uploaded(1, "-2");
+    original.nodes.stop(1);
+    for (int round = 0; round < 10; round++) {
+      List<Site> clones = List.of(original, sites.add("c", 1).with(original.disks()));
+      clones.forEach(
+          each -> each.nodes.store.faults(new SimObjectStore.Faults(0, 20, 2_000, 0, 300)));
+
+      clones.forEach(each -> each.nodes.launch(1));
+      original.runFor(20_000);
+      clones.forEach(each -> each.nodes.store.faults(SimObjectStore.Faults.NONE));
+      original.runFor(20_000);
+
+      List<Site> owners = clones.stream().filter(Site::awaitVerdict).toList();
+      assertThat(owners).hasSizeLessThan(2);
+      if (owners.isEmpty()) {
+        // A withdrawn token has arrived after its deletion. A take-over decides.
+        return;
+      }
+      original = owners.getFirst();
+      original.nodes.stop(1);
+      clones.stream().filter(each -> !owners.contains(each)).forEach(sites::remove);
+    }
+  }
+
+  /// Three replicas that keep all records locally, of which node 2 has only those since the last
+  /// upload.
+  private Site withNewReplica() {
+    Site site = uploaded(3, "-2");
+    site.nodes.kill(2);
+    site.quorum.disk(2).become(Image.EMPTY);
+    site.start().awaitInSync();
+    site.quorum.awaitVoters(2, 1, 2, 3);
+    written.putAll(site.write(1));
+    assertThat(localStart(site, 2)).isPositive();
+    return site;
+  }
+
+  private void assertAllReplicasBecomeWhole(Site site) {
+    assertThat(site.read()).isEqualTo(written);
+    site.await("the objects are deleted", () -> data().isEmpty());
+    site.awaitInSync();
+    for (int id : site.ids()) {
+      assertThat(localStart(site, id)).isZero();
+    }
+    lead(site, 2);
+    assertThat(site.read()).isEqualTo(written);
+  }
+
+  private Site uploaded(int nodes, String localRetentionMs) {
+    Site site = sites.add("c", nodes).start();
+    site.create(
+        nodes,
+        Map.of(
+            TierConfigs.ENABLE,
+            "true",
+            "remote.log.delete.on.disable",
+            "true",
+            "segment.ms",
+            "1000",
+            "retention.ms",
+            "-1",
+            "local.retention.ms",
+            localRetentionMs));
+    written.putAll(site.write(100));
+    site.await("the upload", () -> site.pointer().endOffset() == 100);
+    site.runFor(2_000);
+    return site;
+  }
+
+  private static void lead(Site site, int id) {
+    List<Integer> order = Stream.concat(Stream.of(id), Stream.of(1, 2, 3)).distinct().toList();
+    site.nodes.submit(
+        new MovePartitions(List.of(new MovePartitions.Wanted("t", 0, order)), false, "a test"));
+    site.nodes.submit(new ElectLeaders(false, null));
+    site.await("node " + id + " leads", () -> site.state().leader() == id);
+  }
+
+  private static long localStart(Site site, int id) {
+    return site.nodes.poll(id, "t", 0, each -> each.log().startOffset());
+  }
+
+  private List<String> data() {
+    return sites.store.objects().keySet().stream().filter(name -> name.endsWith(".data")).toList();
+  }
+}

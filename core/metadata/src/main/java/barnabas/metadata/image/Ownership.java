@@ -1,0 +1,216 @@
+package barnabas.metadata.image;
+
+import barnabas.metadata.schema.OwnershipSet;
+import barnabas.world.Invariant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// A cluster's claim to one store (ADR 43). Only the owner of a store may change it.
+///
+/// The owner keeps a numbered *token* in the store, replaces it every few seconds, and commits the
+/// name of each token here. A cloned or restored disk has an older name than the store, and so does
+/// a cluster whose store was restored. That is how they notice that they are not the owner.
+///
+/// @param version rises with each change, so that a change from an outdated state is rejected
+/// @param origin tells apart clusters that were formed with the same id; empty before any attempt
+/// @param token the last confirmed one. Its nonce is 0 if the store need not have it: before the
+///   first token, and after a take-over or a recovery
+/// @param attempts the nonces of this cluster's unconfirmed tokens, which have the next number
+/// @param brokerEpoch the registration of the broker that has stored the confirmed token
+/// @param nextBrokerEpoch the brokers with lower epochs were running when that token was begun
+/// @param ownedMs how long the cluster has run as the owner. Deletions wait by this clock, which
+///   survives restarts, and stands still while a cluster is down
+/// @param recovered whether a recovery of the quorum has raised the generation. Unlike a take-over,
+///   it gives way to an owner that still runs
+/// @param refusal why the cluster is not the owner; empty if nothing shows that
+/// @param rivalGeneration with a refusal, the highest generation in the store
+public record Ownership(
+    long version,
+    String origin,
+    Token token,
+    List<Integer> attempts,
+    long brokerEpoch,
+    long nextBrokerEpoch,
+    long ownedMs,
+    boolean recovered,
+    String refusal,
+    int rivalGeneration) {
+  public static final Ownership NONE =
+      new Ownership(0, "", new Token(0, 0, 0), List.of(), -1, 0, 0, false, "", 0);
+
+  /// A forgotten attempt can only cause a needless refusal.
+  private static final int ATTEMPTS_MAX = 16;
+
+  /// The stores that a cluster's brokers change.
+  public enum Store {
+    /// The objects of tiered topics, and the cluster's state.
+    TIERS(TierConfigs.URL),
+    /// The files of Iceberg tables.
+    TABLES("iceberg.warehouse");
+
+    private final String setting;
+
+    Store(String setting) {
+      this.setting = setting;
+    }
+
+    /// The key of the broker setting with its URL.
+    public String setting() {
+      return setting;
+    }
+  }
+
+  /// The name of a token.
+  ///
+  /// @param generation rises with each take-over and recovery
+  /// @param number rises with each token
+  /// @param nonce random for each broker process
+  public record Token(int generation, long number, int nonce) {
+    public boolean isAfter(Token other) {
+      return generation == other.generation ? number > other.number : generation > other.generation;
+    }
+  }
+
+  public Ownership {
+    attempts = List.copyOf(attempts);
+  }
+
+  /// Whether a broker may change a store: a token that was begun after the broker's registration is
+  /// confirmed. The brokers of a cloned disk register again, so they inherit no such right.
+  public static boolean mayChange(ClusterImage image, Store store, int brokerId) {
+    return !Features.reached(image, Features.OWNERSHIP_LEVEL)
+        || (image.brokers().get(brokerId) instanceof Broker broker
+            && broker.epoch() < image.remoteLogs().ownership(store).nextBrokerEpoch);
+  }
+
+  public boolean isRefused() {
+    return !refusal.isEmpty();
+  }
+
+  /// The sentences with which the log and the health report a refusal.
+  public String warning(Store store) {
+    return "This cluster is not the owner of the store in %s, so %s: %s. If this cluster should be the owner, stop the other one, and run './barnabas cluster take-over'"
+        .formatted(
+            store.setting,
+            store == Store.TIERS
+                ? "it uploads and deletes nothing there, and may not find its remote records"
+                : "it writes no Iceberg table",
+            refusal);
+  }
+
+  /// Whether a token in the store shows that another cluster has gone on from this state.
+  public boolean isRival(Token stored) {
+    return stored.isAfter(token)
+        && !(stored.equals(next(stored.nonce)) && attempts.contains(stored.nonce));
+  }
+
+  /// The token that a broker process stores next.
+  public Token next(int nonce) {
+    return new Token(token.generation, token.number + 1, nonce);
+  }
+
+  /// The number of the first token that no broker has begun yet.
+  public long unbegunNumber() {
+    return token.number + (attempts.isEmpty() ? 1 : 2);
+  }
+
+  /// Announces a token before it is stored, so that the cluster recognizes it after a crash.
+  public Ownership attempting(String quorumOrigin, int nonce) {
+    List<Integer> nonces =
+        Stream.concat(Stream.of(nonce), attempts.stream()).distinct().limit(ATTEMPTS_MAX).toList();
+    return new Ownership(
+        version + 1,
+        quorumOrigin,
+        token,
+        nonces,
+        brokerEpoch,
+        nextBrokerEpoch,
+        ownedMs,
+        recovered,
+        refusal,
+        rivalGeneration);
+  }
+
+  /// The state after a listing has shown an attempt's token, and no rival.
+  public Ownership confirmed(int nonce, long ownEpoch, long nextEpoch, long elapsedMs) {
+    Invariant.check(attempts.contains(nonce), "only an announced token is confirmed", this);
+    return new Ownership(
+        version + 1,
+        origin,
+        next(nonce),
+        List.of(),
+        ownEpoch,
+        nextEpoch,
+        ownedMs + elapsedMs,
+        false,
+        "",
+        0);
+  }
+
+  /// Stops all changes. A recovery's generation is given up, so that the cluster does not take the
+  /// store when the rival stops.
+  ///
+  /// @param reason empty if the cluster merely has no more use for the store
+  public Ownership withdrawn(String quorumOrigin, String reason, int storedGeneration) {
+    return new Ownership(
+        version + 1,
+        quorumOrigin,
+        recovered ? new Token(token.generation - 1, token.number, 0) : token,
+        attempts,
+        -1,
+        0,
+        ownedMs,
+        false,
+        reason,
+        storedGeneration);
+  }
+
+  /// Begins a generation that supersedes all tokens that the cluster has seen.
+  ///
+  /// @param byRecovery false for a take-over
+  public Ownership superseding(boolean byRecovery) {
+    int generation = Math.max(token.generation, rivalGeneration) + 1;
+    return new Ownership(
+        version + 1,
+        origin,
+        new Token(generation, token.number, 0),
+        List.of(),
+        -1,
+        0,
+        ownedMs,
+        byRecovery,
+        "",
+        0);
+  }
+
+  public OwnershipSet event(Store store) {
+    return new OwnershipSet(
+        (byte) (store == Store.TIERS ? 0 : 1),
+        version,
+        origin,
+        token.generation,
+        token.number,
+        token.nonce,
+        attempts,
+        brokerEpoch,
+        nextBrokerEpoch,
+        ownedMs,
+        recovered,
+        refusal,
+        rivalGeneration);
+  }
+
+  static Ownership of(OwnershipSet set) {
+    return new Ownership(
+        set.revision(),
+        set.origin(),
+        new Token(set.generation(), set.number(), set.nonce()),
+        set.attempts(),
+        set.brokerEpoch(),
+        set.nextBrokerEpoch(),
+        set.ownedMs(),
+        set.recovered(),
+        set.refusal(),
+        set.rivalGeneration());
+  }
+}

@@ -1,0 +1,123 @@
+package barnabas.replica.remote;
+
+import barnabas.metadata.image.Ownership;
+import barnabas.replica.schema.OwnerDetails;
+import barnabas.replica.schema.RemoteRecord;
+import barnabas.world.MissingObject;
+import barnabas.world.ObjectStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The folder in which a store's owner keeps its tokens (docs/format/ownership.md). For use in a
+/// store task.
+///
+/// No conditional write is needed. Each contender stores a token with a name of its own, and then
+/// lists the folder. Of two that do so at once, at least one sees the other's token.
+public record OwnerTokens(String folder) {
+  /// The longest time between two renewals. A single node waits twice as long after a crash, and
+  /// each renewal costs two billed requests.
+  public static final int INTERVAL_MS_MAX = 5_000;
+
+  private static final HexFormat HEX = HexFormat.of();
+  private static final Pattern FILE =
+      Pattern.compile("([0-7][0-9a-f]{7})-([0-7][0-9a-f]{15})-([0-9a-f]{8})\\.owner");
+
+  /// The tokens in a folder at one moment.
+  ///
+  /// @param tokens in ascending order
+  /// @param newest the content of the last one; the defaults if it was not read, or is unreadable
+  public record Listing(List<Ownership.Token> tokens, OwnerDetails newest) {
+    /// The time within which an owner that still runs stores another token: two of its intervals,
+    /// and the requests and commits of a renewal.
+    public long silenceMs() {
+      int intervalMs = newest.intervalMs();
+      return 2 * (intervalMs > 0 ? Math.min(intervalMs, INTERVAL_MS_MAX) : INTERVAL_MS_MAX)
+          + 2_000L;
+    }
+  }
+
+  /// @param origin see [StateFolder]
+  public static OwnerTokens of(Ownership.Store store, String clusterId, String origin) {
+    return new OwnerTokens(
+        store == Ownership.Store.TIERS
+            ? clusterId + "/owner/" + origin + "/"
+            : "barnabas-owner/" + clusterId + "/" + origin + "/");
+  }
+
+  public Listing read(ObjectStore store) throws IOException {
+    List<Ownership.Token> tokens = list(store);
+    if (tokens.isEmpty()) {
+      return new Listing(tokens, OwnerDetails.DEFAULT);
+    }
+    String path = path(tokens.getLast());
+    try {
+      RemoteRecord content = RemoteCodec.decode(path, ByteBuffer.wrap(store.get(path)));
+      return new Listing(
+          tokens, content instanceof OwnerDetails details ? details : OwnerDetails.DEFAULT);
+    } catch (MissingObject _) {
+      // Its owner has replaced it since the listing.
+      return new Listing(tokens, OwnerDetails.DEFAULT);
+    }
+  }
+
+  /// Stores the next token of a claim, and lists the folder. If that upholds the claim, the tokens
+  /// before the confirmed one are deleted. Otherwise the new token is withdrawn.
+  ///
+  /// @param claim has announced the nonce
+  public Listing renew(ObjectStore store, Ownership claim, int nonce, OwnerDetails details)
+      throws IOException {
+    Ownership.Token next = claim.next(nonce);
+    store.put(path(next), RemoteCodec.encode(details));
+    List<Ownership.Token> tokens = new ArrayList<>(list(store));
+    if (!tokens.remove(next)) {
+      throw new IOException("the store does not list the new object " + path(next));
+    } else if (tokens.stream().anyMatch(claim::isRival) || isLost(claim, tokens)) {
+      store.delete(path(next));
+      return read(store);
+    }
+    store.delete(tokens.stream().filter(claim.token()::isAfter).map(this::path).toList());
+    return new Listing(List.of(claim.token(), next), details);
+  }
+
+  /// Stores a token of the next generation, so that the folder's cluster changes nothing if it ever
+  /// runs again.
+  public void supersede(ObjectStore store, OwnerDetails successor) throws IOException {
+    List<Ownership.Token> tokens = list(store);
+    int generation = tokens.isEmpty() ? 0 : tokens.getLast().generation();
+    // A recovery of that cluster raises its generation by one.
+    store.put(path(new Ownership.Token(generation + 2, 0, 1)), RemoteCodec.encode(successor));
+  }
+
+  /// Whether the store lacks the token that the cluster has left there.
+  public static boolean isLost(Ownership claim, List<Ownership.Token> tokens) {
+    return claim.token().nonce() != 0 && !tokens.contains(claim.token());
+  }
+
+  private List<Ownership.Token> list(ObjectStore store) throws IOException {
+    return store.list(folder).keySet().stream()
+        .map(FILE::matcher)
+        .filter(Matcher::matches)
+        .map(
+            name ->
+                new Ownership.Token(
+                    HexFormat.fromHexDigits(name.group(1)),
+                    HexFormat.fromHexDigitsToLong(name.group(2)),
+                    HexFormat.fromHexDigits(name.group(3))))
+        .toList();
+  }
+
+  private String path(Ownership.Token token) {
+    return folder
+        + HEX.toHexDigits(token.generation())
+        + "-"
+        + HEX.toHexDigits(token.number())
+        + "-"
+        + HEX.toHexDigits(token.nonce())
+        + ".owner";
+  }
+}

@@ -1,0 +1,200 @@
+package barnabas.replica.remote;
+
+import barnabas.metadata.image.RemotePointer;
+import barnabas.metadata.image.RemotePointer.Adoption;
+import barnabas.record.BatchHeader;
+import barnabas.replica.schema.Manifest;
+import barnabas.world.ObjectStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Compares a partition with the store before a take-over, and decides how it continues and what
+/// that loses (ADR 43). It changes nothing. For use in a store task.
+///
+/// Two clusters that began with the same disk may have different records at the same offsets, and
+/// even in the same leader epoch. So the batches themselves are compared.
+///
+/// @param newest the store's newest manifest; null if there is none
+/// @param local null if the partition has no leader
+public record PartitionTakeOver(
+    ObjectStore store,
+    RemotePrefix prefix,
+    RemotePointer pointer,
+    @Nullable RemoteLog newest,
+    @Nullable LocalLog local) {
+
+  /// The records on the leader's disk.
+  public record LocalLog(long startOffset, long endOffset, LongFunction<BatchId> batchAt) {
+    /// Of a partition that the cluster does not have yet.
+    public static final LocalLog EMPTY =
+        new LocalLog(
+            0,
+            0,
+            offset -> {
+              throw new NoSuchElementException("an empty log has no offset " + offset);
+            });
+  }
+
+  /// Tells a batch from another one at the same offset.
+  public record BatchId(long baseOffset, int leaderEpoch, int crc) {
+    public static BatchId of(BatchHeader batch) {
+      return new BatchId(batch.baseOffset(), batch.partitionLeaderEpoch(), batch.crc());
+    }
+  }
+
+  /// @param replacedEndOffset see [RemotePointer.TakeOver]
+  public record Decision(Adoption adoption, long replacedEndOffset, List<Loss> losses) {}
+
+  /// The records of the offsets [`from`, `to`). `to` is the largest number if the end is unknown.
+  public record Loss(Kind kind, long from, long to) {
+    /// Whose records are lost, and why.
+    public enum Kind {
+      /// This cluster's, where the store has other records.
+      REPLACED,
+      /// This cluster's, which the other owner has deleted.
+      DELETED,
+      /// Uploaded ones that the store lacks, unless the leader's disk has them.
+      MISSING,
+      /// Those that only the other owner has written.
+      GIVEN_UP
+    }
+  }
+
+  /// Whether a partition needs a take-over although its cluster is the owner: objects are gone, or
+  /// its leader can't continue from the store without a loss.
+  ///
+  /// @param awaitsAdoption see `RemotePointer.awaitsAdoption`
+  public static boolean isNeededByOwner(
+      ObjectStore store, RemotePointer pointer, @Nullable RemoteLog newest, boolean awaitsAdoption)
+      throws IOException {
+    return awaitsAdoption
+        || isBehind(pointer, newest)
+        || (newest != null
+            && newest.missing(store).stream()
+                .anyMatch(each -> each.endOffset() > pointer.startOffset()));
+  }
+
+  /// Whether the store lacks the pointer's manifest and any successor.
+  private static boolean isBehind(RemotePointer pointer, @Nullable RemoteLog newest) {
+    return (newest == null ? 0 : newest.name().number()) < pointer.number();
+  }
+
+  /// @param prefersOwn whether this cluster's records stay where the store has others
+  public Decision decide(boolean prefersOwn) throws IOException {
+    Decision choice = choose(prefersOwn);
+    RemoteLog chosen =
+        choice.adoption != Adoption.OWN
+            ? newest
+            : pointer.hasRecords() ? RemoteLog.read(store, prefix, pointer) : null;
+    List<Loss> losses = new ArrayList<>(choice.losses);
+    for (Manifest.Entry each : chosen == null ? List.<Manifest.Entry>of() : chosen.missing(store)) {
+      add(
+          losses,
+          Loss.Kind.MISSING,
+          Math.max(pointer.startOffset(), each.baseOffset()),
+          each.endOffset());
+    }
+    return new Decision(choice.adoption, choice.replacedEndOffset, losses);
+  }
+
+  private Decision choose(boolean prefersOwn) throws IOException {
+    List<Loss> losses = new ArrayList<>();
+    boolean hasOwn = hasOwnObjects();
+    if (newest == null) {
+      add(losses, Loss.Kind.MISSING, pointer.startOffset(), pointer.endOffset());
+      return new Decision(hasOwn ? Adoption.OWN : Adoption.NEWEST, 0, losses);
+    } else if (newest.name().equals(ObjectName.of(pointer.manifest()))) {
+      return new Decision(Adoption.OWN, 0, losses);
+    }
+    long start = newest.manifest().startOffset();
+    long end = newest.manifest().endOffset();
+    long localEnd = local == null ? Long.MAX_VALUE : local.endOffset;
+    long commonEnd = commonEnd(newest);
+    boolean hasOthers = start < end && (commonEnd < Math.min(end, localEnd) || localEnd < end);
+    boolean conflicts = hasOthers || (start < end && precedesEpoch(newest));
+    if (hasOwn && (!hasOthers || prefersOwn)) {
+      add(losses, Loss.Kind.GIVEN_UP, Math.max(start, commonEnd), hasOthers ? end : 0);
+      return new Decision(Adoption.OWN, 0, losses);
+    }
+    long readableStart =
+        local == null || pointer.hasRecords() ? pointer.startOffset() : local.startOffset;
+    add(losses, Loss.Kind.DELETED, readableStart, Math.min(start, localEnd));
+    add(losses, Loss.Kind.MISSING, Math.max(end, pointer.startOffset()), pointer.endOffset());
+    if (!conflicts) {
+      return new Decision(Adoption.NEWEST, 0, losses);
+    }
+    add(losses, Loss.Kind.REPLACED, Math.max(start, commonEnd), localEnd);
+    return new Decision(Adoption.NEWEST_WITHOUT_LOGS, localEnd, losses);
+  }
+
+  private static void add(List<Loss> losses, Loss.Kind kind, long from, long to) {
+    if (from < to) {
+      losses.add(new Loss(kind, from, to));
+    }
+  }
+
+  /// A sweep deletes a manifest before the objects that it names.
+  private boolean hasOwnObjects() throws IOException {
+    try {
+      return !pointer.hasRecords() || RemoteLog.read(store, prefix, pointer).name().number() > 0;
+    } catch (DamagedObject _) {
+      return false;
+    }
+  }
+
+  /// The offset before which the store and the local log have no different records. Logs only grow,
+  /// so they differ at all offsets after the first such one.
+  private long commonEnd(RemoteLog stored) throws IOException {
+    if (local == null) {
+      return isBehind(pointer, newest) ? stored.manifest().endOffset() : pointer.endOffset();
+    }
+    long to = Math.min(local.endOffset, stored.manifest().endOffset());
+    long from = Math.max(local.startOffset, stored.manifest().startOffset());
+    if (from >= to || isSame(stored, local, to - 1)) {
+      return to;
+    }
+    for (to--; from < to; ) {
+      long middle = from + (to - from) / 2;
+      if (isSame(stored, local, middle)) {
+        from = middle + 1;
+      } else {
+        to = middle;
+      }
+    }
+    return from;
+  }
+
+  /// A batch that is missing, or that compaction may have changed, counts as the same only if this
+  /// cluster has uploaded it.
+  private boolean isSame(RemoteLog stored, LocalLog log, long offset) throws IOException {
+    if (offset < Math.min(stored.manifest().compaction().rewrittenOffset(), pointer.endOffset())) {
+      return true;
+    }
+    List<BatchId> batches = new ArrayList<>();
+    try {
+      RemoteObject object = stored.object(store, stored.objectsFrom(store, offset).getFirst());
+      object.scan(
+          store,
+          offset,
+          object.holding(offset) + 1,
+          ObjectContent.BLOCK_BYTES,
+          () -> true,
+          (batch, _) -> batches.add(BatchId.of(batch)));
+    } catch (DamagedObject _) {
+      return offset < pointer.endOffset();
+    }
+    return batches.getFirst().equals(log.batchAt.apply(offset));
+  }
+
+  /// Whether a local log that begins after the stored records has an earlier leader epoch.
+  private boolean precedesEpoch(RemoteLog stored) {
+    return local != null
+        && local.startOffset >= stored.manifest().endOffset()
+        && local.startOffset < local.endOffset
+        && local.batchAt.apply(local.startOffset).leaderEpoch < stored.epochs().latest();
+  }
+}
