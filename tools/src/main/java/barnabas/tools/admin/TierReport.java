@@ -42,7 +42,7 @@ record TierReport(TierActivity tier) {
 
   /// The consequence of switching tiering off.
   String deletion() {
-    return "deleting %s from remote storage, with about %s that no broker has"
+    return "deleting %s from remote storage, with up to %s that no broker has"
         .formatted(
             Sizes.format(tier.partitions().stream().mapToLong(TieredPartition::remoteBytes).sum()),
             Counts.of(

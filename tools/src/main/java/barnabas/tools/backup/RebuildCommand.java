@@ -71,10 +71,13 @@ public final class RebuildCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    RebuildPlan plan;
     try (ObjectStore store = RepositoryOptions.store(location)) {
-      plan = RebuildPlan.read(store, from, connectors);
+      return rebuild(store);
     }
+  }
+
+  private int rebuild(ObjectStore store) throws IOException {
+    RebuildPlan plan = RebuildPlan.read(store, from, connectors);
     plan.print(terminal, json);
     if (!execute) {
       terminal.report(json, "nothing was changed; add --execute to do it");
@@ -85,7 +88,8 @@ public final class RebuildCommand implements Callable<Integer> {
     var notes = new Notes(terminal, "rebuild");
     try (Endpoint target = Endpoint.patient(connecting, notes::add)) {
       var run =
-          new RebuildRun(target, plan, new TargetTopics(target, notes, replicationFactor), notes);
+          new RebuildRun(
+              store, target, plan, new TargetTopics(target, notes, replicationFactor), notes);
       terminal.report(
           json,
           run.run(kept, connectors)

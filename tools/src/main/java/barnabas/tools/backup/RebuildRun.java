@@ -23,25 +23,29 @@ import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TargetTopics;
 import barnabas.tools.transfer.TopicDefinition;
-import barnabas.wire.AdoptTopicRequest;
-import barnabas.wire.AdoptTopicResponse;
 import barnabas.wire.DescribeConfigsResponse;
+import barnabas.wire.Uuid;
+import barnabas.world.ObjectStore;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Fills an empty cluster by a [RebuildPlan]. As in a restore, the topics refuse producers until
 /// all else is done, so that the same command continues after an interruption.
-record RebuildRun(Endpoint target, RebuildPlan plan, TargetTopics topics, Notes notes) {
+record RebuildRun(
+    ObjectStore store, Endpoint target, RebuildPlan plan, TargetTopics topics, Notes notes) {
   /// The `import.source` of unfinished topics.
   static final String SOURCE = "rebuild";
 
   private static final byte DEFAULT_CONFIG = 5;
 
   /// @return false if an earlier run has done everything
-  boolean run(KeptGroups kept, boolean startsConnect) {
+  boolean run(KeptGroups kept, boolean startsConnect) throws IOException {
     Topology cluster = target.describe();
     SortedMap<String, TopicDefinition> existing =
         topics.find(name -> InternalTopic.named(name) == null);
@@ -92,7 +96,7 @@ record RebuildRun(Endpoint target, RebuildPlan plan, TargetTopics topics, Notes 
     return configs;
   }
 
-  private void check(Topology cluster, Map<String, TopicDefinition> existing) {
+  private void check(Topology cluster, Map<String, TopicDefinition> existing) throws IOException {
     List<String> others =
         existing.values().stream()
             .filter(
@@ -111,35 +115,28 @@ record RebuildRun(Endpoint target, RebuildPlan plan, TargetTopics topics, Notes 
       // A reused topic id could meet the folders and manifests of the deleted topic.
       throw new ToolFailure("the running cluster was rebuilt before; start a new one");
     }
+    String id = requireNonNull(cluster.clusterId());
+    Set<Uuid> folders = new HashSet<>(RemoteTopics.idsUnder(store, id));
+    for (RemoteTopics.Found each : plan.topics().values()) {
+      TopicDefinition topic = each.definition();
+      if (folders.contains(topic.topicId()) && !existing.containsKey(topic.name())) {
+        throw new ToolFailure(
+            "an earlier cluster with the id %s has left objects of %s in the store; start an empty cluster with a new cluster.id, or delete the folder %s/ there"
+                .formatted(id, topic.name(), id));
+      }
+    }
   }
 
   private void createTopics(Configs defaults, int brokers) {
-    long nextProducerId =
-        plan.logs().values().stream()
-            .mapToLong(RemoteTopics.Log::nextProducerId)
-            .reduce(plan.cluster().image().nextProducerId(), Math::max);
     Map<String, TopicDefinition> created = new TreeMap<>();
     for (RemoteTopics.Found found : plan.topics().values()) {
       TopicDefinition topic = found.definition();
-      var request =
-          new AdoptTopicRequest(
-              predecessors(),
-              topic.name(),
-              topic.topicId(),
-              (short) topics.replicationFactorOf(topic, brokers),
-              found.leaderEpoch(),
-              nextProducerId,
-              configsOf(topic, defaults),
-              found.logs().stream()
-                  .map(
-                      log ->
-                          new AdoptTopicRequest.AdoptedPartition(log.number(), log.startOffset()))
-                  .toList());
-      try {
-        target.<AdoptTopicResponse>ask((one, reply) -> new CopyAdmin(one).adopt(request, reply));
-      } catch (ToolFailure refused) {
-        throw new ToolFailure(refused.code(), topic.name() + ": " + refused.getMessage());
-      }
+      found.adopt(
+          target,
+          predecessors(),
+          topics.replicationFactorOf(topic, brokers),
+          plan.cluster().image().nextProducerId(),
+          configsOf(topic, defaults));
       created.put(topic.name(), topic);
     }
     topics.awaitCreated(created);
@@ -147,7 +144,7 @@ record RebuildRun(Endpoint target, RebuildPlan plan, TargetTopics topics, Notes 
 
   /// Adds the old brokers' defaults where the new ones differ: their retention could delete
   /// history.
-  private List<AdoptTopicRequest.AdoptedConfig> configsOf(TopicDefinition topic, Configs defaults) {
+  private Map<String, String> configsOf(TopicDefinition topic, Configs defaults) {
     var former =
         new Configs(defaults.catalogue(), 0, plan.cluster().image().configs(StateFolder.DEFAULTS));
     SortedMap<String, String> configs = new TreeMap<>(topic.configs());
@@ -167,11 +164,8 @@ record RebuildRun(Endpoint target, RebuildPlan plan, TargetTopics topics, Notes 
         notes.add(topic.name() + " is compacted, so it uploads its records again");
       }
     }
-    configs.keySet().removeIf(key -> key.endsWith(".throttled.replicas"));
     configs.put(TopicSettings.IMPORT_SOURCE, SOURCE);
-    return configs.entrySet().stream()
-        .map(each -> new AdoptTopicRequest.AdoptedConfig(each.getKey(), each.getValue()))
-        .toList();
+    return configs;
   }
 
   private void restoreSchemas() {

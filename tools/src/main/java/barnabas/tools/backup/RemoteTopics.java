@@ -1,7 +1,7 @@
 package barnabas.tools.backup;
 
-import barnabas.log.producer.ProducerSnapshot;
-import barnabas.log.producer.ProducerStates;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.CopyAdmin;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionId;
@@ -13,13 +13,18 @@ import barnabas.replica.remote.DamagedObject;
 import barnabas.replica.remote.NewestManifest;
 import barnabas.replica.remote.RemoteLog;
 import barnabas.replica.remote.RemotePrefix;
+import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.Manifest;
+import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.tools.transfer.WorkQueue;
+import barnabas.wire.AdoptTopicRequest;
+import barnabas.wire.AdoptTopicResponse;
 import barnabas.wire.Reader;
 import barnabas.wire.Uuid;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +45,40 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
 
   /// @param leaderEpoch the highest known one
   /// @param changedMs the time of the metadata or manifest that defines the topic
-  record Found(TopicDefinition definition, int leaderEpoch, long changedMs, List<Log> logs) {}
+  record Found(TopicDefinition definition, int leaderEpoch, long changedMs, List<Log> logs) {
+    /// Creates the topic with its id, so that its leaders continue from these manifests.
+    ///
+    /// @param nextProducerId the lowest that the old cluster's metadata allows
+    void adopt(
+        Endpoint target,
+        List<String> predecessors,
+        int replicationFactor,
+        long nextProducerId,
+        Map<String, String> configs) {
+      var request =
+          new AdoptTopicRequest(
+              predecessors,
+              definition.name(),
+              definition.topicId(),
+              (short) replicationFactor,
+              leaderEpoch,
+              logs.stream().mapToLong(Log::nextProducerId).reduce(nextProducerId, Math::max),
+              configs.entrySet().stream()
+                  .filter(each -> !each.getKey().endsWith(".throttled.replicas"))
+                  .map(each -> new AdoptTopicRequest.AdoptedConfig(each.getKey(), each.getValue()))
+                  .toList(),
+              logs.stream()
+                  .map(
+                      log ->
+                          new AdoptTopicRequest.AdoptedPartition(log.number(), log.startOffset()))
+                  .toList());
+      try {
+        target.<AdoptTopicResponse>ask((one, reply) -> new CopyAdmin(one).adopt(request, reply));
+      } catch (ToolFailure refused) {
+        throw new ToolFailure(refused.code(), definition.name() + ": " + refused.getMessage());
+      }
+    }
+  }
 
   /// A partition's records in the store.
   ///
@@ -85,6 +123,15 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
     ClusterImage image = cluster.image();
     Set<Uuid> ids = new TreeSet<>(idsUnder(store, cluster.clusterId()));
     ids.removeAll(image.remoteLogs().deletedTopics());
+    // Clusters that were formed with the same id share its folder.
+    Set<String> others = new TreeSet<>(StateFolder.origins(store, cluster.clusterId()));
+    others.remove(cluster.origin());
+    for (String origin : others) {
+      ClusterImage other =
+          StoredCluster.ofOrigin(store, cluster.clusterId(), origin, _ -> {}).image();
+      ids.removeAll(other.topicsById().keySet());
+      ids.removeAll(other.remoteLogs().deletedTopics());
+    }
     Set<PartitionId> partitions = ConcurrentHashMap.newKeySet();
     WorkQueue.forEach(
         ids, id -> partitions.addAll(partitionsUnder(store, cluster.clusterId(), id)));
@@ -103,7 +150,12 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
     SortedMap<String, Found> topics = new TreeMap<>();
     for (Uuid id : ids) {
       Map<Integer, Log> own = logs.getOrDefault(id, Map.of());
-      if (topic(id, own) instanceof Found found) {
+      if (image.topic(id) == null && mayBeOfAnotherOrigin(own.values(), !others.isEmpty())) {
+        missing.accept(
+            "the objects in "
+                + RemotePrefix.ofTopic(cluster.clusterId(), id)
+                + ", which may be those of another cluster with this id");
+      } else if (topic(id, own) instanceof Found found) {
         topics.merge(
             found.definition.name(),
             found,
@@ -118,6 +170,14 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
       }
     }
     return topics;
+  }
+
+  /// Manifests of release 0.4 don't name their origin.
+  private boolean mayBeOfAnotherOrigin(Collection<Log> logs, boolean hasOthers) {
+    return logs.stream()
+        .filter(each -> each.number > 0)
+        .map(each -> each.manifest.origin())
+        .anyMatch(origin -> origin.isEmpty() ? hasOthers : !origin.equals(cluster.origin()));
   }
 
   /// Null if the topic is neither in the metadata nor newer.
@@ -208,19 +268,11 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
               : "manifest " + pointer.number() + " or one of its objects is missing");
     }
     Manifest manifest = log.manifest();
-    ProducerStates producers =
-        ProducerSnapshot.decode(
-            log.prefix().path(log.name()), _ -> true, manifest.producers().slice());
     return new Log(
         log.name().number(),
         log.name().leaderEpoch(),
         Math.max(pointer.startOffset(), manifest.startOffset()),
-        producers == null
-            ? 0
-            : producers.summaries().stream()
-                .mapToLong(each -> each.producerId() + 1)
-                .max()
-                .orElse(0),
+        log.nextProducerId(),
         manifest.withPages(List.of()).withObjects(List.of()).withProducers(Reader.NO_BYTES),
         null);
   }

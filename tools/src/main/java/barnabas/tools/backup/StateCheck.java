@@ -8,8 +8,6 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.Predecessors;
-import barnabas.record.RecordBatch;
-import barnabas.record.RecordBatches;
 import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.StatePart;
 import barnabas.tools.transfer.Endpoint;
@@ -18,7 +16,6 @@ import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,7 +35,8 @@ record StateCheck(ObjectStore store, Endpoint target, Topology cluster, Notes no
             .lines()
             .toList();
     if (predecessors.isEmpty()) {
-      throw new ToolFailure("this cluster was not rebuilt from another one");
+      throw new ToolFailure(
+          "there is nothing to take over: this cluster was not rebuilt from another one, and nothing shows that its store has another owner");
     }
     // Earlier clusters may have had the same id.
     StoredCluster own =
@@ -81,17 +79,17 @@ record StateCheck(ObjectStore store, Endpoint target, Topology cluster, Notes no
   }
 
   private void requireSchemas(StatePart copy) {
-    long end = 0;
-    for (ByteBuffer piece : StoredCluster.pieces(copy)) {
-      for (RecordBatch batch : RecordBatches.in(piece)) {
-        end = batch.nextOffset();
-      }
-    }
-    var partition = new TopicPartition(InternalTopic.SCHEMAS, 0);
-    if (cluster.topic(partition.topic()) != null
-        && end < target.endOffsets(List.of(partition)).getOrDefault(partition, 0L)) {
+    if (StoredCluster.endOffset(copy) < schemasEnd(target, cluster)) {
       throw notStored("its schemas");
     }
+  }
+
+  /// The end offset of the registry's topic; 0 if there is none.
+  static long schemasEnd(Endpoint target, Topology cluster) {
+    var partition = new TopicPartition(InternalTopic.SCHEMAS, 0);
+    return cluster.topic(partition.topic()) == null
+        ? 0
+        : target.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
   }
 
   private static ToolFailure notStored(String what) {

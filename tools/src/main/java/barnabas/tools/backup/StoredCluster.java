@@ -12,6 +12,7 @@ import barnabas.metadata.schema.AclSet;
 import barnabas.metadata.schema.QuotaSet;
 import barnabas.metadata.schema.ScramCredentialSet;
 import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
 import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.StatePart;
 import barnabas.tools.transfer.ClusterSettings;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -92,6 +94,28 @@ record StoredCluster(String clusterId, String origin, StatePart metadata, Cluste
       }
     }
     return all;
+  }
+
+  /// Without topics if the store has no readable metadata of that origin.
+  static StoredCluster ofOrigin(
+      ObjectStore store, String clusterId, String origin, Consumer<String> problems)
+      throws IOException {
+    StatePart copy =
+        Objects.requireNonNullElse(
+            read(store, new StateFolder(clusterId, origin, StateFolder.METADATA), problems),
+            StatePart.DEFAULT);
+    return new StoredCluster(clusterId, origin, copy, StoredImage.of(pieces(copy)));
+  }
+
+  /// The offset after the last batch of a copy of schemas.
+  static long endOffset(StatePart copy) {
+    long end = 0;
+    for (ByteBuffer piece : pieces(copy)) {
+      for (RecordBatch batch : RecordBatches.in(piece)) {
+        end = batch.nextOffset();
+      }
+    }
+    return end;
   }
 
   /// @param copies see [#otherCopies]

@@ -79,7 +79,7 @@ public final class RecoverCommand implements Runnable {
       terminal.println("an earlier run of this command was interrupted before its last step");
     } else {
       QuorumRecovery stored = StoppedNode.read(first, QuorumRecovery::read);
-      if (stored.survivor().isQuorum()) {
+      if (stored.survivor().isQuorum() && !rehearsal.wanted && !stored.isRehearsal()) {
         terminal.println(
             "node %d is the only voter of its cluster, so there is nothing to recover: start it"
                 .formatted(stored.survivor().identity().nodeId()));

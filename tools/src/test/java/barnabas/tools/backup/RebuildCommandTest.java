@@ -8,37 +8,21 @@ import barnabas.client.TopicPartition;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.CommandResult;
 import barnabas.wire.DescribeProducersResponse;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class RebuildCommandTest {
-  private static final String TIERED =
-      " --config remote.storage.enable=true --config local.retention.bytes=0";
-
+class RebuildCommandTest extends TieredClusters {
   private static final String AUTHORIZER = "authorizer.class.name";
   private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
   private static final String OPEN = "allow.everyone.if.no.acl.found";
   private static final String REGISTRY = "schema.registry.listener";
-
-  @TempDir Path folder;
-  private final List<TestCluster> clusters = new ArrayList<>();
-
-  @AfterEach
-  void stop() {
-    clusters.forEach(TestCluster::close);
-  }
 
   @Test
   void aLostClusterReturnsWithItsStateAlsoAfterAnInterruption() throws Exception {
@@ -379,77 +363,5 @@ class RebuildCommandTest {
     old.run("acls add --user alice --operation read --topic other").done();
     old.run("quotas set --client reports producer_byte_rate=1000").done();
     old.run("topics create last").done();
-  }
-
-  /// @param more keys and values
-  private TestCluster start(String id, int nodes, String... more) throws Exception {
-    Map<String, String> settings =
-        new TreeMap<>(
-            Map.of(
-                "cluster.id",
-                id,
-                TierConfigs.URL,
-                store().toString(),
-                "remote.log.manager.task.interval.ms",
-                "50",
-                "remote.log.state.interval.ms",
-                "50",
-                "log.segment.delete.delay.ms",
-                "0"));
-    for (int i = 0; i < more.length; i += 2) {
-      settings.put(more[i], more[i + 1]);
-    }
-    clusters.add(new TestCluster(folder.resolve(id), nodes, settings));
-    return clusters.getLast();
-  }
-
-  private static void upload(TestCluster cluster, String topic, String... records) {
-    cluster.run("topics create " + topic + TIERED).done();
-    cluster.produce(topic, records);
-    awaitUpload(cluster, topic, records.length);
-  }
-
-  private static void expire(TestCluster cluster, String topic) {
-    cluster.run("topics alter " + topic + " --config retention.bytes=0").done();
-    cluster.await("retention", () -> listOffset(cluster, topic, -2) == 1);
-  }
-
-  private static void awaitUpload(TestCluster cluster, String topic, long end) {
-    cluster.await("the upload", () -> listOffset(cluster, topic, -5) == end - 1);
-  }
-
-  private static long listOffset(TestCluster cluster, String topic, long timestamp) {
-    var partition = new TopicPartition(topic, 0);
-    SortedMap<TopicPartition, Long> offsets =
-        cluster
-            .endpoint()
-            .ask((one, reply) -> one.listOffsets(Map.of(partition, timestamp), reply));
-    return offsets.getOrDefault(partition, -1L);
-  }
-
-  private CommandResult rebuild(TestCluster cluster, String options) {
-    return cluster.run("cluster rebuild " + store() + options);
-  }
-
-  private String plan() {
-    return rebuild(clusters.getFirst(), " --json").out();
-  }
-
-  private Path store() {
-    return folder.resolve("store");
-  }
-
-  private List<Path> objects(String clusterId, String suffix) {
-    return walk(store().resolve(clusterId).toFile())
-        .filter(each -> each.toString().endsWith(suffix))
-        .sorted()
-        .toList();
-  }
-
-  /// `Files.walk` fails if a broker deletes a file meanwhile.
-  private static Stream<Path> walk(File file) {
-    return file.listFiles() instanceof File[] entries
-        ? Stream.of(entries).flatMap(RebuildCommandTest::walk)
-        : Stream.of(file.toPath());
   }
 }

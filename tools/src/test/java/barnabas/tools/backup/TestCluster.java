@@ -165,15 +165,15 @@ final class TestCluster implements AutoCloseable {
 
   /// Copies the nodes' folders for [#rollBack].
   void copyFolders() throws Exception {
-    Path data = folder.resolve("data");
-    restart(
-        () -> {
-          try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.filter(each -> !each.endsWith("reserve")).toList()) {
-              Files.copy(file, folder.resolve("copy").resolve(data.relativize(file)));
-            }
-          }
-        });
+    restart(() -> copy(folder.resolve("data"), folder.resolve("copy")));
+  }
+
+  static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.filter(each -> !each.endsWith("reserve")).toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
   }
 
   void rollBack() throws Exception {
