@@ -76,6 +76,11 @@ final class Comparison implements AutoCloseable {
     entries = new SortedEntries(context.indexes().resolve(config.topic() + "~" + name));
   }
 
+  /// See [Verdicts#takePositionAsLowerBound].
+  void takePositionAsLowerBound() {
+    verdicts.takePositionAsLowerBound();
+  }
+
   /// Whether it still reads the snapshot, which must not expire meanwhile.
   boolean readsFiles() {
     return !files.isEmpty();

@@ -50,6 +50,9 @@ record ForeignCommits(
     }
     try (var comparison =
         new Comparison(context, config, table, errors.table(), position, "engine")) {
+      if (table.foreignChange() == PinnedTable.ForeignChange.UNKNOWN) {
+        comparison.takePositionAsLowerBound();
+      }
       TableStatus.Verification result = comparison.advance("", hasTime);
       if (result == null) {
         losses.blockUnlessAccepted(

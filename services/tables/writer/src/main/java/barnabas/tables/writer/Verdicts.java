@@ -30,6 +30,7 @@ final class Verdicts {
   private long errors;
   private long unchecked;
   private long differences;
+  private boolean isLowerBound;
 
   /// What an entry stands for.
   enum Kind {
@@ -136,6 +137,11 @@ final class Verdicts {
         token, rows, errors, unchecked, differences, List.copyOf(examples), "");
   }
 
+  /// The table may already have applied later records, so their keys need no row.
+  void takePositionAsLowerBound() {
+    isLowerBound = true;
+  }
+
   void differ(String example) {
     differences++;
     if (examples.size() < EXAMPLES_MAX) {
@@ -179,7 +185,9 @@ final class Verdicts {
   private @Nullable String faultWithoutRow(Group group) {
     if (group.kinds.contains(Kind.REJECTED)) {
       errors++;
-    } else if (group.recordOffset >= 0 && !group.kinds.contains(Kind.TOMBSTONE)) {
+    } else if (group.recordOffset >= 0
+        && !group.kinds.contains(Kind.TOMBSTONE)
+        && !(isLowerBound && group.hasLaterRecord)) {
       return group.kinds.contains(Kind.RECORD) ? "it has no row" : "it is in neither table";
     }
     return null;

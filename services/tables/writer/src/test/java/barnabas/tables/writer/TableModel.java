@@ -345,7 +345,7 @@ final class TableModel {
       (repeats ? certain : possible).add(Loss.REPETITION);
     }
     if (isCut) {
-      predictWithoutPosition(isPresent, possible);
+      predictWithoutPosition(isPresent, certain, possible);
     }
     if (state.lacking.stream().anyMatch(isPresent.and(each -> isNewest(each, state.read)))) {
       (isCut ? possible : certain).add(Loss.ENGINE);
@@ -357,7 +357,8 @@ final class TableModel {
 
   /// The writer continues after each partition's last row, so it can't tell whether the records
   /// from there on that are gone had rows.
-  private void predictWithoutPosition(Predicate<Sent> isPresent, Set<Loss> possible) {
+  private void predictWithoutPosition(
+      Predicate<Sent> isPresent, Set<Loss> certain, Set<Loss> possible) {
     for (int i = 0; i < state.read.size(); i++) {
       List<Sent> read = state.read.get(i);
       int next = 1 + state.rows.stream().mapToInt(read::indexOf).max().orElse(-1);
@@ -367,6 +368,14 @@ final class TableModel {
       if (topic.start(i) > next) {
         possible.add(Loss.RETENTION);
       }
+    }
+    // The row of a record that an earlier restore has lost counts as read again.
+    List<List<Sent>> history = topic.history();
+    if (!state.rows.stream().allMatch(row -> history.get(row.partition()).contains(row))) {
+      possible.add(Loss.RESTORE);
+    } else if (certain.remove(Loss.RESTORE)) {
+      // The lost records have left no row.
+      possible.add(Loss.RESTORE);
     }
   }
 

@@ -22,20 +22,20 @@ class TableMutants {
   @ParameterizedTest
   @CsvSource({
     "writer.Losses, blockUnlessAccepted, 0",
-    "writer.TopicReader, requireUnreadRecords, 0",
-    "writer.TopicReader, requireUncompacted, 0",
-    "writer.TopicReader, guardAgainstCompaction, 0",
+    "writer.TopicReader, requireUnreadRecords, 3",
+    "writer.TopicReader, requireUncompacted, 6",
+    "writer.TopicReader, guardAgainstCompaction, 13",
     "writer.TopicReader, followCommonSources, 0",
-    "writer.TableWriter, requireSamePartitions, 0",
-    "writer.TableWriter, isChangedByOthers, 0",
-    "writer.ChangeKeys, withSpace, 0",
-    "writer.ChangeKeys, isRenamed, 0",
-    "writer.ChangeKeys, isOtherSource, 0",
-    "writer.ForeignCommits, afterRows, 0",
+    "writer.TableWriter, requireSamePartitions, 3",
+    "writer.TableWriter, isChangedByOthers, 25",
+    "writer.ChangeKeys, withSpace, 4",
+    "writer.ChangeKeys, isRenamed, 24",
+    "writer.ChangeKeys, isOtherSource, 4",
+    "writer.ForeignCommits, afterRows, 10",
     "writer.ForeignCommits, requireEqualRows, 0",
     "writer.ErrorTable, skipKnown, 0",
-    "writer.Reading, storeIn, 0",
-    "writer.Verdicts, differ, 0",
+    "writer.Reading, storeIn, 48",
+    "writer.Verdicts, differ, 3",
     "files.Cleanup, addRetained, 0"
   })
   void theModelRevealsAMissingSafeguard(String type, String method, long firstSeed)
