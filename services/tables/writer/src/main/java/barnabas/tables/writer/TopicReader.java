@@ -123,7 +123,7 @@ final class TopicReader {
     if (mode != Layout.Mode.APPEND) {
       notePurged(
           bounds.starts().keySet().stream()
-              .filter(each -> !hasRows || offsets[each.partition()] == 0)
+              .filter(each -> !hasRows || (offsets[each.partition()] == 0 && !rewound))
               .toList());
     }
   }
