@@ -23,11 +23,9 @@ record OwnershipEvidence(
     Ownership claim = image.remoteLogs().ownership(store);
     if (store == Ownership.Store.TABLES && Identity.isRehearsal(image.clusterId())) {
       return "it is a rehearsal, and its tables are those of the original cluster";
-    } else if (store == Ownership.Store.TABLES
-        && claim.token().number() == 0
-        && image.remoteLogs().tiers().isRefused()) {
-      return "the owner of its remote store may want to write tables too";
-    } else if (hasRival(claim, now) || (claim.recovered() && isStillRenewed(claim, first, now))) {
+    } else if (store == Ownership.Store.TABLES && image.remoteLogs().tiers().isRefused()) {
+      return "it does not own its remote store either";
+    } else if (hasRival(claim, now) || (claim.yields() && isStillRenewed(claim, first, now))) {
       return "another cluster with its id has changed the store since%s. Either this cluster is a copy of that one, or its disks were put back to an earlier state"
           .formatted(describe(now.newest()));
     } else if (isRestored(claim, now)) {

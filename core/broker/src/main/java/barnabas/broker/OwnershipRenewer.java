@@ -29,11 +29,10 @@ import org.slf4j.LoggerFactory;
 /// announces a token in the metadata, stores it, lists the tokens, and commits the result. Owned by
 /// the first shard's loop.
 ///
-/// The broker that has run longest renews. The next two step in when it does not.
+/// The broker that has run longest renews. The others step in one by one when it does not.
 final class OwnershipRenewer {
   private static final Logger LOG = LoggerFactory.getLogger(OwnershipRenewer.class);
   private static final int TIMEOUT_MS = 5_000;
-  private static final int RENEWERS = 3;
   private static final int ADDRESSES_MAX = 100;
   private static final long TICK_MS = 250;
 
@@ -154,8 +153,8 @@ final class OwnershipRenewer {
       pause();
     } else if (!isWanted()) {
       // Another cluster may take the store meanwhile, so a later table needs a new confirmation.
-      submit(claim().withdrawn(origin, "", 0), this::pause);
-    } else if (isOwned()) {
+      submit(claim().released(), this::pause);
+    } else if (isOwned() && !shard.image().remoteLogs().tiers().isRefused()) {
       attempt();
     } else {
       run(tokens()::read, this::examine);
@@ -172,7 +171,7 @@ final class OwnershipRenewer {
             .count();
     boolean urgent = !failing && !claim().isRefused() && (changed || !isOwned());
     long waitMs = (urgent ? INTERVAL_MS_MIN : intervalMs) + rank * intervalMs / 2;
-    return rank < RENEWERS && msSince(checkedNanos) >= waitMs;
+    return msSince(checkedNanos) >= waitMs;
   }
 
   /// A broker that has started since the last token can't tell its former process from the original
@@ -197,7 +196,7 @@ final class OwnershipRenewer {
   private boolean mayStillRun() {
     Ownership claim = claim();
     return claim.token().nonce() == 0
-        ? claim.recovered() || claim.token().generation() == 0
+        ? claim.yields() || claim.token().generation() == 0
         : cleanEpoch < 0 || claim.brokerEpoch() != cleanEpoch;
   }
 
@@ -212,7 +211,7 @@ final class OwnershipRenewer {
         () ->
             run(
                 objects -> tokens.renew(objects, announced, next.nonce(), details),
-                now -> renewed(now, next, nextEpoch));
+                now -> renewed(now, announced, next, nextEpoch));
     if (claim().attempts().contains(nonce)) {
       renew.run();
     } else {
@@ -220,13 +219,15 @@ final class OwnershipRenewer {
     }
   }
 
-  private void renewed(OwnerTokens.Listing now, Ownership.Token stored, long nextEpoch) {
+  private void renewed(
+      OwnerTokens.Listing now, Ownership announced, Ownership.Token stored, long nextEpoch) {
     if (!now.tokens().contains(stored)) {
       // The deletion of the withdrawn token may arrive late.
       nonce = drawNonce();
       if (!refuse(now, now)) {
-        // The rival has withdrawn too, or this is another store. The next look decides.
-        submitUnless(isOvertaken(stored), claim().withdrawn(origin, "", 0));
+        // The rival was another broker of this cluster or has withdrawn too, or this is another
+        // store.
+        submitUnless(!announced.attempts().containsAll(claim().attempts()), claim().released());
       }
     } else if (isOvertaken(stored) || !claim().attempts().contains(stored.nonce())) {
       end(null);
@@ -255,7 +256,7 @@ final class OwnershipRenewer {
     int generation = now.tokens().isEmpty() ? 0 : now.tokens().getLast().generation();
     submitUnless(
         claim().refusal().equals(reason) && claim().rivalGeneration() >= generation,
-        claim().withdrawn(origin, reason, generation));
+        claim().refused(origin, reason, generation));
     return true;
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import barnabas.sim.ports.Mutant;
 import java.lang.reflect.Method;
-import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,19 +36,19 @@ final class OperatorMutants {
             .loadClass(OperatorRun.class.getName())
             .getMethod("play", long.class, String.class);
 
-    Throwable failure =
+    OptionalLong failing =
         LongStream.range(0, SEEDS_MAX)
-            .mapToObj(seed -> catchThrowable(() -> play.invoke(null, seed, steps)))
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse(null);
+            .filter(seed -> catchThrowable(() -> play.invoke(null, seed, steps)) != null)
+            .findFirst();
 
-    assertThat(failure).isNotNull().cause().isInstanceOf(AssertionError.class);
+    assertThat(failing).isPresent();
+    // With the safeguard, that seed passes.
+    OperatorRun.play(failing.orElseThrow(), steps);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "replica.tier.TierJobs, needsObjects, aNewReplicaThatLeadsWhenTieringIsSwitchedOffLosesNoRecord",
+    "replica.tier.TierJobs, needsObjects, theObjectsStayWhileNoReplicaCanLeaveTheIsr",
     "replica.common.Tiers, completesLog, aNewReplicaThatLeadsWhenTieringIsSwitchedOffLosesNoRecord",
     "replica.leader.TailCopy, lacksStart, aNewReplicaThatIsDownWhenTieringIsSwitchedOffCopiesAllRecordsLater",
     "replica.tier.Sweeper, awaitsRenewal, nothingIsDeletedUntilTheOwnershipIsRenewed",

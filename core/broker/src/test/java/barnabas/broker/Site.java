@@ -245,9 +245,11 @@ final class Site {
     assertThat(verdict).isEqualTo(Verdict.NONE);
     awaitOwner();
     await("the take-over ends", () -> !isTiered() || pointer().adoption() == Adoption.NONE);
-    // The command says that missing records stay if the leader's disk has them.
+    // A single replica must upload again all missing records that it has.
     long keptOffset =
-        local == null || decision.adoption() == Adoption.NEWEST_WITHOUT_LOGS
+        local == null
+                || state().replicas().size() > 1
+                || decision.adoption() == Adoption.NEWEST_WITHOUT_LOGS
             ? Long.MAX_VALUE
             : local.startOffset();
     return decision.losses().stream()

@@ -62,6 +62,21 @@ class StoreOwnerTest {
   }
 
   @Test
+  void theObjectsStayWhileNoReplicaCanLeaveTheIsr() {
+    Site site = withNewReplica();
+    site.configure("min.insync.replicas", "3");
+
+    site.configure(TierConfigs.ENABLE, "false");
+    site.runFor(10_000);
+    lead(site, 2);
+    site.runFor(10_000);
+
+    assertThat(site.read()).isEqualTo(written);
+    site.configure("min.insync.replicas", "2");
+    assertAllReplicasBecomeWhole(site);
+  }
+
+  @Test
   void nothingIsDeletedUntilTheOwnershipIsRenewed() {
     Site site = uploaded(1, "-2");
     List<String> objects = data();

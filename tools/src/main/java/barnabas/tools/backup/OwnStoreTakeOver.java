@@ -140,18 +140,11 @@ final class OwnStoreTakeOver {
     return !losses.isEmpty();
   }
 
-  /// @param force whether records that were written since the comparison may be lost too
-  void execute(boolean force) {
+  void execute() {
     creations.forEach(Runnable::run);
     var request =
         new TakeOverStoresRequest(
-            true,
-            state.tiers().token().generation(),
-            leaderEpoch,
-            nextProducerId,
-            partitions.stream()
-                .map(each -> force ? each.withReplacedEndOffset(Long.MAX_VALUE) : each)
-                .toList());
+            true, state.tiers().token().generation(), leaderEpoch, nextProducerId, partitions);
     target.<TakeOverStoresResponse>ask((one, reply) -> new CopyAdmin(one).takeOver(request, reply));
     Set<Uuid> ids = partitions.stream().map(each -> each.topicId()).collect(Collectors.toSet());
     // A leader answers once it has stored its manifest.
@@ -289,6 +282,10 @@ final class OwnStoreTakeOver {
       leaderEpoch = Math.max(leaderEpoch, newest.name().leaderEpoch());
       nextProducerId = Math.max(nextProducerId, newest.nextProducerId());
       Manifest manifest = newest.manifest();
+      if (decision.adoption() == RemotePointer.Adoption.NEWEST_WITHOUT_LOGS
+          && manifest.unmarked().stream().anyMatch(Manifest.Transaction::committed)) {
+        losses.add(partition + ": the last transactions in the store, whose end was not uploaded");
+      }
       if (decision.adoption() != RemotePointer.Adoption.OWN
           && manifest.startOffset() < manifest.endOffset()) {
         terminal.println(
@@ -308,7 +305,7 @@ final class OwnStoreTakeOver {
           "this cluster's records at %s, since the store has others there; copy them first, or try --keep-own"
               .formatted(offsets);
       case DELETED -> offsets + ", which the other cluster has deleted";
-      case MISSING -> offsets + ", which the store lacks, unless the leader's disk has them";
+      case MISSING -> offsets + ", which the store lacks, unless the leader uploads them again";
       case GIVEN_UP -> "the other cluster's records at " + offsets;
     };
   }

@@ -68,7 +68,7 @@ public final class TakeOverCommand implements Callable<Integer> {
       } else if (execute && own.losesRecords() && !force) {
         throw new ToolFailure("nothing was changed; add --force to accept these losses");
       } else if (execute) {
-        own.execute(force);
+        own.execute();
       }
       terminal.println(execute ? "done" : "nothing was changed; add --execute to do it");
     }

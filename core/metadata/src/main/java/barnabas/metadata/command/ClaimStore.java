@@ -205,8 +205,9 @@ public record ClaimStore(long brokerEpoch, String storeId) implements Command.Wi
       }
       for (Ownership.Store store : Ownership.Store.values()) {
         Ownership claim = image.remoteLogs().ownership(store);
+        // The command has watched only the remote store for an owner that still runs.
         if (claim.isRefused()) {
-          events.add(claim.superseding(false).event(store));
+          events.add(claim.superseding(store == Ownership.Store.TABLES).event(store));
         }
       }
       return new Decision<>(

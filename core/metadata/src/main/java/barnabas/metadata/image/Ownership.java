@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 /// @param nextBrokerEpoch the brokers with lower epochs were running when that token was begun
 /// @param ownedMs how long the cluster has run as the owner. Deletions wait by this clock, which
 ///   survives restarts, and stands still while a cluster is down
-/// @param recovered whether a recovery of the quorum has raised the generation. Unlike a take-over,
-///   it gives way to an owner that still runs
+/// @param yields whether the generation was raised without a check that the former owner has
+///   stopped, as by a recovery of the quorum. The cluster then gives way to an owner that still
+///   runs
 /// @param refusal why the cluster is not the owner; empty if nothing shows that
 /// @param rivalGeneration with a refusal, the highest generation in the store
 public record Ownership(
@@ -32,7 +33,7 @@ public record Ownership(
     long brokerEpoch,
     long nextBrokerEpoch,
     long ownedMs,
-    boolean recovered,
+    boolean yields,
     String refusal,
     int rivalGeneration) {
   public static final Ownership NONE =
@@ -126,7 +127,7 @@ public record Ownership(
         brokerEpoch,
         nextBrokerEpoch,
         ownedMs,
-        recovered,
+        yields,
         refusal,
         rivalGeneration);
   }
@@ -147,28 +148,23 @@ public record Ownership(
         0);
   }
 
-  /// Stops all changes. A recovery's generation is given up, so that the cluster does not take the
-  /// store when the rival stops.
-  ///
-  /// @param reason empty if the cluster merely has no more use for the store
-  public Ownership withdrawn(String quorumOrigin, String reason, int storedGeneration) {
+  /// Stops all changes, because the cluster is not the owner. A generation that yields is given up,
+  /// so that the cluster does not take the store when the rival stops.
+  public Ownership refused(String quorumOrigin, String reason, int storedGeneration) {
+    Token last = yields ? new Token(token.generation - 1, 0, 0) : token;
     return new Ownership(
-        version + 1,
-        quorumOrigin,
-        recovered ? new Token(token.generation - 1, token.number, 0) : token,
-        attempts,
-        -1,
-        0,
-        ownedMs,
-        false,
-        reason,
-        storedGeneration);
+        version + 1, quorumOrigin, last, attempts, -1, 0, ownedMs, false, reason, storedGeneration);
+  }
+
+  /// Stops all changes until a broker has looked at the store again.
+  public Ownership released() {
+    return new Ownership(version + 1, origin, token, attempts, -1, 0, ownedMs, yields, "", 0);
   }
 
   /// Begins a generation that supersedes all tokens that the cluster has seen.
   ///
-  /// @param byRecovery false for a take-over
-  public Ownership superseding(boolean byRecovery) {
+  /// @param yielding see [#yields]
+  public Ownership superseding(boolean yielding) {
     int generation = Math.max(token.generation, rivalGeneration) + 1;
     return new Ownership(
         version + 1,
@@ -178,7 +174,7 @@ public record Ownership(
         -1,
         0,
         ownedMs,
-        byRecovery,
+        yielding,
         "",
         0);
   }
@@ -195,7 +191,7 @@ public record Ownership(
         brokerEpoch,
         nextBrokerEpoch,
         ownedMs,
-        recovered,
+        yields,
         refusal,
         rivalGeneration);
   }
@@ -209,7 +205,7 @@ public record Ownership(
         set.brokerEpoch(),
         set.nextBrokerEpoch(),
         set.ownedMs(),
-        set.recovered(),
+        set.yields(),
         set.refusal(),
         set.rivalGeneration());
   }

@@ -48,7 +48,7 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
 
   /// The first offset of either tier.
   public long startOffset() {
-    return hasRemoteRecords()
+    return hasRemoteRecords() || followsGap()
         ? pointer().startOffset()
         : Math.max(pointer().startOffset(), log.startOffset());
   }

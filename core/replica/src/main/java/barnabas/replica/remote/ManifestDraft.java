@@ -99,9 +99,16 @@ public final class ManifestDraft {
   /// whose records can be uploaded again, and names placeholders instead of the earlier ones.
   ///
   /// @param localOffset the leader has all records from here on
-  public void dropMissing(long localOffset) throws IOException {
-    for (Manifest.Entry lost : base.missing(store)) {
-      if (lost.endOffset() > localOffset) {
+  /// @param repeatsIntact whether intact objects may be dropped and uploaded again too. That is not
+  ///   safe if a replica that lacks their records may be elected meanwhile
+  public void dropMissing(long localOffset, boolean repeatsIntact) throws IOException {
+    List<Manifest.Entry> missing = base.missing(store);
+    long intactEnd = next.endOffset();
+    for (Manifest.Entry lost : missing.reversed()) {
+      intactEnd = lost.endOffset() == intactEnd ? lost.baseOffset() : intactEnd;
+    }
+    for (Manifest.Entry lost : missing) {
+      if (lost.endOffset() > localOffset && (repeatsIntact || lost.baseOffset() >= intactEnd)) {
         cutFrom(lost);
         return;
       }

@@ -57,7 +57,7 @@ public record PartitionTakeOver(
       REPLACED,
       /// This cluster's, which the other owner has deleted.
       DELETED,
-      /// Uploaded ones that the store lacks, unless the leader's disk has them.
+      /// Uploaded ones that the store lacks, unless the leader uploads them again.
       MISSING,
       /// Those that only the other owner has written.
       GIVEN_UP
@@ -113,6 +113,12 @@ public record PartitionTakeOver(
     long start = newest.manifest().startOffset();
     long end = newest.manifest().endOffset();
     long localEnd = local == null ? Long.MAX_VALUE : local.endOffset;
+    // This cluster has trimmed its log past offsets that it has never uploaded.
+    add(
+        losses,
+        Loss.Kind.GIVEN_UP,
+        Math.max(start, pointer.manifest().endOffset()),
+        Math.min(end, pointer.startOffset()));
     long commonEnd = commonEnd(newest);
     boolean hasOthers = start < end && (commonEnd < Math.min(end, localEnd) || localEnd < end);
     boolean conflicts = hasOthers || (start < end && precedesEpoch(newest));

@@ -15,7 +15,8 @@ import java.util.TreeSet;
 /// Deletes obsolete objects; no other code deletes any.
 ///
 /// An object whose number is at most that of a committed manifest, and which that manifest does not
-/// name, is named by no later one. So any node may delete it at any time, even a deposed leader.
+/// name, is named by no later one. So any node of the store's owner may delete it at any time, even
+/// a deposed leader.
 public record RemoteSweep(ObjectStore store) {
   /// In [Manifest.Unswept].
   static final long ALL_FOLDERS = -1;

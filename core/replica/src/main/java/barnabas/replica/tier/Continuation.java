@@ -87,7 +87,10 @@ record Continuation(
     LOG.info(
         "{}: continuing from manifest {} after a recovery or a rebuild", name, found.numberMax);
     return from(
-        newest, found, isInherited(newest) && log().endOffset() < newest.manifest().endOffset());
+        newest,
+        found,
+        (isInherited(newest) || isAdoptedTopic())
+            && log().endOffset() < newest.manifest().endOffset());
   }
 
   private Change confirmed(Found found) throws IOException {
@@ -106,8 +109,10 @@ record Continuation(
   /// @param endsLog whether the records after the manifest are gone with another cluster
   private Change from(RemoteLog base, Found found, boolean endsLog) {
     long nowMs = policy.nowMs();
-    boolean ends = endsLog && Features.reached(image, Features.OWNERSHIP_LEVEL);
-    Adoption confirmed = pointer().adoption();
+    boolean aborts = endsLog && Features.reached(image, Features.OWNERSHIP_LEVEL);
+    Adoption adoption = pointer().adoption();
+    boolean repeatsIntact =
+        policy.tiers().settings().copying() && !policy.tiers().leadership().isReplicated();
     long localOffset =
         endsLog || log().endOffset() < base.manifest().endOffset()
             ? Long.MAX_VALUE
@@ -116,13 +121,13 @@ record Continuation(
         base,
         found.numberMax - base.name().number() + NUMBER_SKIP,
         draft -> {
-          if (confirmed != Adoption.NONE) {
-            draft.dropMissing(localOffset);
+          if (adoption != Adoption.NONE) {
+            draft.dropMissing(localOffset, repeatsIntact);
           }
-          if (ends) {
+          if (aborts) {
             draft.abortUnmarked(nowMs);
           }
-          if (confirmed == Adoption.NEWEST_WITHOUT_LOGS) {
+          if (adoption == Adoption.NEWEST_WITHOUT_LOGS) {
             draft.beginEpoch();
           }
         });
@@ -132,6 +137,11 @@ record Continuation(
     var last = new ObjectName(found.numberMax, 0, 0, ObjectName.Kind.MANIFEST);
     return new Change(
         RemoteLog.empty(prefix, last), NUMBER_SKIP, draft -> draft.deleteBefore(startOffset));
+  }
+
+  /// AdoptTopic gives a pointer only the number of a manifest.
+  private boolean isAdoptedTopic() {
+    return pointer().number() > 0 && pointer().manifest().nonce() == 0;
   }
 
   private static boolean isInherited(RemoteLog log) {

@@ -8,6 +8,7 @@ import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.model.Leadership;
+import barnabas.replica.remote.DamagedObject;
 import barnabas.replica.remote.RemoteLog;
 import barnabas.replica.remote.RemotePrefix;
 import barnabas.replica.remote.RemoteSweep;
@@ -152,9 +153,25 @@ final class Sweeper {
             },
             cause -> {
               turns.release(1);
-              sweeping.remove(replica);
+              if (cause instanceof DamagedObject
+                  && next.number() < replica.leadership().remote().number()) {
+                sweepByNewest(replica);
+              } else {
+                sweeping.remove(replica);
+              }
               failed(replica, "obsolete objects can't be deleted: " + cause.getMessage());
             }));
+  }
+
+  /// The manifest that was waited for is unreadable, so the wait begins again with the newest one.
+  private void sweepByNewest(LocalReplica replica) {
+    var next = RemotePointer.Sweep.of(replica.leadership().remote().manifest(), 0);
+    long delayMs = replica.settings().tier().deleteDelayMs();
+    context
+        .loop()
+        .after(
+            Math.clamp(delayMs - TIMER_MS_MAX, 0, Integer.MAX_VALUE),
+            () -> later(delayMs, () -> sweep(replica, next)));
   }
 
   private void failed(LocalReplica replica, String problem) {
