@@ -56,7 +56,7 @@ public final class OperatorRun {
   private SortedMap<String, byte[]> oldStore = new TreeMap<>();
   private int rebuilds;
 
-  /// What an operator does.
+  /// The actions of an operator.
   enum Step {
     TRIM,
     SWITCH_TIERING,
@@ -448,7 +448,7 @@ public final class OperatorRun {
     sites.store.objects().keySet().removeIf(name -> name.startsWith(folder));
   }
 
-  /// What someone does to a cluster that they take for a harmless copy.
+  /// Changes a cluster as someone does who takes it for a harmless copy.
   private void misuse(Site copy) {
     boolean hasLeader = !copy.pointer().awaitsAdoption(copy.state().leaderEpoch());
     if (hasLeader && random.nextBoolean()) {

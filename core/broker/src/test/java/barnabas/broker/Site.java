@@ -285,7 +285,7 @@ final class Site {
     endOffset();
   }
 
-  /// What `cluster` and `doctor` get from a broker about its store.
+  /// A broker's warnings about its store, which `cluster` and `doctor` print.
   String warnings() {
     var request = DescribeActivityRequest.DEFAULT.withScope(ActivityScope.NODE.code());
     Caller caller = nodes.caller(1);

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /// A claim has a round and the id of a content. A writer repeats the leading claim in the next
 /// round, and is done if the round before its own claim has no other content: whoever adds one
 /// there later sees the writer's claim, and follows it. The claims stay, since a late writer would
-/// otherwise begin anew.
+/// otherwise begin again.
 record WriterElection(ObjectStore store, String name) {
   static final String FOLDER_SUFFIX = ".claims/";
 

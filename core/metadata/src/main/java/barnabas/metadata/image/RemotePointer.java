@@ -32,7 +32,7 @@ public record RemotePointer(
     }
   }
 
-  /// What is left to do after a take-over of the store.
+  /// The unfinished work of a take-over of the store.
   ///
   /// @param adoption the operator's decision, until the next manifest
   /// @param replacedEndOffset the end of the replicas' logs that the operator has agreed to replace
@@ -49,7 +49,7 @@ public record RemotePointer(
     }
   }
 
-  /// How a partition continues after a take-over.
+  /// The manifest from which a partition continues after a take-over.
   public enum Adoption {
     /// There is no take-over. After a recovery or a rebuild, the leader uses the newest manifest
     /// only if that loses nothing.

@@ -21,7 +21,7 @@ public interface TierHost {
   /// The current value of a numeric broker config.
   long setting(String key);
 
-  /// How long the objects of a deleted topic stay.
+  /// The time for which the objects of a deleted topic stay.
   long deleteDelayMs();
 
   /// Sends a command to the controller. The response arrives later, on this loop.
