@@ -85,7 +85,8 @@ final class TableRig implements AutoCloseable {
   /// @param configs of its table, as `key=value`
   Topic topic(String... configs) {
     var topic = new Topic("t" + topics++);
-    broker.createTopic(topic.name, 2);
+    // Some tests write old timestamps, which the first check of the retention would delete.
+    broker.createTopic(topic.name, 2, Map.of("retention.ms", "-1"));
     Stream.of(configs)
         .map(each -> each.split("=", 2))
         .forEach(pair -> topic.configs.put(pair[0], pair[1]));
