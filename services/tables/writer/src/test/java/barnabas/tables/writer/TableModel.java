@@ -301,10 +301,14 @@ final class TableModel {
     snapshots.put(snapshotId(written), state);
     assertThat(staged).as("staged snapshots").allMatch(id -> written.snapshot(id) != null);
     if (random.nextInt(3) == 0) {
-      assertThat(table.verify().differences() == 0)
-          .as("the verdict %s", table.writer.status())
-          .isEqualTo(equalsTopic(isPresent));
+      checkVerification(isPresent);
     }
+  }
+
+  private void checkVerification(Predicate<Sent> isPresent) {
+    assertThat(table.verify().differences() == 0)
+        .as("the verdict %s", table.writer.status())
+        .isEqualTo(equalsTopic(isPresent));
   }
 
   /// The records of a partition from the first that the table has not read, up to the end.
