@@ -192,7 +192,10 @@ final class TextTarget implements Target {
       map.values().forEach(TextTarget::requireComplete);
     } else if (value instanceof java.lang.Record) {
       for (var field : value.getClass().getRecordComponents()) {
-        requireComplete(ReflectiveParser.call(value, field.getName()));
+        Object part = ReflectiveParser.call(value, field.getName());
+        if (part != null || !field.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
+          requireComplete(part);
+        }
       }
     }
   }
