@@ -287,6 +287,18 @@ class SurfaceTest {
 
   @Test
   void metricsAndTheirLabelsStay() throws IOException, InterruptedException {
+    // The JVM reports its allocations only after a collection that follows the first scrape.
+    for (int i = 0;
+        i < 100 && !scrape().contains("jvm_memory_pool_allocated_bytes_total pool");
+        i++) {
+      System.gc();
+    }
+
+    holds("metrics.txt", scrape());
+  }
+
+  /// Each metric's name, with the names of its labels.
+  private SortedSet<String> scrape() throws IOException, InterruptedException {
     String endpoint = String.valueOf(server.metricsPage());
     HttpResponse<String> page =
         HttpClient.newHttpClient()
@@ -303,8 +315,7 @@ class SurfaceTest {
       }
       found.add(sample.group(1) + " " + String.join(",", labels));
     }
-
-    holds("metrics.txt", found);
+    return found;
   }
 
   private static void damage(Path log) throws IOException {

@@ -123,7 +123,7 @@ class TieredTopicsTest {
 
     assertThat(run(source, off).refused()).contains("deletes the topic's remote records");
     assertThat(run(source, off + " --config remote.log.delete.on.disable=true").err())
-        .contains("about 50 records that no broker has");
+        .contains("up to 50 records that no broker has");
   }
 
   private static Broker tiered(String name) throws Exception {
