@@ -152,6 +152,14 @@ public final class PinnedTable implements AutoCloseable {
     properties.put(name, JSON.valueToTree(value).toString());
   }
 
+  /// Stores those values now, without a snapshot.
+  public void commitProperties() {
+    UpdateProperties next = table.updateProperties();
+    properties.forEach(next::set);
+    next.commit();
+    properties.clear();
+  }
+
   /// Visits the records of all rows.
   public void forEachSource(Consumer<KafkaColumns.Source> visitor) {
     Schema projection = KafkaColumns.upToKey(table.schema());

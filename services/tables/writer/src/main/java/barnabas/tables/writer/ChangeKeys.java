@@ -1,5 +1,7 @@
 package barnabas.tables.writer;
 
+import static java.util.Objects.requireNonNullElse;
+
 import barnabas.admin.text.ToolFailure;
 import barnabas.record.Record;
 import barnabas.tables.columns.Datum;
@@ -7,11 +9,12 @@ import barnabas.tables.columns.KeySchema;
 import barnabas.tables.columns.RecordReader;
 import barnabas.tables.columns.SchemaMerge;
 import barnabas.tables.files.PinnedTable;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,49 +30,103 @@ final class ChangeKeys {
   private final PinnedTable table;
   private final Losses losses;
 
-  /// Whether the table has rows whose key schemas were not stored. These are all in the first
-  /// space.
+  /// Whether release 0.4 has written rows. These are all in the first space.
   private final boolean isInherited;
+
+  /// Whether the last commit is by that release.
+  private final boolean followsRelease04;
+
+  private final boolean mayAddSpaces;
+
+  /// True while the records are those that release 0.4 has read.
+  private boolean isReadingInherited;
+
+  /// For each partition, the offset up to which the key schemas of those records are known.
+  private List<Long> learned = List.of();
 
   /// @param source the table in the database; empty if unknown
   /// @param columns of that table, when the key schema was new
   record Known(KeySchema schema, String source, List<String> columns, int space) {}
 
-  record Stored(boolean inherited, List<Known> schemas) {}
+  record Stored(boolean inherited, List<Known> schemas, @Nullable List<Long> learned) {}
 
-  ChangeKeys(PinnedTable table, Losses losses) {
+  /// @param mayAddSpaces false while release 0.4, which knows only the first, may continue the
+  ///   table
+  ChangeKeys(PinnedTable table, Losses losses, boolean mayAddSpaces) {
     this.table = table;
     this.losses = losses;
+    this.mayAddSpaces = mayAddSpaces;
     Stored stored = table.jsonProperty(PROPERTY, Stored.class);
-    isInherited = stored == null ? table.total("total-records") > 0 : stored.inherited;
+    boolean hasRows = table.total("total-records") > 0;
+    followsRelease04 = hasRows && Position.parse(table.position()).compacted().isEmpty();
+    isReadingInherited = followsRelease04;
+    isInherited = followsRelease04 || (stored == null ? hasRows : stored.inherited);
     if (stored != null) {
       stored.schemas.forEach(each -> known.put(each.schema, each));
+      learned = requireNonNullElse(stored.learned, learned);
     }
   }
 
-  /// Takes the key schema of the topic's first change for that of the rows, if none was stored.
+  /// Reads the records that release 0.4 has read, and puts their key schemas into the first space.
+  /// A long topic takes several rounds, so the progress is stored.
   ///
-  /// @param topic a reader from the topic's start
-  void learnFirstSchema(Supplier<TopicReader> topic, RecordReader reader, BooleanSupplier hasTime) {
-    if (!isInherited || !known.isEmpty()) {
-      return;
-    }
-    var mapper = new RowMapper(Layout.Mode.CHANGES, true, reader, this, Losses.ignored());
-    TopicReader first = topic.get();
-    first.readInto(
-        new TopicReader.Sink() {
-          @Override
-          public void add(int partition, Record record) {
-            var _ = mapper.map(partition, record);
-          }
+  /// @param end the table's position
+  /// @param topic gives a reader from a position up to that one
+  /// @return whether work is left, before which no row may be written
+  boolean learnInherited(
+      Position end,
+      Function<Position, TopicReader> topic,
+      RecordReader reader,
+      BooleanSupplier hasTime) {
+    if (followsRelease04 && !learned.equals(end.offsets())) {
+      var mapper = new RowMapper(Layout.Mode.CHANGES, true, reader, this, Losses.ignored());
+      long[] from = new long[end.offsets().size()];
+      Arrays.setAll(from, i -> i < learned.size() ? learned.get(i) : 0);
+      TopicReader earlier = topic.apply(end.atMost(from));
+      earlier.readInto(
+          new TopicReader.Sink() {
+            @Override
+            public void add(int partition, Record record) {
+              if (record.offset() < end.offsets().get(partition)) {
+                var _ = mapper.map(partition, record);
+              }
+            }
 
-          @Override
-          public boolean isFull() {
-            return !known.isEmpty();
-          }
-        },
-        hasTime);
-    first.requireNoFailure();
+            @Override
+            public boolean isFull() {
+              return false;
+            }
+          },
+          hasTime);
+      earlier.requireNoFailure();
+      learned = earlier.isAtEnd() ? end.offsets() : earlier.position(0, Map.of()).offsets();
+      store();
+      table.commitProperties();
+      if (!earlier.isAtEnd()) {
+        return true;
+      }
+    }
+    isReadingInherited = false;
+    if (followsRelease04) {
+      requireUnmixedSources();
+    }
+    return false;
+  }
+
+  /// Release 0.4 has compared only the values of keys, and its rows don't tell their sources.
+  private void requireUnmixedSources() {
+    for (Known one : known.values()) {
+      for (Known other : known.values()) {
+        if (one.space == other.space
+            && one.schema.types().equals(other.schema.types())
+            && isOtherSource(one, other.schema, other.source)) {
+          losses.blockUnlessAccepted(
+              "mixed keys",
+              "release 0.4 has written one row for equal keys of %s and %s; resuming continues so, which is right only if these sources have no key in common"
+                  .formatted(one.schema, other.schema));
+        }
+      }
+    }
   }
 
   /// The key of a row: its values as JSON, from the second space on with the number of the space.
@@ -95,9 +152,12 @@ final class ChangeKeys {
             .filter(each -> origin != null && isRenamed(each, schema, origin))
             .findFirst()
             .orElse(null);
-    if (same != null) {
+    if (isReadingInherited) {
+      space = 0;
+    } else if (same != null) {
       space = same.space;
     } else {
+      requireReadableByRelease04(space, schema);
       known.values().stream()
           .filter(each -> isInherited || !isOtherSource(each, schema, source))
           .findFirst()
@@ -113,9 +173,22 @@ final class ChangeKeys {
         throw new ToolFailure("the topic has more than " + SCHEMAS_MAX + " key schemas");
       }
       known.put(schema, new Known(schema, source, origin.columns(), space));
-      table.setWithNextCommit(PROPERTY, new Stored(isInherited, List.copyOf(known.values())));
+      store();
     }
     return space;
+  }
+
+  private void requireReadableByRelease04(int space, KeySchema schema) {
+    if (space > 0 && !mayAddSpaces) {
+      throw new ToolFailure(
+          "release 0.4 would mix the keys of the schema %s with others; the table continues when you finalize the upgrade"
+              .formatted(schema));
+    }
+  }
+
+  private void store() {
+    table.setWithNextCommit(
+        PROPERTY, new Stored(isInherited, List.copyOf(known.values()), learned));
   }
 
   /// Whether the source table has the same key as before, under other names. If the earlier column

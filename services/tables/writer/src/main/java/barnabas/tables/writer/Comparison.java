@@ -62,7 +62,7 @@ final class Comparison implements AutoCloseable {
     TopicBounds bounds = TopicBounds.read(context.log().admin(), config.topic());
     topicId = bounds.id().toString();
     ends = reader(bounds, position).position(0, Map.of()).offsets();
-    var keys = new ChangeKeys(table, Losses.ignored());
+    var keys = new ChangeKeys(table, Losses.ignored(), true);
     for (Reading each : Reading.of(config, layout).withEarlier(table)) {
       var reader =
           new RecordReader(config.topic(), context.registry(), each.columns(), each.unit());

@@ -86,6 +86,9 @@ final class TableWriter implements AutoCloseable {
   /// Why the last maintenance has failed; empty if it has not. Records are written meanwhile.
   private String maintenanceFailure = "";
 
+  /// Whether the last round has left work of [ChangeKeys#learnInherited].
+  private boolean isLearning;
+
   private long measuredSnapshotId = Long.MIN_VALUE;
   private int maintainedSchemaId;
   private long maintainedMs;
@@ -212,7 +215,7 @@ final class TableWriter implements AutoCloseable {
       version = table.metadata().metadataFileLocation();
       read.requireNoFailure();
       checkedEpochs = read.isAtEnd() ? bounds.epochs() : checkedEpochs;
-      return maintained && (read.isAtEnd() || contents.mode().isEmpty());
+      return maintained && !isLearning && (read.isAtEnd() || contents.mode().isEmpty());
     }
   }
 
@@ -274,12 +277,16 @@ final class TableWriter implements AutoCloseable {
     }
     read.guardAgainstCompaction(layout.mode(), hasRows);
     errors.skipKnown(read.position(0, Map.of()));
-    Reading.of(config, layout).storeIn(table);
-    var keys = new ChangeKeys(table, losses);
-    var mapper = new RowMapper(layout.mode(), layout.decodes(), reader, keys, losses);
-    if (layout.mode() == Layout.Mode.CHANGES) {
-      keys.learnFirstSchema(() -> topics.apply(Position.parse("")), reader, turns(LONG_TURNS));
+    var keys = new ChangeKeys(table, losses, config.isFinalized());
+    Position begin = read.position(0, Map.of());
+    isLearning =
+        layout.mode() == Layout.Mode.CHANGES
+            && keys.learnInherited(begin, upTo(begin, config, bounds), reader, turns(1));
+    if (isLearning) {
+      return read;
     }
+    Reading.of(config, layout).storeIn(table);
+    var mapper = new RowMapper(layout.mode(), layout.decodes(), reader, keys, losses);
     try (var sink = new RowSink(table, errors, hasKeys ? index : null, config, mapper)) {
       read.readInto(sink, turns(1));
       Position next = read.position(read.isAtEnd() ? roundMs : from.completeMs(), errors.flush());
@@ -287,12 +294,23 @@ final class TableWriter implements AutoCloseable {
         sink.commit(next);
         errors.follow(table);
       }
-      if (warning == null && sink.warning() != null) {
-        warning = sink.warning();
-        LOG.warn("in the table of {}, {}", topic, warning);
-      }
+      noteWarning(sink.warning());
     }
     return read;
+  }
+
+  private void noteWarning(@Nullable String text) {
+    if (warning == null && text != null) {
+      warning = text;
+      LOG.warn("in the table of {}, {}", topic, warning);
+    }
+  }
+
+  private Function<Position, TopicReader> upTo(
+      Position end, TableConfig config, TopicBounds bounds) {
+    return start ->
+        new TopicReader(
+            context.log().admin(), config, bounds.upTo(end.offsets()), start, Losses.ignored());
   }
 
   private Position position(

@@ -33,6 +33,13 @@ record TopicBounds(
         ends);
   }
 
+  /// The bounds that end at most at these offsets.
+  TopicBounds upTo(List<Long> offsets) {
+    Map<TopicPartition, Long> lower = new TreeMap<>(ends);
+    lower.replaceAll((each, end) -> Math.min(end, offsets.get(each.partition())));
+    return new TopicBounds(id, epochs, starts, lower);
+  }
+
   int partitionCount() {
     return epochs.size();
   }

@@ -33,52 +33,6 @@ class EqualityTest {
   }
 
   @Test
-  void equalKeysOfTwoSourceTablesAreDifferentRows() {
-    var topic = rig.topic();
-    for (String id : List.of("1", "2")) {
-      change(topic, "users", "user_id", "int32", id, "user " + id);
-      change(topic, "orders", "order_id", "int32", id, "order " + id);
-    }
-    topic.write();
-
-    change(topic, "orders", "order_id", "int32", "1", null);
-    change(topic, "users", "id", "int64", "2", "renamed");
-
-    assertThat(topic.write().rows()).containsExactly("user 1", "order 2", "renamed");
-    assertThat(topic.verify().differences()).isZero();
-  }
-
-  @Test
-  void aKeyThatChangesItsTypeOrItsColumnBlocksTheTable() {
-    var retyped = rig.topic();
-    var moved = rig.topic();
-    for (var topic : List.of(retyped, moved)) {
-      change(topic, "users", "id", "int32", "1", "a");
-      topic.write();
-    }
-
-    change(retyped, "users", "id", "string", "'1'", "b");
-    change(moved, "users", "v", "int32", "1", "b");
-
-    retyped.resume("the key schema (id string) follows (id integer)");
-    moved.resume("the key schema (v integer) follows (id integer)");
-  }
-
-  @Test
-  void aTableOfRelease04KeepsItsKeysAndIsBlockedByASecondSource() {
-    var topic = rig.topic();
-    change(topic, "users", "user_id", "int32", "1", "old");
-    change(topic, "users", "user_id", "int32", "2", "kept");
-    topic.write().table().table().updateProperties().remove("barnabas.keys").commit();
-
-    change(topic, "orders", "order_id", "int32", "2", "order");
-    change(topic, "users", "user_id", "int32", "1", "new");
-
-    topic.resume("the key schema (order_id integer) follows (user_id integer)");
-    assertThat(topic.rows()).containsExactly("kept", "order", "new");
-  }
-
-  @Test
   void aTypeThatFitsNoColumnGetsAnother() {
     var topic = rig.topic("iceberg.mode=upsert");
     topic.sendBytes("a", avro(topic, "'long'", "1"));
@@ -317,21 +271,5 @@ class EqualityTest {
         SchemaType.AVRO,
         "{'type':'record','name':'R','fields':[{'name':'v','type':" + type + "}]}",
         "{'v':" + value + "}");
-  }
-
-  /// @param text null for a delete
-  private static void change(
-      TableRig.Topic topic, String table, String field, String type, String id, String text) {
-    topic.send(
-        "{'schema':{'type':'struct','fields':[{'field':'%s','type':'%s'}]},'payload':{'%1$s':%3$s}}"
-            .formatted(field, type, id)
-            .replace('\'', '"'),
-        """
-        {'schema':{'type':'struct','fields':[{'field':'op','type':'string'},
-          {'field':'source','type':'struct','fields':[{'field':'table','type':'string'}]},
-          {'field':'after','type':'struct','fields':[{'field':'v','type':'string'}]}]},
-         'payload':{'op':'%s','source':{'table':'%s'},'after':%s}}"""
-            .formatted(
-                text == null ? "d" : "u", table, text == null ? null : "{'v':'" + text + "'}"));
   }
 }

@@ -6,6 +6,7 @@ import barnabas.sim.ports.Mutant;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,7 +53,9 @@ class TableMutants {
 
   @ParameterizedTest
   @CsvSource({
-    "writer.ChangeKeys, learnFirstSchema, aTableOfRelease04KeepsItsKeysAndIsBlockedByASecondSource",
+    "writer.ChangeKeys, learnInherited, keySchemasThatRelease04HasMetMeanTheSameRows",
+    "writer.ChangeKeys, requireUnmixedSources, sourcesWhoseKeysRelease04HasMixedAreNamedOnce",
+    "writer.ChangeKeys, requireReadableByRelease04, aSecondKeySpaceWaitsUntilTheUpgradeIsFinalized",
     "writer.ChangeKeys, wasColumn, aKeyThatChangesItsTypeOrItsColumnBlocksTheTable",
     "writer.RowMapper, requireFittingSchema, aSchemaBeyondTheLimitsBlocksATableWithKeys",
     "writer.TopicReader, requireNoRepetition, recordsThatALaterBackupBringsBackBlockTheTable",
@@ -66,7 +69,12 @@ class TableMutants {
   }
 
   private boolean fails(String type, String method, String example) throws Exception {
-    Object test = new Mutant("tables." + type, method, "tables").create(EqualityTest.class);
+    Class<?> examples =
+        Stream.of(EqualityTest.class, ChangeKeysTest.class)
+            .filter(each -> ReflectionSupport.findMethod(each, example).isPresent())
+            .findFirst()
+            .orElseThrow();
+    Object test = new Mutant("tables." + type, method, "tables").create(examples);
     field(test, "folder").set(test, Files.createDirectory(folder.resolve(method)));
     ReflectionSupport.invokeMethod(
         ReflectionSupport.findMethod(test.getClass(), "start").orElseThrow(), test);

@@ -13,6 +13,7 @@ import barnabas.schemas.format.SchemaSource;
 import barnabas.schemas.format.SchemaType;
 import barnabas.schemas.format.WireFormat;
 import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.catalog.WriterOptions;
 import barnabas.tables.files.PinnedTable;
 import barnabas.testkit.Barnabas;
 import java.io.IOException;
@@ -109,6 +110,7 @@ final class TableRig implements AutoCloseable {
     Topic(String name) {
       this.name = name;
       writer = new TableWriter(context, name);
+      configs.put(WriterOptions.FINALIZED, "true");
     }
 
     void send(String key, String value) {

@@ -1,0 +1,149 @@
+package barnabas.tables.writer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.tables.catalog.WriterOptions;
+import barnabas.tables.columns.KafkaColumns;
+import barnabas.tables.files.PinnedTable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Debezium's changes with several key schemas in one topic.
+class ChangeKeysTest {
+  @TempDir Path folder;
+  @AutoClose TableRig rig;
+
+  @BeforeEach
+  void start() throws IOException {
+    rig = new TableRig(folder);
+  }
+
+  @Test
+  void equalKeysOfTwoSourceTablesAreDifferentRows() {
+    var topic = rig.topic();
+    for (String id : List.of("1", "2")) {
+      change(topic, "users", "user_id", "int32", id, "user " + id);
+      change(topic, "orders", "order_id", "int32", id, "order " + id);
+    }
+    topic.write();
+
+    change(topic, "orders", "order_id", "int32", "1", null);
+    change(topic, "users", "id", "int64", "2", "renamed");
+
+    assertThat(topic.write().rows()).containsExactly("user 1", "order 2", "renamed");
+    assertThat(topic.verify().differences()).isZero();
+  }
+
+  @Test
+  void aKeyThatChangesItsTypeOrItsColumnBlocksTheTable() {
+    var retyped = rig.topic();
+    var moved = rig.topic();
+    for (var topic : List.of(retyped, moved)) {
+      change(topic, "users", "id", "int32", "1", "a");
+      topic.write();
+    }
+
+    change(retyped, "users", "id", "string", "'1'", "b");
+    change(moved, "users", "v", "int32", "1", "b");
+
+    retyped.resume("the key schema (id string) follows (id integer)");
+    moved.resume("the key schema (v integer) follows (id integer)");
+  }
+
+  @Test
+  void aTableOfRelease04KeepsItsKeysAndIsBlockedByASecondSource() {
+    var topic = rig.topic();
+    change(topic, "users", "user_id", "int32", "1", "old");
+    change(topic, "users", "user_id", "int32", "2", "kept");
+    writeAsRelease04(topic);
+
+    change(topic, "orders", "order_id", "int32", "2", "order");
+    change(topic, "users", "user_id", "int32", "1", "new");
+
+    topic.resume("the key schema (order_id integer) follows (user_id integer)");
+    assertThat(topic.rows()).containsExactly("kept", "order", "new");
+  }
+
+  @Test
+  void keySchemasThatRelease04HasMetMeanTheSameRows() {
+    var topic = rig.topic();
+    change(topic, "users", "id", "int32", "1", "a");
+    change(topic, "users", "v", "int32", "2", "b");
+    writeAsRelease04(topic);
+    assertThat(topic.verify().differences()).isZero();
+
+    change(topic, "users", "v", "int32", "2", "c");
+
+    assertThat(topic.write().rows()).containsExactly("a", "c");
+    assertThat(topic.verify().differences()).isZero();
+  }
+
+  @Test
+  void sourcesWhoseKeysRelease04HasMixedAreNamedOnce() {
+    var topic = rig.topic();
+    change(topic, "users", "user_id", "int32", "1", "user");
+    change(topic, "orders", "order_id", "int32", "2", "order");
+    writeAsRelease04(topic);
+
+    change(topic, "orders", "order_id", "int32", "2", "paid");
+    topic.resume("release 0.4");
+    change(topic, "orders", "order_id", "int32", "2", "sent");
+
+    assertThat(topic.write().rows()).containsExactly("user", "sent");
+  }
+
+  @Test
+  void aSecondKeySpaceWaitsUntilTheUpgradeIsFinalized() {
+    var topic = rig.topic(WriterOptions.FINALIZED + "=false");
+    change(topic, "users", "user_id", "int32", "1", "user");
+    change(topic, "orders", "order_id", "int32", "1", "order");
+
+    assertThat(topic.run(topic.writer).reason()).contains("finalize");
+    assertThat(topic.rows()).containsExactly("user");
+
+    topic.configs.put(WriterOptions.FINALIZED, "true");
+    assertThat(topic.write().rows()).containsExactly("user", "order");
+  }
+
+  /// That release stores no key schemas and no `compacted`, and has all keys in the first space.
+  private void writeAsRelease04(TableRig.Topic topic) {
+    String known =
+        "{'schema':{'name':'','fields':['%s'],'types':['integer']},'source':'','columns':[],'space':0}";
+    String all =
+        String.join(
+            ",", Stream.of("id", "v", "user_id", "order_id").map(known::formatted).toList());
+    topic.configs.put("iceberg.mode", "upsert");
+    rig.context
+        .catalog()
+        .create("kafka." + topic.name, topic.name, KafkaColumns.ROWS, false)
+        .table()
+        .updateProperties()
+        .set("barnabas.keys", ("{'schemas':[" + all + "]}").replace('\'', '"'))
+        .commit();
+    PinnedTable table = topic.write().table();
+    table.table().updateProperties().remove("barnabas.keys").commit();
+    table.append(table.position().replaceFirst("\"compacted\":\\[[^]]*],", ""), List.of());
+  }
+
+  /// @param text null for a delete
+  private static void change(
+      TableRig.Topic topic, String table, String field, String type, String id, String text) {
+    topic.send(
+        "{'schema':{'type':'struct','fields':[{'field':'%s','type':'%s'}]},'payload':{'%1$s':%3$s}}"
+            .formatted(field, type, id)
+            .replace('\'', '"'),
+        """
+        {'schema':{'type':'struct','fields':[{'field':'op','type':'string'},
+          {'field':'source','type':'struct','fields':[{'field':'table','type':'string'}]},
+          {'field':'after','type':'struct','fields':[{'field':'v','type':'string'}]}]},
+         'payload':{'op':'%s','source':{'table':'%s'},'after':%s}}"""
+            .formatted(
+                text == null ? "d" : "u", table, text == null ? null : "{'v':'" + text + "'}"));
+  }
+}
