@@ -56,7 +56,7 @@ public final class PinnedTable implements AutoCloseable {
   private final List<String> uncommitted = new ArrayList<>();
   private final Map<String, String> properties = new HashMap<>();
 
-  /// What other engines have done since the writer's commit on which the current snapshot builds.
+  /// The changes by other engines since the writer's commit on which the current snapshot builds.
   public enum ForeignChange {
     NONE,
     /// They have replaced files by others with the same rows.

@@ -32,7 +32,7 @@ final class Verdicts {
   private long differences;
   private boolean isLowerBound;
 
-  /// What an entry stands for.
+  /// The meaning of an entry.
   enum Kind {
     /// A row of the table, with its hash.
     ROW,
