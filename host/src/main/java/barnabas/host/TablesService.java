@@ -72,6 +72,8 @@ final class TablesService extends Service<String> implements CatalogProvider {
         all.putIfAbsent("cleanup.policy", configs.getOrDefault("log.cleanup.policy", ""));
         all.putIfAbsent(
             "max.compaction.lag.ms", configs.getOrDefault("log.cleaner.max.compaction.lag.ms", ""));
+        all.putIfAbsent(
+            "delete.retention.ms", configs.getOrDefault("log.cleaner.delete.retention.ms", ""));
         all.put(WriterOptions.FINALIZED, "" + Features.reached(image, Features.OWNERSHIP_LEVEL));
         all.put(
             WriterOptions.RECOVERIES,

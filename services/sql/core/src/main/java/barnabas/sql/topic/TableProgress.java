@@ -52,6 +52,11 @@ final class TableProgress {
   /// For the partitions that were read from their start: the purged offsets before that.
   private final Map<TopicPartition, Long> purgedBefore = new HashMap<>();
 
+  private final long beganNanos = System.nanoTime();
+
+  /// The lowest `delete.retention.ms` that was seen during the first load; 0 outside of it.
+  private long loadRetentionMs;
+
   /// The numbers of the records since the last changes.
   private final Map<TopicPartition, Long> counts = new HashMap<>();
 
@@ -86,6 +91,7 @@ final class TableProgress {
     byte[] storedId = store.get(TOPIC);
     if (storedId == null) {
       progress.completeMs = System.currentTimeMillis();
+      progress.loadRetentionMs = topics.deleteRetentionMs(topic.name());
       store.write(List.of(new Entry(TOPIC, id), progress.completeEntry(), progress.purged(starts)));
     } else if (Arrays.equals(id, storedId)) {
       progress.read(store);
@@ -155,6 +161,7 @@ final class TableProgress {
   /// Notes that the rows reflect all that was committed before a time.
   void complete(long timeMs) {
     completeMs = timeMs;
+    loadRetentionMs = 0;
   }
 
   /// The entries to write together with the rows of the records that were noted since the last
@@ -290,10 +297,23 @@ final class TableProgress {
           .forEach(
               (partition, offset) -> {
                 if (offset > Math.max(next(partition), purgedBefore.getOrDefault(partition, 0L))) {
-                  throw new Stale("compaction may have removed tombstones before they were read");
+                  if (!outrunsPurges()) {
+                    throw new Stale("compaction may have removed tombstones before they were read");
+                  }
+                  purgedBefore.put(partition, offset);
                 }
               });
     }
+  }
+
+  /// Compaction purges a tombstone only `delete.retention.ms` after it has removed the key's
+  /// records, so a quicker first load has read none of these. Half of the time is left for a pass
+  /// that was under way at the beginning.
+  private boolean outrunsPurges() {
+    if (loadRetentionMs > 0) {
+      loadRetentionMs = Math.min(loadRetentionMs, topics.deleteRetentionMs(topic.name()));
+    }
+    return (System.nanoTime() - beganNanos) / 1_000_000 < loadRetentionMs / 2;
   }
 
   private long next(TopicPartition partition) {

@@ -287,6 +287,20 @@ public final class Topics implements AutoCloseable {
     return String.valueOf(configs(name).get("cleanup.policy")).contains("compact");
   }
 
+  /// 0 if the user may not read the topic's configs.
+  long deleteRetentionMs(String name) {
+    try {
+      return configs(name).get("delete.retention.ms") instanceof String text
+          ? Long.parseLong(text.strip())
+          : 0;
+    } catch (SqlRefusal e) {
+      if (e.kind() != SqlRefusal.Kind.FORBIDDEN) {
+        throw e;
+      }
+      return 0;
+    }
+  }
+
   /// The offsets after the last tombstone or marker that compaction has removed. Empty if a broker
   /// is of release 0.3, which does not tell them.
   SortedMap<TopicPartition, Long> purged(Collection<TopicPartition> partitions) {

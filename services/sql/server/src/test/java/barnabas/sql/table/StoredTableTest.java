@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -190,12 +192,23 @@ class StoredTableTest {
     assertThat(read).as("without compaction").containsExactly(1L, 2L);
 
     write("a", "d=1");
-    purgeTombstones();
+    purgeTombstones(0);
 
     assertThat(rows()).containsExactly("b=1", "c=1", "d=1");
     write("e=1");
     rows();
     assertThat(read).as("after the purge was noticed").containsExactly(4L, 5L);
+  }
+
+  @Test
+  void aFirstLoadGoesOnWhileOldTombstonesArePurged() {
+    assertThat(keysAfterPurgeDuringLoad(600_000, "other")).contains("first", "last");
+    assertThat(read).containsOnlyOnce(0L);
+  }
+
+  @Test
+  void aFirstLoadThatIsSlowerThanItsTombstonesBeginsAgain() {
+    assertThat(keysAfterPurgeDuringLoad(0, "first")).contains("last").doesNotContain("first");
   }
 
   @ParameterizedTest
@@ -257,12 +270,38 @@ class StoredTableTest {
     assertThat(folder).doesNotExist();
   }
 
-  /// The configs are changed back, so that only the log tells of it.
-  private void purgeTombstones() {
+  /// The configs are changed back, so that only the log tells of it. The large values keep the
+  /// tombstone out of the first fetches.
+  private List<String> keysAfterPurgeDuringLoad(long retentionMs, String deleted) {
     try (var admin = CLUSTER.admin()) {
-      admin
-          .alterTopic(topic, Map.of("max.compaction.lag.ms", "1", "delete.retention.ms", "0"))
-          .join();
+      admin.alterTopic(topic, Map.of("delete.retention.ms", "" + retentionMs)).join();
+    }
+    write("first=1");
+    IntStream.range(0, 12).forEach(i -> write(i + "=" + "x".repeat(900_000)));
+    write(deleted, "last=1");
+    var isPurged = new AtomicBoolean();
+    Executor loading =
+        step -> {
+          step.run();
+          if (!read.isEmpty() && !isPurged.getAndSet(true)) {
+            purgeTombstones(retentionMs);
+          }
+        };
+    try (TableStore store = folders.store(table());
+        TableView view = TableView.open(CLUSTER, topic, this::change, false, store, loading)) {
+      view.awaitLoaded();
+      return rows(view, "").stream().map(each -> each.split("=", 2)[0]).toList();
+    }
+  }
+
+  private void purgeTombstones(long retentionMs) {
+    try (var admin = CLUSTER.admin()) {
+      Map<String, String> configs =
+          Map.of(
+              "cleanup.policy", "compact",
+              "max.compaction.lag.ms", "1",
+              "delete.retention.ms", "" + retentionMs);
+      admin.alterTopic(topic, configs).join();
       var asked = Map.of(new TopicPartition(topic, 0), OwnTimestamps.PURGED);
       while (admin
           .<SortedMap<TopicPartition, Long>>ask((one, reply) -> one.listOffsets(asked, reply))

@@ -46,6 +46,10 @@ record TableConfig(String topic, Map<String, String> values) {
     return word("cleanup.policy").contains("compact");
   }
 
+  long deleteRetentionMs() {
+    return Long.parseLong(text("delete.retention.ms", "86400000"));
+  }
+
   /// The time after which the value of a deleted or replaced row is in no file of the table.
   long erasureMs() {
     return Math.min(

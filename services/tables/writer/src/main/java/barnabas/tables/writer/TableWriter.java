@@ -64,6 +64,7 @@ final class TableWriter implements AutoCloseable {
   private final KeyIndex index;
   private final Verifier verifier;
   private final Backoff backoff = new Backoff();
+  private final FirstLoad firstLoad = new FirstLoad();
   private volatile TableStatus status;
   private TableStatus.Contents contents;
 
@@ -118,6 +119,7 @@ final class TableWriter implements AutoCloseable {
   ///
   /// @return the time until the next one
   long run(TableConfig config) {
+    firstLoad.observe(config);
     verifier.advance(config, turns(1));
     long delayMs = runRound(config);
     return verifier.isRunning() ? 0 : delayMs;
@@ -214,7 +216,10 @@ final class TableWriter implements AutoCloseable {
       measure(table, errors);
       version = table.metadata().metadataFileLocation();
       read.requireNoFailure();
-      checkedEpochs = read.isAtEnd() ? bounds.epochs() : checkedEpochs;
+      if (read.isAtEnd()) {
+        checkedEpochs = bounds.epochs();
+        firstLoad.end();
+      }
       return maintained && !isLearning && (read.isAtEnd() || contents.mode().isEmpty());
     }
   }
@@ -275,7 +280,7 @@ final class TableWriter implements AutoCloseable {
     } else if (hasRows) {
       read.requireNoRepetition();
     }
-    read.guardAgainstCompaction(layout.mode(), hasRows);
+    read.guardAgainstCompaction(layout.mode(), hasRows, firstLoad);
     errors.skipKnown(read.position(0, Map.of()));
     var keys = new ChangeKeys(table, losses, config.isFinalized());
     Position begin = read.position(0, Map.of());

@@ -54,6 +54,7 @@ final class TopicReader {
   /// Null while gaps are no loss.
   private Layout.@Nullable Mode guarded;
 
+  private FirstLoad firstLoad = new FirstLoad();
   private boolean rewound;
 
   /// Whether a restore may have brought back records that an earlier one had taken.
@@ -118,8 +119,12 @@ final class TopicReader {
   /// that appends, and a tombstone of a table with keys.
   ///
   /// @param hasRows false if no tombstone that is gone by now can concern the table
-  void guardAgainstCompaction(Layout.Mode mode, boolean hasRows) {
+  void guardAgainstCompaction(Layout.Mode mode, boolean hasRows, FirstLoad load) {
     guarded = mode;
+    firstLoad = load;
+    if (!hasRows) {
+      load.begin(config);
+    }
     if (mode != Layout.Mode.APPEND) {
       notePurged(
           bounds.starts().keySet().stream()
@@ -266,10 +271,12 @@ final class TopicReader {
         && guarded != Layout.Mode.APPEND
         && batches.mayLackTombstone(
             known, () -> requireNonNull(purged(List.of(partition)).get(partition)))) {
-      losses.blockUnlessAccepted(
-          "compaction",
-          "compaction may have removed tombstones before the table had them, from offset %d of %s on, so resuming may keep the rows of deleted keys; to prevent that, raise delete.retention.ms"
-              .formatted(known, partition));
+      if (!firstLoad.outrunsPurges()) {
+        losses.blockUnlessAccepted(
+            "compaction",
+            "compaction may have removed tombstones before the table had them, from offset %d of %s on, so resuming may keep the rows of deleted keys; to prevent that, raise delete.retention.ms"
+                .formatted(known, partition));
+      }
       notePurged(bounds.starts().keySet());
     }
   }

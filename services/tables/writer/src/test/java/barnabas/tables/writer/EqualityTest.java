@@ -94,6 +94,24 @@ class EqualityTest {
   }
 
   @Test
+  void aFirstLoadGoesOnWhileOldTombstonesArePurged() {
+    var topic = purgeDuringFirstLoad();
+
+    assertThat(topic.write().verify().differences()).isZero();
+  }
+
+  @Test
+  void aFirstLoadIsBlockedIfTheTombstonesRetentionWasEverShorter() {
+    var topic = purgeDuringFirstLoad();
+
+    topic.configs.put("delete.retention.ms", "0");
+    topic.run(topic.writer);
+    topic.configs.remove("delete.retention.ms");
+
+    topic.resume("compaction may have removed tombstones");
+  }
+
+  @Test
   void compactionBlocksATableThatAppendsOnlyIfItIsLaterThanTheTable() {
     var topic = rig.topic("iceberg.mode=append");
     var log = new ModelTopic(rig, topic);
@@ -233,6 +251,20 @@ class EqualityTest {
     assertThat(topic.verify().examples())
         .containsExactly(
             "offset 0 of t0-0: it has 2 rows", "offset 2 of t0-0: its row has other values");
+  }
+
+  /// Three changes of the schema end the first round.
+  private TableRig.Topic purgeDuringFirstLoad() {
+    var topic = rig.topic("iceberg.mode=upsert");
+    var log = new ModelTopic(rig, topic);
+    topic.sendBytes("a", avro(topic, "'long'", "1"));
+    topic.sendBytes("b", avro(topic, "'string'", "'b'"));
+    topic.sendBytes("c", avro(topic, "'boolean'", "true"));
+    topic.send("deleted", null);
+    topic.sendBytes("d", avro(topic, "'long'", "2"));
+    assertThat(topic.writer.run(topic.config())).isZero();
+    log.compactTo(0, 4);
+    return topic;
   }
 
   /// Searches the bytes of each file, with those of manifests and Parquet's pages unpacked.

@@ -160,11 +160,15 @@ final class TableRig implements AutoCloseable {
       return result;
     }
 
+    TableConfig config() {
+      return new TableConfig(name, Map.copyOf(configs));
+    }
+
     /// Runs rounds until the writer waits.
     TableStatus run(TableWriter by) {
       long delayMs = 0;
       while (delayMs == 0) {
-        delayMs = by.run(new TableConfig(name, Map.copyOf(configs)));
+        delayMs = by.run(config());
       }
       return by.status();
     }
