@@ -8,6 +8,7 @@ import barnabas.schemas.format.InvalidPayloadException;
 import barnabas.schemas.format.Limits;
 import barnabas.schemas.format.PayloadLimits;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeType;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.avro.Schema;
 import org.apache.avro.Schema.Type;
 import org.apache.avro.generic.GenericData;
@@ -39,7 +41,7 @@ final class JsonToDatum {
 
   /// The coarsest rounding so far, within the union branch that is being tried. Outside a union it
   /// is the coarsest of all, so that no rounding is computed.
-  private Rounding rounding = Rounding.TO_FLOAT;
+  private Rounding rounding = Rounding.UNUSUAL_TEXT;
 
   private JsonToDatum(Budget budget, Dialect dialect) {
     this.budget = budget;
@@ -217,9 +219,15 @@ final class JsonToDatum {
     }
   }
 
+  private void noteSpelling(BooleanSupplier isUsual) {
+    if (rounding != Rounding.UNUSUAL_TEXT && !isUsual.getAsBoolean()) {
+      rounding = Rounding.UNUSUAL_TEXT;
+    }
+  }
+
   /// Saves the cost of a certain mismatch.
   private static boolean mayHoldExactly(Schema branch, JsonNode json) {
-    return branch.getType() == Type.INT || branch.getType() == Type.LONG
+    return json.isNumber() && (branch.getType() == Type.INT || branch.getType() == Type.LONG)
         ? json.canConvertToExactIntegral()
         : hasKindOf(branch, json);
   }
@@ -231,6 +239,7 @@ final class JsonToDatum {
   private long integer(Schema schema, JsonNode json) {
     LogicalValues.Time time = LogicalValues.time(schema);
     if (time != null && json.isTextual()) {
+      noteSpelling(() -> time.isStandard(json.textValue()));
       return time.parse(json.textValue());
     } else if (time != null && json.size() == 1 && json.path(RAW).isNumber()) {
       return integer(Schema.create(schema.getType()), json.get(RAW));
@@ -269,6 +278,9 @@ final class JsonToDatum {
         && !isRaw(schema, json)
         && (dialect == Dialect.PLAIN || !json.isTextual())) {
       budget.spend(fixedSize / 64);
+      if (json.isTextual() && logical.kind() == JsonNodeType.NUMBER) {
+        noteSpelling(() -> LogicalBytes.USUAL_NUMBER.matcher(json.textValue()).matches());
+      }
       return logical.parse(json);
     }
     String text = string(schema, json);
@@ -302,7 +314,9 @@ final class JsonToDatum {
   private enum Rounding {
     NONE,
     TO_DOUBLE,
-    TO_FLOAT;
+    TO_FLOAT,
+    /// A time or a number in a spelling that may be meant as a string.
+    UNUSUAL_TEXT;
 
     Rounding coarser(Rounding other) {
       return compareTo(other) >= 0 ? this : other;

@@ -31,7 +31,9 @@ sealed interface LogicalBytes {
   /// JSON parsers refuse much longer numbers.
   int DIGITS_MAX = 900;
 
-  /// A number in a string. An exponent needs a sign: `12E3` is more often a code than a number.
+  /// The usual spellings of a number in a string. `12E3` is more often a code than a number.
+  Pattern USUAL_NUMBER = Pattern.compile("[+-]?\\d*(\\.\\d+)?([eE][+-]\\d+)?");
+
   /// Null for plain bytes, and for other types.
   static @Nullable LogicalBytes of(Schema schema) {
     boolean fixed = schema.getType() == Schema.Type.FIXED;

@@ -70,14 +70,29 @@ final class LogicalValues {
       };
     }
 
-    /// False for a count that is surely in another unit, or is a date in digits. The type's highest
-    /// value often stands for "never".
+    /// False for a count that is surely in another unit, or is a date in digits.
     boolean isPlausible(long count) {
       return form == Form.TIME
           ? count >= 0 && count < Duration.ofDays(1).dividedBy(unit.getDuration())
-          : count == Integer.MAX_VALUE
-              || count == Long.MAX_VALUE
-              || !PlainValues.isAfterYear9999(count, unit);
+          : !PlainValues.isAfterYear9999(count, unit);
+    }
+
+    /// Whether a text is exactly ISO 8601's for this type. Other spellings, such as `2026-12`, may
+    /// as well be codes.
+    boolean isStandard(String text) {
+      DateTimeFormatter standard =
+          switch (form) {
+            case DATE -> DateTimeFormatter.ISO_LOCAL_DATE;
+            case TIME -> DateTimeFormatter.ISO_LOCAL_TIME;
+            case INSTANT -> DateTimeFormatter.ISO_INSTANT;
+            case LOCAL -> DateTimeFormatter.ISO_LOCAL_DATE_TIME;
+          };
+      try {
+        var _ = standard.parse(text);
+        return true;
+      } catch (DateTimeException _) {
+        return false;
+      }
     }
 
     long parse(String text) {

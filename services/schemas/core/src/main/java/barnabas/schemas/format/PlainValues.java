@@ -40,6 +40,11 @@ public final class PlainValues {
   private static final long EPOCH_SECOND_MAX =
       LocalDate.of(10_000, 1, 1).atStartOfDay().toEpochSecond(ZoneOffset.MIN);
 
+  /// Debezium's counts for infinite values are close to the ends of their types.
+  private static final long INFINITE_DAYS_MIN = 2_145_000_000;
+
+  private static final long INFINITE_COUNT_MIN = 9_223_372_036_000_000_000L;
+
   private PlainValues() {}
 
   /// Whether a text is a count of units, rather than a date. `2026` is both, and counts in a
@@ -83,9 +88,25 @@ public final class PlainValues {
   }
 
   /// Whether a count since 1970 is after the year 9999. Such a count is surely in another unit, or
-  /// is a date in digits such as 20261220.
+  /// is a date in digits such as 20261220. An [#infinity] is none.
   public static boolean isAfterYear9999(long count, ChronoUnit unit) {
-    return count * (unit.getDuration().toNanos() / 1e9) >= EPOCH_SECOND_MAX;
+    return count * (unit.getDuration().toNanos() / 1e9) >= EPOCH_SECOND_MAX
+        && infinity(count, unit) == 0;
+  }
+
+  /// 1 for PostgreSQL's `infinity`, -1 for `-infinity`, and 0 for any other text.
+  public static int infinity(String text) {
+    return text.equals("infinity") ? 1 : text.equals("-infinity") ? -1 : 0;
+  }
+
+  /// As [#infinity(String)], for a count since 1970. A type's highest value often stands for
+  /// "never" too, and SQL turns Debezium's microseconds into milliseconds.
+  public static int infinity(long count, ChronoUnit unit) {
+    if (unit == ChronoUnit.DAYS) {
+      return Long.signum(count / INFINITE_DAYS_MIN);
+    }
+    boolean fitsMicros = unit == ChronoUnit.MILLIS && count * 1_000 / 1_000 == count;
+    return Long.signum((fitsMicros ? count * 1_000 : count) / INFINITE_COUNT_MIN);
   }
 
   /// A number in decimal digits, with an optional sign, fraction and exponent.

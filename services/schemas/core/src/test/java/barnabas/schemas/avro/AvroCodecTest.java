@@ -92,6 +92,14 @@ class AvroCodecTest {
           DECIMAL | '0E-8' | 0200
           ['null',DECIMAL] | '7' | 020402bc
           [DECIMAL,'string'] | 'n/a' | 02066e2f61
+          [DECIMAL,'string'] | '12E3' | 020831324533
+          [{'type':'array','items':DECIMAL},{'type':'map','values':'int'}] | ['12E3'] | 000206124f8000
+          [{'type':'record','name':'A','fields':[{'name':'w','type':DECIMAL}]},{'type':'map','values':'string'}] | {'w':'12E3'} | 02020277083132453300
+          [{'type':'long','logicalType':'timestamp-millis'},'string'] | '1234-5' | 020c313233342d35
+          [{'type':'int','logicalType':'date'},'string'] | '2026-12' | 020e323032362d3132
+          [{'type':'int','logicalType':'date'},'string'] | '1970-01-02' | 0002
+          [{'type':'int','logicalType':'date'},{'type':'long','logicalType':'timestamp-millis'}] | '1970-01-01T00:00:00Z' | 0200
+          ['null',{'type':'long','logicalType':'timestamp-millis'}] | '1970-01-01 00:00' | 0200
           {'type':'fixed','name':'F','size':12,'logicalType':'duration'} | 'PT1S' | 0000000000000000e8030000
           {'type':'bytes','logicalType':'decimal','precision':4,'scale':2} | '-12.5' | 04fb1e
           """)
