@@ -16,14 +16,11 @@ final class IsoTimes {
 
   private static final Instant MINUS_INFINITY = Instant.ofEpochMilli(-9_223_372_036_832_400L);
 
-  /// PostgreSQL's infinite date is a few thousand days below the highest INTEGER.
-  private static final long INFINITE_DAYS_MIN = 2_145_000_000;
-
   private IsoTimes() {}
 
   /// @throws SqlRefusal if the text is not a time of this type
   static Object parse(String text, SqlType to) {
-    if (to == Simple.TIMESTAMP && (text.equals("infinity") || text.equals("-infinity"))) {
+    if (to == Simple.TIMESTAMP && PlainValues.infinity(text) != 0) {
       return text.startsWith("-") ? MINUS_INFINITY : INFINITY;
     }
     try {
@@ -38,13 +35,5 @@ final class IsoTimes {
         throw reason;
       }
     }
-  }
-
-  /// Whether a count of a DATE or TIMESTAMP stands for "never". A query writes such counts for
-  /// Debezium's infinite values, and another query must be able to read them.
-  static boolean isInfinite(long count, SqlType type) {
-    return type == Simple.DATE
-        ? count >= INFINITE_DAYS_MIN
-        : count == INFINITY.toEpochMilli() || count >= INFINITY.toEpochMilli() * 1_000;
   }
 }

@@ -58,8 +58,7 @@ final class Scalars {
   static Object ofPlainWhole(long number, SqlType type) {
     if ((type == Simple.DATE || type == Simple.TIMESTAMP)
         && PlainValues.isAfterYear9999(
-            number, type == Simple.DATE ? ChronoUnit.DAYS : ChronoUnit.MILLIS)
-        && !IsoTimes.isInfinite(number, type)) {
+            number, type == Simple.DATE ? ChronoUnit.DAYS : ChronoUnit.MILLIS)) {
       throw SqlRefusal.invalid(
           "As %s since 1970, %d is after the year 9999."
               .formatted(type == Simple.DATE ? "days" : "milliseconds", number));
@@ -67,11 +66,9 @@ final class Scalars {
     return ofWhole(number, type);
   }
 
-  /// As a cast, but a time may also be a number, and a whole number may be written as `1.0`.
+  /// As a cast, but a time may also be a number.
   static Object ofText(String text, SqlType type) {
-    if (type.isTime()
-        ? PlainValues.isCount(text)
-        : type == Simple.INTEGER || type == Simple.BIGINT) {
+    if (type.isTime() && PlainValues.isCount(text)) {
       try {
         return ofPlainWhole(PlainValues.whole(text), type);
       } catch (NumberFormatException _) {

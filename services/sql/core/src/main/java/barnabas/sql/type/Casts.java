@@ -82,8 +82,8 @@ public final class Casts {
     try {
       return switch (to) {
         case Simple.STRING -> text;
-        case Simple.INTEGER -> Integer.valueOf(plain);
-        case Simple.BIGINT -> Long.valueOf(plain);
+        case Simple.INTEGER -> Integer.valueOf(Math.toIntExact(PlainValues.whole(plain)));
+        case Simple.BIGINT -> Long.valueOf(PlainValues.whole(plain));
         case Simple.DOUBLE -> PlainValues.real(plain);
         case Simple.BOOLEAN -> truth(plain.toLowerCase(Locale.ROOT));
         // Only a year with a sign can be after 9999 or before 0.
@@ -94,7 +94,7 @@ public final class Casts {
             fit(PlainValues.number(plain), decimal);
         default -> throw new IllegalArgumentException();
       };
-    } catch (IllegalArgumentException | DateTimeException _) {
+    } catch (IllegalArgumentException | DateTimeException | ArithmeticException _) {
       String shown =
           text.length() > SHOWN_LETTERS_MAX ? text.substring(0, SHOWN_LETTERS_MAX) + "…" : text;
       throw SqlRefusal.invalid("'" + shown + "' is not a valid " + to + ".");

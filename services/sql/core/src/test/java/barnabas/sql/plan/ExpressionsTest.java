@@ -61,6 +61,8 @@ class ExpressionsTest {
           """
       TRANSFORM(MAP('a' := 1), (k, v) => UCASE(k), (k, v) => v + 1) ¦ {A=2} MAP<STRING, INTEGER>
       CAST(' 12 ' AS BIGINT) ¦ 12 BIGINT
+      CAST('12.0' AS INT) ¦ 12 INTEGER
+      CAST('1e3' AS BIGINT) ¦ 1000 BIGINT
       CAST(-1.9 AS INT) ¦ -1 INTEGER
       CAST(2147483647.9e0 AS INT) ¦ 2147483647 INTEGER
       CAST(1.005 AS DECIMAL(3, 2)) ¦ 1.01 DECIMAL(3, 2)
