@@ -93,7 +93,10 @@ record JsonValues(boolean isPlain, ChronoUnit unit) {
       return count;
     }
     boolean isDate = type.equals(Date.LOGICAL_NAME);
-    if (PlainValues.isAfterYear9999(count, isDate ? ChronoUnit.DAYS : unit)) {
+    ChronoUnit counted = isDate ? ChronoUnit.DAYS : unit;
+    if (PlainValues.infinity(count, counted) != 0) {
+      return count > 0 ? "infinity" : "-infinity";
+    } else if (PlainValues.isAfterYear9999(count, counted)) {
       throw new DataException(explain(count, isDate, "after the year 9999"));
     } else if (isDate) {
       return count;

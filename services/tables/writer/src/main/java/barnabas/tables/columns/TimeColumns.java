@@ -2,8 +2,8 @@ package barnabas.tables.columns;
 
 import barnabas.schemas.data.ReadReport;
 import barnabas.schemas.format.PlainValues;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -22,14 +22,10 @@ final class TimeColumns {
   private static final DateTimeFormatter AFTER_HOURS = DateTimeFormatter.ofPattern(":mm:ss.SSSSSS");
 
   /// The years 1 to 9999. PyArrow fails on a whole table if one value is outside of them.
-  private static final long DAY_MIN = LocalDate.of(1, 1, 1).toEpochDay();
+  private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
 
-  private static final long DAY_MAX = LocalDate.of(9999, 12, 31).toEpochDay();
-
-  /// Debezium's counts for infinite values are close to the ends of their types.
-  private static final long INFINITE_DAYS_MIN = 2_145_000_000;
-
-  private static final long INFINITE_COUNT_MIN = 9_223_372_036_000_000_000L;
+  private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999Z");
+  private static final Duration ZONE_OFFSET_MAX = Duration.ofHours(18);
 
   private TimeColumns() {}
 
@@ -42,11 +38,12 @@ final class TimeColumns {
       case "debezium Time" -> time(1_000, false);
       case "time-micros" -> time(1, true);
       case "debezium MicroTime" -> time(1, false);
-      case Timestamp.LOGICAL_NAME, "debezium ZonedTimestamp" -> timestamp(true, 1_000);
-      case "timestamp-micros" -> timestamp(true, 1);
+      case Timestamp.LOGICAL_NAME, "debezium ZonedTimestamp" -> timestamp(true, ChronoUnit.MILLIS);
+      case "timestamp-micros" -> timestamp(true, ChronoUnit.MICROS);
       case "local-timestamp-millis", "debezium Timestamp", "debezium IsoTimestamp" ->
-          timestamp(false, 1_000);
-      case "local-timestamp-micros", "debezium MicroTimestamp" -> timestamp(false, 1);
+          timestamp(false, ChronoUnit.MILLIS);
+      case "local-timestamp-micros", "debezium MicroTimestamp" ->
+          timestamp(false, ChronoUnit.MICROS);
       default -> null;
     };
   }
@@ -54,7 +51,7 @@ final class TimeColumns {
   private static Object days(Object value) {
     Instant time =
         switch (value) {
-          case Object _ when infinity(value, INFINITE_DAYS_MIN) instanceof Instant end ->
+          case Object _ when infinity(value, ChronoUnit.DAYS) instanceof Instant end ->
               end.truncatedTo(ChronoUnit.DAYS);
           case String text -> PlainValues.date(text);
           case Number days -> Instant.EPOCH.plus(days.longValue(), ChronoUnit.DAYS);
@@ -88,46 +85,51 @@ final class TimeColumns {
         });
   }
 
-  private static Column timestamp(boolean zoned, long unitMicros) {
+  private static Column timestamp(boolean zoned, ChronoUnit unit) {
     return new Column(
         zoned ? Types.TimestampType.withZone() : Types.TimestampType.withoutZone(),
         value ->
             micros(
-                switch (value) {
-                  case Object _ when infinity(value, INFINITE_COUNT_MIN) instanceof Instant end ->
-                      end;
-                  case String text -> PlainValues.timestamp(text, ZoneOffset.UTC);
-                  case Instant time -> time;
-                  default ->
-                      Instant.EPOCH.plus(
-                          count(value), unitMicros == 1 ? ChronoUnit.MICROS : ChronoUnit.MILLIS);
-                }));
+                intoYears(
+                    switch (value) {
+                      case Object _ when infinity(value, unit) instanceof Instant end -> end;
+                      case String text -> PlainValues.timestamp(text, ZoneOffset.UTC);
+                      case Instant time -> time;
+                      default -> Instant.EPOCH.plus(count(value), unit);
+                    })));
   }
 
-  /// The last or the first time that readers can show, for PostgreSQL's `infinity` and `-infinity`.
-  /// Null for other values.
-  private static @Nullable Instant infinity(Object value, long countMin) {
+  /// The last or the first time that readers can show, for an infinite value. Null for others.
+  private static @Nullable Instant infinity(Object value, ChronoUnit unit) {
     int sign =
         switch (value) {
-          case String text -> text.equals("infinity") ? 1 : text.equals("-infinity") ? -1 : 0;
+          case String text -> PlainValues.infinity(text);
           case Instant _ -> 0;
-          case java.util.Date date when countMin == INFINITE_DAYS_MIN ->
-              Long.signum(date.toInstant().getEpochSecond() / 86_400 / countMin);
-          default -> Long.signum(count(value) / countMin);
+          case java.util.Date date when unit == ChronoUnit.DAYS ->
+              PlainValues.infinity(date.toInstant().getEpochSecond() / 86_400, unit);
+          default -> PlainValues.infinity(count(value), unit);
         };
     if (sign == 0) {
       return null;
     }
     ReadReport.noteUnselected();
-    return sign > 0
-        ? Instant.EPOCH.plus(DAY_MAX + 1, ChronoUnit.DAYS).minus(1, ChronoUnit.MICROS)
-        : Instant.EPOCH.plus(DAY_MIN, ChronoUnit.DAYS);
+    return sign > 0 ? LAST : FIRST;
+  }
+
+  /// Applications write "never" as the end of the year 9999 in their own zone, which in UTC may be
+  /// some hours later. The same holds for the beginning of the year 1.
+  private static Instant intoYears(Instant time) {
+    Instant end = time.isAfter(LAST) ? LAST : time.isBefore(FIRST) ? FIRST : time;
+    if (end.equals(time) || Duration.between(end, time).abs().compareTo(ZONE_OFFSET_MAX) > 0) {
+      return time;
+    }
+    ReadReport.noteUnselected();
+    return end;
   }
 
   /// Cuts further digits, which the clocks of Go and Java give to each timestamp.
   private static long micros(Instant time) {
-    long day = Math.floorDiv(time.getEpochSecond(), DAY_MICROS / 1_000_000);
-    if (day < DAY_MIN || day > DAY_MAX) {
+    if (time.isBefore(FIRST) || time.isAfter(LAST)) {
       throw new DataException(time + " is not in the years 1 to 9999");
     } else if (time.getNano() % 1_000 != 0) {
       ReadReport.noteUnselected();

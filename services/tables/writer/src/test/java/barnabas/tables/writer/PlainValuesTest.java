@@ -193,6 +193,19 @@ class PlainValuesTest {
   }
 
   @Test
+  void aTableTakesTheFirstAndTheLastTimeOfEachZone() {
+    var topic = rig.topic("iceberg.json.columns=v TIMESTAMP");
+
+    topic.send(null, "{'v':'9999-12-31T23:59:59-05:00'}");
+    topic.send(null, "{'v':'0001-01-01T00:00:00+01:00'}");
+    topic.send(null, "{'v':'0000-12-30T00:00:00Z'}");
+    topic.send(null, "{'v':-9223372036832400}");
+
+    assertThat(topic.write().rows())
+        .containsExactly("9999-12-31T23:59:59.999999Z", "0001-01-01T00:00Z", "0001-01-01T00:00Z");
+  }
+
+  @Test
   void aTableWarnsOfJanuary1970UntilTheUnitIsSet() {
     var topic = rig.topic("iceberg.json.columns=v TIMESTAMP");
     topic.send(null, "{'v':1766224800}");
