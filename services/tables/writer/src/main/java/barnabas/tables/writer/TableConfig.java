@@ -7,8 +7,16 @@ import java.util.Locale;
 import java.util.Map;
 
 /// The configs of a topic with a table. The broker has validated them.
-record TableConfig(String topic, Map<String, String> values) {
+record TableConfig(String topic, Map<String, String> values, long erasureMsMin) {
+  /// A topic may be compacted every minute. Its table still keeps a snapshot for an hour, so that
+  /// queries can finish, and rewrites a file no more often.
+  static final long ERASURE_MS_MIN = 4 * 3_600_000L;
+
   private static final long ERASURE_MS_MAX = 7 * 86_400_000L;
+
+  TableConfig(String topic, Map<String, String> values) {
+    this(topic, values, ERASURE_MS_MIN);
+  }
 
   long intervalMs() {
     return Long.parseLong(text("iceberg.commit.interval.ms", "60000"));
@@ -52,8 +60,10 @@ record TableConfig(String topic, Map<String, String> values) {
 
   /// The time after which the value of a deleted or replaced row is in no file of the table.
   long erasureMs() {
-    return Math.min(
-        ERASURE_MS_MAX, Long.parseLong(text("max.compaction.lag.ms", "" + ERASURE_MS_MAX)));
+    return Math.clamp(
+        Long.parseLong(text("max.compaction.lag.ms", "" + ERASURE_MS_MAX)),
+        erasureMsMin,
+        ERASURE_MS_MAX);
   }
 
   ChronoUnit timestampUnit() {

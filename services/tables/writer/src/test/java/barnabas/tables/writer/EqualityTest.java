@@ -226,12 +226,27 @@ class EqualityTest {
     assertThat(filesWith(topic.write(), "a secret")).isNotEmpty();
 
     topic.configs.put("max.compaction.lag.ms", "1");
+    topic.erasureMsMin = 1;
     for (int round = 0; round < 6; round++) {
       topic.write();
     }
 
     assertThat(filesWith(topic, "a secret")).isEmpty();
     assertThat(topic.rows()).containsExactly("kept", "kept", "kept");
+  }
+
+  @Test
+  void aShortCompactionLagExpiresNoSnapshotOfARunningQuery() {
+    var topic = rig.topic("iceberg.mode=upsert", "max.compaction.lag.ms=1");
+    topic.send("k", "first");
+    long queried = topic.write().table().snapshotId();
+
+    for (int round = 0; round < 4; round++) {
+      topic.send("k", "later");
+      topic.write();
+    }
+
+    assertThat(topic.table().table().snapshot(queried)).isNotNull();
   }
 
   @Test

@@ -105,6 +105,7 @@ final class TableRig implements AutoCloseable {
     final String name;
     final Map<String, String> configs = new HashMap<>();
     final TableWriter writer;
+    long erasureMsMin = TableConfig.ERASURE_MS_MIN;
     private final Map<String, Integer> ids = new HashMap<>();
 
     Topic(String name) {
@@ -161,7 +162,7 @@ final class TableRig implements AutoCloseable {
     }
 
     TableConfig config() {
-      return new TableConfig(name, Map.copyOf(configs));
+      return new TableConfig(name, Map.copyOf(configs), erasureMsMin);
     }
 
     /// Runs rounds until the writer waits.
