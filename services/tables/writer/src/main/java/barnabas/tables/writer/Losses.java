@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.tables.files.PinnedTable;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,8 @@ import org.slf4j.LoggerFactory;
 /// other loss and no later one. Owned by one thread.
 final class Losses {
   private static final Logger LOG = LoggerFactory.getLogger(Losses.class);
+  private static final String PROPERTY = "barnabas.accepted";
+  private static final int LASTING_MAX = 100;
 
   private final String topic;
 
@@ -23,7 +28,17 @@ final class Losses {
 
   private final Set<String> logged = new HashSet<>();
 
-  private Losses(String topic, @Nullable String token) {
+  /// Null if nothing blocks.
+  private final @Nullable PinnedTable table;
+
+  /// The hashes of the lasting losses that were accepted, the oldest first.
+  private final SequencedSet<String> lasting = new LinkedHashSet<>();
+
+  private Losses(String topic, @Nullable String token, @Nullable PinnedTable table) {
+    this.table = table;
+    if (table != null && table.jsonProperty(PROPERTY, String[].class) instanceof String[] stored) {
+      lasting.addAll(List.of(stored));
+    }
     this.topic = topic;
     this.token = token;
   }
@@ -38,12 +53,14 @@ final class Losses {
                 + " "
                 + table.snapshotId());
     return new Losses(
-        config.topic(), config.resumeToken().startsWith(commit) ? config.resumeToken() : commit);
+        config.topic(),
+        config.resumeToken().startsWith(commit) ? config.resumeToken() : commit,
+        table);
   }
 
   /// For a reader that changes no table.
   static Losses ignored() {
-    return new Losses("", null);
+    return new Losses("", null, null);
   }
 
   boolean isAccepted(String id) {
@@ -62,6 +79,25 @@ final class Losses {
       throw new Blocked(reason, token + "-" + hash(id));
     } else if (logged.add(id)) {
       LOG.warn("the table of {} continues by iceberg.resume, although {}", topic, reason);
+    }
+  }
+
+  /// As [#blockUnlessAccepted], for a loss that recurs with later records. Its acceptance is stored
+  /// with the next commit.
+  void blockUnlessEverAccepted(String id, String reason) {
+    if (!lasting.contains(hash(id))) {
+      blockUnlessAccepted(id, reason);
+      remember(id);
+    }
+  }
+
+  private void remember(String id) {
+    if (table != null) {
+      lasting.add(hash(id));
+      if (lasting.size() > LASTING_MAX) {
+        lasting.removeFirst();
+      }
+      table.setWithNextCommit(PROPERTY, lasting);
     }
   }
 

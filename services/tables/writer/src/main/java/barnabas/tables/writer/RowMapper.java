@@ -18,8 +18,15 @@ import barnabas.tables.columns.Row;
 import barnabas.tables.columns.SchemaMerge;
 import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +47,7 @@ final class RowMapper {
   private final ChangeKeys keys;
   private final Losses losses;
   private final Map<Schema, SchemaMerge.Result> merges = new IdentityHashMap<>();
-  private final Map<Schema, DataException> refusals = new IdentityHashMap<>();
+  private final Map<Schema, Refusal> refusals = new IdentityHashMap<>();
   private org.apache.iceberg.Schema columns = KafkaColumns.ROWS;
   private int lastColumnId = columns.highestFieldId();
 
@@ -60,13 +67,18 @@ final class RowMapper {
       @Nullable String warning,
       long heapBytes) {}
 
+  /// @param shape tells the schema from others, also in later rounds
+  private record Refusal(DataException cause, int shape) {}
+
   /// A record in the making.
   private static final class Change {
     private Datum.@Nullable Key key;
     private Datum.@Nullable Origin origin;
     private boolean isKeyRead;
     private boolean truncates;
-    private boolean exceedsTable;
+
+    /// Null unless the schema exceeds the table.
+    private @Nullable Refusal refusal;
 
     /// Null for a tombstone.
     private @Nullable Row row;
@@ -156,10 +168,10 @@ final class RowMapper {
 
   /// No change of a schema may delete rows unnoticed.
   private void requireFittingSchema(Change change, @Nullable String failure) {
-    if (change.exceedsTable) {
-      losses.blockUnlessAccepted(
-          "schema",
-          "a record's schema does not fit the table (%s); resuming sends such records to the error table, and deletes their keys' rows"
+    if (change.refusal != null) {
+      losses.blockUnlessEverAccepted(
+          "schema " + change.refusal.shape,
+          "a record's schema does not fit the table (%s); resuming sends all records with this schema to the error table, and deletes their keys' rows"
               .formatted(failure));
     }
   }
@@ -243,10 +255,11 @@ final class RowMapper {
       merges.clear();
       refusals.clear();
     }
+    if (refusals.get(values) instanceof Refusal refusal) {
+      change.refusal = refusal;
+      throw refusal.cause;
+    }
     try {
-      if (refusals.get(values) instanceof DataException refusal) {
-        throw refusal;
-      }
       SchemaMerge.Result merged = SchemaMerge.of(columns, lastColumnId, values);
       if (merged.schema().asStruct().equals(columns.asStruct())) {
         merged = new SchemaMerge.Result(columns, merged.converter());
@@ -254,10 +267,29 @@ final class RowMapper {
       merges.put(values, merged);
       return merged;
     } catch (DataException e) {
-      refusals.put(values, e);
-      change.exceedsTable = true;
+      change.refusal = new Refusal(e, shape(values));
+      refusals.put(values, change.refusal);
       throw e;
     }
+  }
+
+  /// A hash of all names and types. Each part is visited once, since parts may be shared.
+  private static int shape(Schema root) {
+    Set<Schema> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Deque<Schema> open = new ArrayDeque<>(List.of(root));
+    int hash = 0;
+    while (open.poll() instanceof Schema next) {
+      hash = Objects.hash(hash, next.type().getName(), next.name());
+      if (!seen.add(next)) {
+        continue;
+      } else if (next.type() == Schema.Type.STRUCT) {
+        hash = Objects.hash(hash, next.fields().stream().map(Field::name).toList());
+        next.fields().forEach(field -> open.add(field.schema()));
+      } else if (!next.type().isPrimitive()) {
+        open.add(next.valueSchema());
+      }
+    }
+    return hash;
   }
 
   private static long bytes(Record record) {

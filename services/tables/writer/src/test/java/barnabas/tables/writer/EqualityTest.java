@@ -50,14 +50,18 @@ class EqualityTest {
   }
 
   @Test
-  void aSchemaBeyondTheLimitsBlocksATableWithKeys() {
+  void eachSchemaBeyondTheLimitsBlocksATableOnce() {
     var topic = rig.topic("iceberg.mode=upsert");
     topic.sendBytes("a", avro(topic, "'long'", "1"));
     topic.write();
 
-    topic.sendBytes(
-        "a", avro(topic, "{'type':'array','items':".repeat(20) + "'int'" + "}".repeat(20), "[]"));
+    topic.sendBytes("a", avro(topic, arrays(20), "[]"));
+    topic.resume("more than 16 levels");
 
+    topic.sendBytes("b", avro(topic, arrays(20), "[]"));
+    assertThat(topic.write().errors()).hasSize(2);
+
+    topic.sendBytes("c", avro(topic, arrays(21), "[]"));
     topic.resume("more than 16 levels");
   }
 
@@ -311,6 +315,10 @@ class EqualityTest {
   private static ModelRecords.Sent record(int serial, String key, String value) {
     return new ModelRecords.Sent(
         serial, 0, key, key, value == null ? null : value.getBytes(UTF_8), null, false);
+  }
+
+  private static String arrays(int depth) {
+    return "{'type':'array','items':".repeat(depth) + "'int'" + "}".repeat(depth);
   }
 
   private static byte[] avro(TableRig.Topic topic, String type, String value) {

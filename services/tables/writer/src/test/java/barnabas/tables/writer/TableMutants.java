@@ -60,7 +60,8 @@ class TableMutants {
     "writer.FirstLoad, begin, aFirstLoadGoesOnWhileOldTombstonesArePurged",
     "writer.FirstLoad, end, newPartitionsAndPurgedTombstonesAreNamedEach",
     "writer.FirstLoad, observe, aFirstLoadIsBlockedIfTheTombstonesRetentionWasEverShorter",
-    "writer.RowMapper, requireFittingSchema, aSchemaBeyondTheLimitsBlocksATableWithKeys",
+    "writer.RowMapper, requireFittingSchema, eachSchemaBeyondTheLimitsBlocksATableOnce",
+    "writer.Losses, remember, eachSchemaBeyondTheLimitsBlocksATableOnce",
     "writer.TopicReader, requireNoRepetition, recordsThatALaterBackupBringsBackBlockTheTable",
     "files.Rewrites, hasErasedRows, anErasedValueLeavesAllFilesOfTheTable",
     "files.Rewrites, hasErasedBounds, anErasedValueLeavesAllFilesOfTheTable"
