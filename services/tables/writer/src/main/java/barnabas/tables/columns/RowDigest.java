@@ -6,6 +6,7 @@ import barnabas.auth.Bytes;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -73,5 +74,19 @@ public final class RowDigest {
       }
     }
     return "{" + values + "}";
+  }
+
+  /// Hashes new rows, whose schemas repeat. Owned by one thread.
+  public static final class Cache {
+    private static final int SCHEMAS_MAX = 50;
+
+    private final Map<Schema, RowDigest> digests = new IdentityHashMap<>();
+
+    public long of(Schema schema, StructLike row) {
+      if (digests.size() >= SCHEMAS_MAX) {
+        digests.clear();
+      }
+      return digests.computeIfAbsent(schema, _ -> new RowDigest(schema, List.of())).of(row);
+    }
   }
 }

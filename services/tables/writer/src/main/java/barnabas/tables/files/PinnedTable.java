@@ -28,6 +28,8 @@ import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.UpdateProperties;
 import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.expressions.Expression;
+import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.util.SnapshotUtil;
@@ -218,6 +220,7 @@ public final class PinnedTable implements AutoCloseable {
     if (deletes > 0) {
       Map<String, Long> applied = new HashMap<>();
       forEachFile(
+          Expressions.alwaysTrue(),
           file -> file.deletes().forEach(each -> applied.put(each.location(), each.recordCount())));
       deletes = applied.values().stream().mapToLong(each -> each).sum();
     }
@@ -259,6 +262,7 @@ public final class PinnedTable implements AutoCloseable {
   public List<StoredFile> files(Predicate<StoredFile> wanted) {
     List<StoredFile> files = new ArrayList<>();
     forEachFile(
+        Expressions.alwaysTrue(),
         file -> {
           if (wanted.test(file)) {
             files.add(file);
@@ -267,8 +271,9 @@ public final class PinnedTable implements AutoCloseable {
     return files;
   }
 
-  private void forEachFile(Consumer<StoredFile> visitor) {
-    try (var tasks = table.newScan().planFiles()) {
+  /// Visits the current data files, but for those whose statistics rule out a matching row.
+  public void forEachFile(Expression rows, Consumer<StoredFile> visitor) {
+    try (var tasks = table.newScan().filter(rows).planFiles()) {
       for (FileScanTask task : tasks) {
         visitor.accept(new StoredFile(table, task.file(), task.deletes()));
       }

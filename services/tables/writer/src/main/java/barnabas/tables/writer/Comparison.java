@@ -6,7 +6,6 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.record.Record;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.columns.KafkaColumns;
-import barnabas.tables.columns.RecordReader;
 import barnabas.tables.columns.Row;
 import barnabas.tables.columns.RowDigest;
 import barnabas.tables.files.PinnedTable;
@@ -14,9 +13,7 @@ import barnabas.tables.files.SortedEntries;
 import barnabas.tables.files.StoredFile;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -28,15 +25,13 @@ import org.jspecify.annotations.Nullable;
 /// and the records are sorted on disk, by key or by offset, and [Verdicts] judges each group. Owned
 /// by one thread at a time.
 final class Comparison implements AutoCloseable {
-  private static final int SCHEMAS_MAX = 50;
-
   private final WriterContext context;
   private final TableConfig config;
   private final boolean hasKeys;
   private final String topicId;
   private final List<Long> ends;
-  private final List<RowMapper> mappers = new ArrayList<>();
-  private final Map<Schema, RowDigest> digests = new IdentityHashMap<>();
+  private final List<RowMapper> mappers;
+  private final RowDigest.Cache digests = new RowDigest.Cache();
   private final Deque<Runnable> files = new ArrayDeque<>();
   private final SortedEntries entries;
   private final Verdicts verdicts;
@@ -63,11 +58,7 @@ final class Comparison implements AutoCloseable {
     topicId = bounds.id().toString();
     ends = reader(bounds, position).position(0, Map.of()).offsets();
     var keys = new ChangeKeys(table, Losses.ignored(), true);
-    for (Reading each : Reading.of(config, layout).withEarlier(table)) {
-      var reader =
-          new RecordReader(config.topic(), context.registry(), each.columns(), each.unit());
-      mappers.add(new RowMapper(layout.mode(), each.decodes(), reader, keys, Losses.ignored()));
-    }
+    mappers = Reading.mappers(context, config, table, layout, keys);
     verdicts = new Verdicts(config.topic(), hasKeys, ends);
     listRows(table);
     if (errors != null) {
@@ -168,13 +159,6 @@ final class Comparison implements AutoCloseable {
     return Verdicts.entryKey(partition, null, offset, -1);
   }
 
-  private long digest(Schema schema, Row row) {
-    if (digests.size() >= SCHEMAS_MAX) {
-      digests.clear();
-    }
-    return digests.computeIfAbsent(schema, _ -> new RowDigest(schema, List.of())).of(row);
-  }
-
   /// Adds what each reading makes of a record. The configs may have changed, so any of these is
   /// right.
   private final class Records implements TopicReader.Sink {
@@ -195,7 +179,7 @@ final class Comparison implements AutoCloseable {
         }
         if (mapped.row() instanceof Row row) {
           Comparison.this.add(
-              partition, key, offset, Verdicts.Kind.RECORD, digest(mapped.schema(), row));
+              partition, key, offset, Verdicts.Kind.RECORD, digests.of(mapped.schema(), row));
         }
         boolean mayBeRejected = mapped.failure() != null || mapped.inexactness() != null;
         if (mayBeRejected || mapped.row() == null) {

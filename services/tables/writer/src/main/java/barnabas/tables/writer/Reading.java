@@ -2,8 +2,10 @@ package barnabas.tables.writer;
 
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.tables.columns.RecordReader;
 import barnabas.tables.files.PinnedTable;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -19,6 +21,21 @@ record Reading(boolean decodes, String columns, ChronoUnit unit) {
 
   static Reading of(TableConfig config, Layout layout) {
     return new Reading(layout.decodes(), config.jsonColumns(), config.timestampUnit());
+  }
+
+  /// A mapper for each reading by which a row may have been written. None blocks the table.
+  static List<RowMapper> mappers(
+      WriterContext context,
+      TableConfig config,
+      PinnedTable table,
+      Layout layout,
+      ChangeKeys keys) {
+    List<RowMapper> mappers = new ArrayList<>();
+    for (Reading each : of(config, layout).withEarlier(table)) {
+      var reader = new RecordReader(config.topic(), context.registry(), each.columns, each.unit);
+      mappers.add(new RowMapper(layout.mode(), each.decodes, reader, keys, Losses.ignored()));
+    }
+    return mappers;
   }
 
   /// This one, and the others by which the table's rows were written, the newest first.

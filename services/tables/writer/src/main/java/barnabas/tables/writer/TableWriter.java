@@ -277,8 +277,6 @@ final class TableWriter implements AutoCloseable {
     boolean hasRows = table.total("total-records") > 0;
     if (hasKeys && hasRows) {
       requireSamePartitions(from, bounds, losses);
-    } else if (hasRows) {
-      read.requireNoRepetition();
     }
     read.guardAgainstCompaction(layout.mode(), hasRows, firstLoad);
     errors.skipKnown(read.position(0, Map.of()));
@@ -293,7 +291,12 @@ final class TableWriter implements AutoCloseable {
     Reading.of(config, layout).storeIn(table);
     var mapper = new RowMapper(layout.mode(), layout.decodes(), reader, keys, losses);
     try (var sink = new RowSink(table, errors, hasKeys ? index : null, config, mapper)) {
-      read.readInto(sink, turns(1));
+      TopicReader.Sink target =
+          hasKeys || !begin.rewound()
+              ? sink
+              : new KeptRows(
+                  table, begin, Reading.mappers(context, config, table, layout, keys), sink);
+      read.readInto(target, turns(1));
       Position next = read.position(read.isAtEnd() ? roundMs : from.completeMs(), errors.flush());
       if (isForeign || !next.repeats(from)) {
         sink.commit(next);

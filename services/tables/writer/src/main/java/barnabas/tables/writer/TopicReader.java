@@ -57,9 +57,6 @@ final class TopicReader {
   private FirstLoad firstLoad = new FirstLoad();
   private boolean rewound;
 
-  /// Whether a restore may have brought back records that an earlier one had taken.
-  private boolean mayRepeat;
-
   private @Nullable RuntimeException failure;
 
   /// The first records of a partition, which another topic has too.
@@ -133,15 +130,6 @@ final class TopicReader {
     }
   }
 
-  /// For a table that appends. In a table with keys, a record replaces its own earlier row.
-  void requireNoRepetition() {
-    if (mayRepeat) {
-      losses.blockUnlessAccepted(
-          "repetition",
-          "the table has kept its rows when the topic was restored to an earlier point, and the topic now comes from a later backup; resuming gives a second row to each record that has come back");
-    }
-  }
-
   /// Reads up to the bounds, or until the sink is full or the time is over. It fetches at least
   /// once.
   void readInto(Sink sink, BooleanSupplier hasTime) {
@@ -199,13 +187,11 @@ final class TopicReader {
               epoch < 0 || epoch == formerIds.lastEpoch(from.topicId(), i));
       Shared longest = followCommonSources(direct, earlier, i);
       long shared = longest.end;
-      mayRepeat |=
-          from.rewound() && formerIds.copiedEnd(i) > Math.max(direct.end, Math.min(shared, next));
       if (shared < next) {
         rewound = true;
         losses.blockUnlessAccepted(
             "restore",
-            "the topic was created again, or restored to an earlier point; resuming keeps all rows, also those of the offsets %d to %d of %s, and adds those of the new topic from offset %1$d on"
+            "the topic was created again, or restored to an earlier point; resuming keeps all rows, also those of the offsets %d to %d of %s, and adds those that the table lacks from offset %1$d on"
                 .formatted(shared, next - 1, partition));
       } else if (!longest.isSameEpoch && next > bounds.starts().getOrDefault(partition, 0L)) {
         unsure.add(partition);

@@ -145,7 +145,7 @@ class EqualityTest {
   }
 
   @Test
-  void recordsThatALaterBackupBringsBackBlockTheTable() {
+  void recordsThatALaterBackupBringsBackGetNoSecondRow() {
     var topic = rig.topic();
     var log = new ModelTopic(rig, topic);
     log.send(record(1, "k", "a"));
@@ -157,8 +157,9 @@ class EqualityTest {
     topic.resume("resuming keeps all rows");
 
     log.restore(later);
+    log.send(record(2, "k", "c"));
 
-    topic.resume("a second row");
+    assertThat(topic.write().rows()).containsExactly("a", "b", "c");
   }
 
   @Test

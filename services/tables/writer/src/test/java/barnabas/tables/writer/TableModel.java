@@ -52,7 +52,6 @@ final class TableModel {
   private State state = new State(List.of(), List.of(List.of(), List.of()), 2);
   private int writtenPartitionCount;
   private boolean hasStarted;
-  private boolean isRewound;
 
   /// Whether another engine has done more than to rewrite files, since the last run.
   private boolean isChanged;
@@ -60,8 +59,7 @@ final class TableModel {
   /// Whether snapshots with the writer's position may have been expired.
   private boolean isCut;
 
-  /// Whether a row has got two keys, or a record two rows, by the operator's decision. The model
-  /// ends there.
+  /// Whether a row has got two keys by the operator's decision. The model ends there.
   private boolean isSplit;
 
   /// A part of the reason of a blocked table.
@@ -69,7 +67,6 @@ final class TableModel {
     RETENTION("were deleted before"),
     COMPACTION("compaction"),
     PARTITIONS("new partitions"),
-    REPETITION("a later backup"),
     RESTORE("restored to an earlier point"),
     KEYS("key schema"),
     ENGINE("another engine");
@@ -272,8 +269,7 @@ final class TableModel {
       certain.clear();
     }
     assertThat(named).as("the named losses").containsAll(certain);
-    isSplit = named.contains(Loss.KEYS) || named.contains(Loss.REPETITION);
-    isRewound |= named.contains(Loss.RESTORE);
+    isSplit = named.contains(Loss.KEYS);
     if (isSplit) {
       return;
     }
@@ -344,10 +340,6 @@ final class TableModel {
       boolean wasAccepted = isCut && writtenPartitionCount == topic.partitionCount();
       (state.rows.isEmpty() || wasAccepted ? possible : certain).add(Loss.PARTITIONS);
     }
-    if (!hasKeys && isRewound) {
-      boolean repeats = unread.stream().filter(isPresent).anyMatch(state.rows::contains);
-      (repeats ? certain : possible).add(Loss.REPETITION);
-    }
     if (isCut) {
       predictWithoutPosition(isPresent, certain, possible);
     }
@@ -406,7 +398,7 @@ final class TableModel {
   private List<Sent> apply(List<Sent> further) {
     List<Sent> rows = new ArrayList<>(state.rows);
     for (Sent each : further) {
-      rows.removeIf(row -> hasKeys && row.identity().equals(each.identity()));
+      rows.removeIf(row -> hasKeys ? row.identity().equals(each.identity()) : row.equals(each));
       if (hasKeys ? each.values() != null : !each.isBad()) {
         rows.add(each);
       }

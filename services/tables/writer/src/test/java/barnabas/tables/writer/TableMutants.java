@@ -62,7 +62,7 @@ class TableMutants {
     "writer.FirstLoad, observe, aFirstLoadIsBlockedIfTheTombstonesRetentionWasEverShorter",
     "writer.RowMapper, requireFittingSchema, eachSchemaBeyondTheLimitsBlocksATableOnce",
     "writer.Losses, remember, eachSchemaBeyondTheLimitsBlocksATableOnce",
-    "writer.TopicReader, requireNoRepetition, recordsThatALaterBackupBringsBackBlockTheTable",
+    "writer.KeptRows, hasRow, recordsThatALaterBackupBringsBackGetNoSecondRow",
     "files.Rewrites, hasErasedRows, anErasedValueLeavesAllFilesOfTheTable",
     "files.Rewrites, hasErasedBounds, anErasedValueLeavesAllFilesOfTheTable"
   })
