@@ -216,6 +216,14 @@ public final class CatalogLog implements AutoCloseable {
     }
   }
 
+  /// Removes a table from the catalog, if it is there, but not its files.
+  public synchronized void removeTable(String name) {
+    Entry entry = catchUp().entry(name);
+    if (!entry.location.isEmpty()) {
+      remove(entry);
+    }
+  }
+
   @Override
   public void close() {
     admin.close();

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.iceberg.ExpireSnapshots;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
@@ -23,6 +24,7 @@ import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotRef;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.exceptions.NotFoundException;
 import org.apache.iceberg.util.SnapshotUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,7 +97,8 @@ public record Cleanup(PinnedTable table) {
     ReachableFileUtil.metadataFileLocations(table.table(), false)
         .forEach(location -> orphans.remove(FileNames.of(location)));
     List<String> missing = new ArrayList<>();
-    forEachFileOfSnapshots(
+    forEachFileOf(
+        table.metadata().snapshots(),
         location -> {
           orphans.remove(FileNames.of(location));
           if (missing.isEmpty() && !exists(location, listings)) {
@@ -114,6 +117,38 @@ public record Cleanup(PinnedTable table) {
       orphans.forEach((name, folder) -> table.io().deleteFile(folder + name));
       LOG.info("deleted the orphan files of {}: {}", table.table().name(), orphans.size());
     }
+  }
+
+  /// @throws NotFoundException if the warehouse lacks a file of the current snapshot
+  public void requireCurrentFiles() {
+    requireFiles(Stream.ofNullable(table.metadata().currentSnapshot()).toList());
+  }
+
+  /// Keeps only the current snapshot if an earlier one lacks a file, since each expiry would fail.
+  /// The files of the others become orphans.
+  public void forgetIncompleteHistory() {
+    try {
+      requireFiles(table.metadata().snapshots());
+    } catch (NotFoundException _) {
+      table
+          .table()
+          .expireSnapshots()
+          .expireOlderThan(Long.MAX_VALUE)
+          .retainLast(1)
+          .cleanupLevel(ExpireSnapshots.CleanupLevel.NONE)
+          .commit();
+    }
+  }
+
+  private void requireFiles(List<Snapshot> snapshots) {
+    Map<String, Set<String>> listings = new HashMap<>();
+    forEachFileOf(
+        snapshots,
+        location -> {
+          if (!exists(location, listings)) {
+            throw new NotFoundException("the warehouse lacks %s", location);
+          }
+        });
   }
 
   /// Adds the snapshots that Iceberg's retention keeps. Its default age does not apply to the
@@ -157,9 +192,9 @@ public record Cleanup(PinnedTable table) {
         .contains(FileNames.of(location));
   }
 
-  private void forEachFileOfSnapshots(Consumer<String> visitor) {
+  private void forEachFileOf(List<Snapshot> snapshots, Consumer<String> visitor) {
     Set<ManifestFile> manifests = new HashSet<>();
-    for (Snapshot snapshot : table.metadata().snapshots()) {
+    for (Snapshot snapshot : snapshots) {
       visitor.accept(snapshot.manifestListLocation());
       manifests.addAll(snapshot.allManifests(table.io()));
     }

@@ -35,6 +35,10 @@ public final class TableCatalog {
     external = rest.isEmpty() ? null : new ExternalCatalog(rest, io);
   }
 
+  public boolean isBuiltIn() {
+    return external == null;
+  }
+
   /// The location of a table's metadata, which each commit changes; empty without such a table.
   public String version(String name) {
     if (external == null) {

@@ -7,7 +7,6 @@ import barnabas.process.Backoff;
 import barnabas.process.Causes;
 import barnabas.tables.catalog.TableNames;
 import barnabas.tables.catalog.TableStatus;
-import barnabas.tables.catalog.WriterOptions;
 import barnabas.tables.columns.KafkaColumns;
 import barnabas.tables.columns.RecordReader;
 import barnabas.tables.files.Cleanup;
@@ -63,6 +62,7 @@ final class TableWriter implements AutoCloseable {
   private final String topic;
   private final KeyIndex index;
   private final Verifier verifier;
+  private final Recovery recovery;
   private final Backoff backoff = new Backoff();
   private final FirstLoad firstLoad = new FirstLoad();
   private volatile TableStatus status;
@@ -107,6 +107,7 @@ final class TableWriter implements AutoCloseable {
     TableStatus stored = context.log().statuses().getOrDefault(topic, status);
     contents = stored.contents();
     warning = stored.warning();
+    recovery = new Recovery(context);
     verifier = new Verifier(context, stored.verification());
   }
 
@@ -203,6 +204,7 @@ final class TableWriter implements AutoCloseable {
 
   /// @return whether no work is left
   private boolean round(TableConfig config, TopicBounds bounds) {
+    recovery.requireAccepted(config, turns(LONG_TURNS));
     var reader =
         new RecordReader(topic, context.registry(), config.jsonColumns(), config.timestampUnit());
     try (var errors = new ErrorTable(context.catalog(), context.names().errors(topic), config);
@@ -224,23 +226,14 @@ final class TableWriter implements AutoCloseable {
     }
   }
 
-  /// A recovery may be a rehearsal on copies, whose maintenance would delete the original's files.
   private PinnedTable open(TableConfig config) {
     String name = context.names().rows(topic);
-    PinnedTable existing = context.catalog().load(name, topic);
-    PinnedTable table =
-        existing != null
-            ? existing
-            : context.catalog().create(name, topic, KafkaColumns.ROWS, config.isFinalized());
-    if (!table.metadata().property(WriterOptions.RECOVERIES, "0").equals(config.recoveries())) {
-      String token = "recovery-" + config.recoveries();
-      if (existing != null && !config.resumeToken().equals(token)) {
-        throw new Blocked(
-            "the cluster was recovered, or has taken over the warehouse, so its catalog may be outdated; after a resume, the files that only a newer catalog had are deleted",
-            token);
-      }
-      table.table().updateProperties().set(WriterOptions.RECOVERIES, config.recoveries()).commit();
+    if (context.catalog().load(name, topic) instanceof PinnedTable existing) {
+      return existing;
     }
+    PinnedTable table =
+        context.catalog().create(name, topic, KafkaColumns.ROWS, config.isFinalized());
+    Recovery.note(config, table);
     return table;
   }
 

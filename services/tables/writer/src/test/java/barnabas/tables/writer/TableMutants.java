@@ -63,6 +63,9 @@ class TableMutants {
     "writer.RowMapper, requireFittingSchema, eachSchemaBeyondTheLimitsBlocksATableOnce",
     "writer.Losses, remember, eachSchemaBeyondTheLimitsBlocksATableOnce",
     "writer.KeptRows, hasRow, recordsThatALaterBackupBringsBackGetNoSecondRow",
+    "writer.Recovery, writeAgain, aTableWhoseMetadataIsGoneIsWrittenAgain",
+    "files.Cleanup, requireCurrentFiles, aTableWhoseRowsAreGoneIsWrittenAgain",
+    "files.Cleanup, forgetIncompleteHistory, aTableContinuesWithoutTheSnapshotsThatAreGone",
     "files.Rewrites, hasErasedRows, anErasedValueLeavesAllFilesOfTheTable",
     "files.Rewrites, hasErasedBounds, anErasedValueLeavesAllFilesOfTheTable"
   })
@@ -74,7 +77,7 @@ class TableMutants {
 
   private boolean fails(String type, String method, String example) throws Exception {
     Class<?> examples =
-        Stream.of(EqualityTest.class, ChangeKeysTest.class)
+        Stream.of(EqualityTest.class, ChangeKeysTest.class, TakeOverTest.class)
             .filter(each -> ReflectionSupport.findMethod(each, example).isPresent())
             .findFirst()
             .orElseThrow();

@@ -1,0 +1,137 @@
+package barnabas.tables.writer;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.catalog.WriterOptions;
+import barnabas.tables.files.Cleanup;
+import barnabas.tables.files.PinnedTable;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.apache.iceberg.exceptions.NotFoundException;
+import org.jspecify.annotations.Nullable;
+
+/// Blocks a table after a recovery of the cluster or a take-over of the warehouse, and says how it
+/// can go on. The cluster may then be older than the warehouse, whose last owner has deleted files
+/// and added rows. Owned by the thread of its table's current round.
+///
+/// The warehouse's newer metadata files are not adopted: nothing shows which of them were
+/// committed, and their rows may be of records that the topic has lost.
+final class Recovery {
+  private final WriterContext context;
+
+  /// The recoveries that the table is known to have accepted.
+  private String accepted = "";
+
+  /// The last block, whose comparison is costly, and the state for which it holds.
+  private @Nullable Blocked block;
+
+  private List<Object> blockedState = List.of();
+
+  Recovery(WriterContext context) {
+    this.context = context;
+  }
+
+  /// Returns when the topic's tables may be written, or have been removed from the catalog.
+  ///
+  /// @throws Blocked until the operator has accepted that
+  void requireAccepted(TableConfig config, BooleanSupplier hasTime) {
+    if (accepted.equals(config.recoveries())) {
+      return;
+    }
+    String topic = config.topic();
+    String version = context.catalog().version(context.names().rows(topic));
+    if (block != null && blockedState.equals(List.of(version, config))) {
+      throw block;
+    }
+    block = null;
+    blockedState = List.of(version, config);
+    try {
+      PinnedTable table = context.catalog().load(context.names().rows(topic), topic);
+      if (table != null && !recoveries(table).equals(config.recoveries())) {
+        resume(config, table, hasTime);
+      }
+    } catch (NotFoundException | UncheckedIOException e) {
+      if (config.recoveries().equals("0") || !context.catalog().isBuiltIn() || !isMissingFile(e)) {
+        throw e;
+      }
+      writeAgain(config, version);
+    }
+    accepted = config.recoveries();
+  }
+
+  /// Notes the cluster's recoveries in a table that is new, or has accepted them.
+  static void note(TableConfig config, PinnedTable table) {
+    if (!recoveries(table).equals(config.recoveries())) {
+      table.table().updateProperties().set(WriterOptions.RECOVERIES, config.recoveries()).commit();
+    }
+  }
+
+  private void resume(TableConfig config, PinnedTable table, BooleanSupplier hasTime) {
+    PinnedTable errors =
+        context.catalog().load(context.names().errors(config.topic()), config.topic());
+    List<PinnedTable> both = errors == null ? List.of(table) : List.of(table, errors);
+    both.stream()
+        .filter(PinnedTable::isBuiltIn)
+        .forEach(each -> new Cleanup(each).requireCurrentFiles());
+    String token = "recovery-" + config.recoveries();
+    if (!config.resumeToken().equals(token)) {
+      block =
+          new Blocked(
+              "the cluster was recovered, or has taken over the warehouse, so its catalog may be outdated; after a resume, the files that only a newer catalog had are deleted"
+                  + differences(config, table, errors, hasTime),
+              token);
+      throw block;
+    }
+    both.stream()
+        .filter(PinnedTable::isBuiltIn)
+        .forEach(each -> new Cleanup(each).forgetIncompleteHistory());
+    note(config, table);
+  }
+
+  /// A disk from an earlier time gives the same leader epochs to other records, so no fetch notices
+  /// that a table in another catalog has the lost ones.
+  private String differences(
+      TableConfig config,
+      PinnedTable table,
+      @Nullable PinnedTable errors,
+      BooleanSupplier hasTime) {
+    Position position = Position.parse(table.position());
+    String unknown =
+        "; its rows may differ from the topic, which './barnabas tables verify %s' tells"
+            .formatted(config.topic());
+    try (var comparison = new Comparison(context, config, table, errors, position, "recovery")) {
+      TableStatus.Verification result = comparison.advance("", hasTime);
+      if (result == null) {
+        return unknown;
+      }
+      return result.differences() == 0
+          ? ""
+          : "; %d records differ from their rows, such as %s, and resuming keeps the rows as they are"
+              .formatted(result.differences(), result.examples().getFirst());
+    } catch (ToolFailure _) {
+      return unknown;
+    }
+  }
+
+  /// The token names the metadata file, so it accepts no later loss of files.
+  private void writeAgain(TableConfig config, String version) {
+    String token = "recovery-%s-%08x".formatted(config.recoveries(), version.hashCode());
+    if (!config.resumeToken().equals(token)) {
+      throw new Blocked(
+          "the cluster was recovered, or has taken over the warehouse, which lacks files of this cluster's version of the table; resuming writes the table again from the topic, in a new folder, so rows whose records are gone stay only in the old one",
+          token);
+    }
+    context.log().removeTable(context.names().errors(config.topic()));
+    context.log().removeTable(context.names().rows(config.topic()));
+  }
+
+  private static boolean isMissingFile(@Nullable Throwable failure) {
+    return failure != null
+        && (failure instanceof NotFoundException || isMissingFile(failure.getCause()));
+  }
+
+  private static String recoveries(PinnedTable table) {
+    return table.metadata().property(WriterOptions.RECOVERIES, "0");
+  }
+}

@@ -1,0 +1,99 @@
+package barnabas.tables.writer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.tables.catalog.CatalogLog;
+import barnabas.tables.catalog.WriterOptions;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.iceberg.Table;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tables of a cluster whose catalog is older than its warehouse, or that may not be its owner.
+class TakeOverTest {
+  @TempDir Path folder;
+  @AutoClose TableRig rig;
+
+  @BeforeEach
+  void start() throws IOException {
+    rig = new TableRig(folder);
+  }
+
+  @Test
+  void aTableWhoseMetadataIsGoneIsWrittenAgain() {
+    var topic = rig.topic();
+    String older = write(topic, 1);
+    write(topic, 12);
+
+    takeOver(topic, older);
+
+    topic.resume("writes the table again");
+    assertThat(topic.rows()).hasSize(13);
+  }
+
+  @Test
+  void aTableWhoseRowsAreGoneIsWrittenAgain() throws IOException {
+    var topic = rig.topic();
+    String older = write(topic, 1);
+    Files.delete(path(TableRig.filesWithoutDeletes(topic.table().table()).getFirst().location()));
+
+    takeOver(topic, older);
+
+    topic.resume("writes the table again");
+    assertThat(topic.rows()).hasSize(1);
+  }
+
+  @Test
+  void aTableContinuesWithoutTheSnapshotsThatAreGone() throws IOException {
+    var topic = rig.topic();
+    write(topic, 1);
+    Table first = topic.table().table();
+    String older = write(topic, 1);
+    Files.delete(path(first.currentSnapshot().manifestListLocation()));
+
+    takeOver(topic, older);
+
+    topic.resume("was recovered");
+    assertThat(topic.table().table().location()).isEqualTo(first.location());
+    assertThat(topic.table().table().snapshot(first.currentSnapshot().snapshotId())).isNull();
+    assertThat(topic.rows()).hasSize(2);
+  }
+
+  @Test
+  void aTakeOverNamesTheRowsThatDifferFromTheTopic() {
+    var topic = rig.topic();
+    write(topic, 1);
+    var table = topic.table();
+    table.append(table.position(), TableRig.filesWithoutDeletes(table.table()));
+
+    topic.configs.put(WriterOptions.RECOVERIES, "1");
+
+    topic.resume("1 records differ");
+  }
+
+  /// @return the location of the table's metadata after that many commits
+  private static String write(TableRig.Topic topic, int count) {
+    for (int i = 0; i < count; i++) {
+      topic.send(null, "a");
+      topic.write();
+    }
+    return topic.table().metadata().metadataFileLocation();
+  }
+
+  private void takeOver(TableRig.Topic topic, String metadata) {
+    CatalogLog log = rig.context.log().catchUp();
+    CatalogLog.Entry entry = log.entry("kafka." + topic.name);
+    assertThat(log.replace(entry, entry.next(topic.name, metadata)))
+        .isEqualTo(CatalogLog.Outcome.REPLACED);
+    topic.configs.put(WriterOptions.RECOVERIES, "1");
+  }
+
+  private static Path path(String location) {
+    return Path.of(URI.create(location));
+  }
+}
