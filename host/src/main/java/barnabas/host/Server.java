@@ -144,7 +144,7 @@ public final class Server {
     Balancing.install(node);
     LiveSettings.follow(node, quorumLoop, network, settings, catalogue);
     this.serviceContext =
-        new Service.Context(node, meter, settings, given, this::listeners, registry);
+        new Service.Context(node, meter, settings, given, this::listeners, registry, quorumLoop);
     registry.attach(node);
     registry.attach(services.tables());
     var configs = new Configs(catalogue, settings.nodeId(), settings.fixed());

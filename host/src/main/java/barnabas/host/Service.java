@@ -9,10 +9,12 @@ import barnabas.host.node.LazyRegistry;
 import barnabas.host.os.HostMeter;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;
+import barnabas.world.Loop;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,9 +48,15 @@ abstract class Service<S> {
       ServerSettings settings,
       GivenSettings given,
       Supplier<List<String>> listeners,
-      LazyRegistry registry) {
+      LazyRegistry registry,
+      Loop quorumLoop) {
     ChildSettings keys() {
       return new ChildSettings(settings, given, listeners, registry.url());
+    }
+
+    /// Passes the newest metadata to the reader, on the quorum's loop.
+    void readImage(Consumer<ClusterImage> reader) {
+      quorumLoop.post(() -> reader.accept(node.image()));
     }
   }
 

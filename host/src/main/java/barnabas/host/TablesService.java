@@ -93,6 +93,7 @@ final class TablesService extends Service<String> implements CatalogProvider {
         new TableSettings(on.keys()),
         () -> tables,
         requireNonNull(warehouse),
+        on::readImage,
         on.meter());
   }
 

@@ -15,7 +15,7 @@ class ServiceTest {
   private static final Path JARS = Path.of("jars");
   private static final Map<String, String> ON = Map.of("on", "true");
   private static final Service.Context SERVING =
-      new Service.Context(null, null, null, null, null, null);
+      new Service.Context(null, null, null, null, null, null, null);
 
   private final List<String> events = new ArrayList<>();
 

@@ -9,6 +9,7 @@ import barnabas.host.child.SupervisorLoop;
 import barnabas.host.os.HostMeter;
 import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Ownership;
 import barnabas.process.JavaCommands;
 import barnabas.process.Message;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -37,6 +39,8 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
   /// After the last table, the writer has to delete that table's group and cache.
   private static final long LINGER_MS = 15_000;
 
+  private static final long CLAIM_INTERVAL_MS = 1_000;
+
   private volatile String problem = "";
   private volatile List<CounterReading> metrics = List.of();
   private final SupervisorLoop thread = new SupervisorLoop("tables", reason -> problem = reason);
@@ -44,22 +48,27 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
   private final TableSettings settings;
   private final Supplier<Map<String, Map<String, String>>> tables;
   private final WarehouseStorage warehouse;
+  private final Consumer<Consumer<ClusterImage>> images;
   private final RestartPolicy writer;
   private boolean owned;
   private String refusal = "";
   private Loop.Timer linger = Loop.Timer.NONE;
+  private Loop.Timer nextClaim = Loop.Timer.NONE;
   private Map<String, String> login = Map.of();
   private @Nullable Child child;
   private @Nullable Runnable stopped;
 
   /// @param tables the configs of each topic with a table
+  /// @param images passes the newest metadata to a reader, on another thread
   public RunningWriter(
       Path jars,
       TableSettings settings,
       Supplier<Map<String, Map<String, String>>> tables,
       WarehouseStorage warehouse,
+      Consumer<Consumer<ClusterImage>> images,
       HostMeter meter) {
     this.warehouse = warehouse;
+    this.images = images;
     this.jars = jars;
     this.settings = settings;
     this.tables = tables;
@@ -105,11 +114,13 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
   @Override
   public void ready(Message ready) {
     sendTables();
+    readClaim();
   }
 
   @Override
   public void gone() {
     child = null;
+    nextClaim.cancel();
   }
 
   @Override
@@ -151,6 +162,29 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
             "barnabas.tables.writer.Main");
     child = ChildProcess.start(command, settings.orders(), thread.loop(), listener);
     return child;
+  }
+
+  private void readClaim() {
+    nextClaim.cancel();
+    nextClaim = thread.loop().after(CLAIM_INTERVAL_MS, this::readClaim);
+    long readMs = thread.loop().wallMs();
+    images.accept(image -> thread.loop().post(() -> sendClaim(image, readMs)));
+  }
+
+  /// The writer's deletions wait for a later token, from the level that has tokens on (ADR 43).
+  private void sendClaim(ClusterImage image, long readMs) {
+    if (child != null && writer.isReady() && owned) {
+      Ownership claim = image.remoteLogs().tables();
+      long unbegun = Features.reached(image, Features.OWNERSHIP_LEVEL) ? claim.unbegunNumber() : 0;
+      child.send(
+          new Message(
+              Message.Kind.CLAIM,
+              List.of(
+                  "" + readMs,
+                  "" + claim.token().generation(),
+                  "" + claim.token().number(),
+                  "" + unbegun)));
+    }
   }
 
   /// The writer changes the warehouse only for the tables that it is sent (ADR 43).

@@ -63,6 +63,9 @@ public record Message(Kind kind, List<String> fields) {
     VERDICT(3),
     /// To the writer of tables: topic, key and value for each config of each table.
     TABLES(0),
+    /// To the writer of tables, while the cluster owns the warehouse: the time, the generation, the
+    /// number of the confirmed token, and that of the first token that is not begun.
+    CLAIM(4),
     /// Output that is not a message.
     PRINTED(1);
 

@@ -35,6 +35,10 @@ public final class TableCatalog {
     external = rest.isEmpty() ? null : new ExternalCatalog(rest, io);
   }
 
+  public Deletions deletions() {
+    return io.deletions();
+  }
+
   public boolean isBuiltIn() {
     return external == null;
   }

@@ -25,8 +25,13 @@ import org.jspecify.annotations.Nullable;
 /// Iceberg's files in the [Warehouse]. A file is durable once it is closed. Thread-safe.
 ///
 /// @param staging a local folder for the files that are being written
-public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
+public record WarehouseIo(Warehouse warehouse, Path staging, Deletions deletions)
+    implements FileIO {
   private static final int BUFFER_BYTES = 64 << 10;
+
+  public WarehouseIo(Warehouse warehouse, Path staging) {
+    this(warehouse, staging, new Deletions(warehouse));
+  }
 
   /// Only metadata is read without its length.
   @Override
@@ -48,7 +53,7 @@ public record WarehouseIo(Warehouse warehouse, Path staging) implements FileIO {
   public void deleteFile(String location) {
     call(
         () -> {
-          warehouse.store().delete(warehouse.name(location));
+          deletions.delete(warehouse.name(location));
           return location;
         });
   }

@@ -11,6 +11,7 @@ import barnabas.security.options.Options;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.Warehouse;
 import barnabas.tables.catalog.WriterOptions;
+import barnabas.tables.files.Deletions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,10 +57,15 @@ public final class Main {
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> stop(scheduler, group)));
     BlockingQueue<Message> updates = new ArrayBlockingQueue<>(1);
+    BlockingQueue<Message> claims = new ArrayBlockingQueue<>(1);
+    Deletions deletions = context.catalog().deletions();
+    deletions.waitForTokens();
+    Thread.ofPlatform().name("deletions").daemon().start(() -> follow(claims, deletions));
     parent.onMessage(
         message -> {
-          updates.clear();
-          updates.add(message);
+          BlockingQueue<Message> newest = message.kind() == Message.Kind.CLAIM ? claims : updates;
+          newest.clear();
+          newest.add(message);
         });
     parent.send(Message.Kind.READY, "");
     Map<String, TableConfig> tables = tables(updates.take());
@@ -85,6 +91,22 @@ public final class Main {
       }
     }
     throw new IOException(GarbageWatch.reason("iceberg.jvm.options"));
+  }
+
+  private static void follow(BlockingQueue<Message> claims, Deletions deletions) {
+    try {
+      while (true) {
+        Message claim = claims.take();
+        deletions.follow(
+            new Deletions.Claim(
+                Long.parseLong(claim.field(0)),
+                Integer.parseInt(claim.field(1)),
+                Long.parseLong(claim.field(2)),
+                Long.parseLong(claim.field(3))));
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private static Map<String, TableConfig> tables(Message message) {

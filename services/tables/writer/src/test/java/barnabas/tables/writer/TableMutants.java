@@ -66,6 +66,7 @@ class TableMutants {
     "writer.Recovery, writeAgain, aTableWhoseMetadataIsGoneIsWrittenAgain",
     "files.Cleanup, requireCurrentFiles, aTableWhoseRowsAreGoneIsWrittenAgain",
     "files.Cleanup, forgetIncompleteHistory, aTableContinuesWithoutTheSnapshotsThatAreGone",
+    "files.Deletions, holdBack, aDeletionWaitsForATokenThatWasBegunAfterIt",
     "files.Rewrites, hasErasedRows, anErasedValueLeavesAllFilesOfTheTable",
     "files.Rewrites, hasErasedBounds, anErasedValueLeavesAllFilesOfTheTable"
   })

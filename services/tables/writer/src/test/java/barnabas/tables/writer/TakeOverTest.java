@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.tables.catalog.CatalogLog;
 import barnabas.tables.catalog.WriterOptions;
+import barnabas.tables.files.Deletions;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -74,6 +75,37 @@ class TakeOverTest {
     topic.configs.put(WriterOptions.RECOVERIES, "1");
 
     topic.resume("1 records differ");
+  }
+
+  @Test
+  void aDeletionWaitsForATokenThatWasBegunAfterIt() {
+    var topic = rig.topic();
+    Deletions deletions = rig.context.catalog().deletions();
+    deletions.waitForTokens();
+    Path obsolete = path(write(topic, 1));
+    write(topic, 12);
+
+    deletions.follow(new Deletions.Claim(0, 0, 5, 6));
+    deletions.follow(new Deletions.Claim(Long.MAX_VALUE, 0, 6, 8));
+    deletions.follow(new Deletions.Claim(Long.MAX_VALUE, 0, 7, 8));
+    assertThat(obsolete).exists();
+
+    deletions.follow(new Deletions.Claim(Long.MAX_VALUE, 0, 8, 9));
+    assertThat(obsolete).doesNotExist();
+  }
+
+  @Test
+  void aDeletionFromBeforeATakeOverIsForgotten() {
+    var topic = rig.topic();
+    Deletions deletions = rig.context.catalog().deletions();
+    deletions.waitForTokens();
+    Path obsolete = path(write(topic, 1));
+    write(topic, 12);
+    deletions.follow(new Deletions.Claim(Long.MAX_VALUE, 0, 5, 6));
+
+    deletions.follow(new Deletions.Claim(Long.MAX_VALUE, 1, 9, 10));
+
+    assertThat(obsolete).exists();
   }
 
   /// @return the location of the table's metadata after that many commits
