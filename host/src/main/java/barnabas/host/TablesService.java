@@ -84,6 +84,9 @@ final class TablesService extends Service<String> implements CatalogProvider {
       }
     }
     tables = found;
+    if (warehouse != null) {
+      warehouse.follow(image);
+    }
   }
 
   @Override

@@ -19,6 +19,9 @@ public record Warehouse(StoreUrl url, ObjectStore store) implements AutoCloseabl
   /// The catalog's entry for the file by which a writer knows that it shares the others' warehouse.
   public static final String MARKER = "warehouse";
 
+  /// The beginning of that file's name.
+  public static final String MARKER_PREFIX = "marker-";
+
   /// Such as `https://ACCOUNT.blob.core.chinacloudapi.cn`.
   private static final Pattern AZURE_ENDPOINT =
       Pattern.compile("https://([\\w.-]+?)\\.(?:blob|dfs)\\.([\\w.-]+)(?::\\d+)?/*");
@@ -106,6 +109,19 @@ public record Warehouse(StoreUrl url, ObjectStore store) implements AutoCloseabl
     if (url instanceof StoreUrl.InFolder(Path root) && !Files.exists(root)) {
       Files.setPosixFilePermissions(
           Files.createDirectories(root), PosixFilePermissions.fromString("rwx------"));
+    }
+  }
+
+  /// False for a folder in which no writer has left the [#MARKER]. Brokers on several machines may
+  /// each have their own folder with this path.
+  public boolean isShared() throws IOException {
+    if (!(url instanceof StoreUrl.InFolder(Path root))) {
+      return true;
+    } else if (!Files.isDirectory(root)) {
+      return false;
+    }
+    try (var markers = Files.newDirectoryStream(root, MARKER_PREFIX + "*")) {
+      return markers.iterator().hasNext();
     }
   }
 

@@ -74,7 +74,7 @@ record WriterContext(
   private static void requireShared(CatalogLog log, Warehouse warehouse) throws IOException {
     CatalogLog.Entry marker = log.catchUp().entry(Warehouse.MARKER);
     if (marker.location().isEmpty()) {
-      String name = "marker-" + UUID.randomUUID();
+      String name = Warehouse.MARKER_PREFIX + UUID.randomUUID();
       try {
         warehouse.createFolder();
         warehouse
