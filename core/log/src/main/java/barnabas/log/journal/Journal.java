@@ -3,7 +3,6 @@ package barnabas.log.journal;
 import barnabas.log.cache.PagePool;
 import barnabas.log.file.Lanes;
 import barnabas.world.Disk;
-import barnabas.world.EndMark;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
 import barnabas.world.Outcome;
@@ -33,9 +32,6 @@ public final class Journal {
   /// Leaves most of a small volume's bandwidth to the appends, while the ring suffices.
   private static final long REMOTE_GROWTH_PAUSE_MS = 25;
 
-  /// The end mark follows a group within this time: no append waits for it, and it adds few syncs.
-  private static final long MARK_MS = 200;
-
   /// The largest group that the loop may write itself. Other threads write larger ones while the
   /// loop continues.
   private static final int SHORT_BYTES = 16 << 10;
@@ -52,6 +48,8 @@ public final class Journal {
   private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
   private final List<Consumer<IOException>> failureListeners = new ArrayList<>();
   private final JournalUpgrade upgrade;
+  private final JournalEraser eraser;
+  private final EndMarker endMarker;
   private @Nullable TailMove checkpoint;
   private @Nullable Stopping stopping;
   private @Nullable IOException failure;
@@ -62,7 +60,6 @@ public final class Journal {
 
   private boolean inCall;
   private boolean growing;
-  private boolean markDue;
 
   /// The ring capacity that the file has been zero-filled to but that is not in use yet; 0 if none.
   private long grownBytes;
@@ -77,9 +74,19 @@ public final class Journal {
     this.latency = new WriteLatency(settings, disk);
     this.ring = new JournalRing(place.file(), place.head());
     this.upgrade = new JournalUpgrade(ring, disk, loop);
+    var inbox = new Inbox();
+    this.eraser = new JournalEraser(ring, disk, loop, settings.eraseDelayMs(), inbox);
+    this.endMarker =
+        new EndMarker(
+            ring,
+            disk,
+            loop,
+            inbox::hasEnded,
+            cause -> fail("cannot write the journal's end mark", cause));
     this.groups = meter.counter("journal_groups", "directory", disk.path());
     this.bytes = meter.counter("journal_bytes", "directory", disk.path());
     this.writes = meter.timing("journal_write_seconds", "directory", disk.path());
+    loop.post(eraser::schedule);
   }
 
   /// Creates a writer for a partition loop, which then owns it. Callable on any loop.
@@ -207,7 +214,8 @@ public final class Journal {
     if (upgrade.allowsOverlap()) {
       useGrown();
     }
-    markEndSoon();
+    endMarker.schedule();
+    eraser.schedule();
     checkpointIfHalfFull();
     if (!inCall) {
       write();
@@ -219,35 +227,6 @@ public final class Journal {
       answer.run();
     }
     stopIfIdle();
-  }
-
-  private void markEndSoon() {
-    if (!markDue) {
-      markDue = true;
-      loop.after(MARK_MS, this::markEnd);
-    }
-  }
-
-  private void markEnd() {
-    if (failure != null || stopping != null) {
-      return;
-    }
-    var mark = new EndMark(0, ring.nextGroup());
-    disk.run(
-        loop,
-        Lanes.DIRECTORY,
-        folder -> {
-          mark.store(folder, JournalFormat.END_FILE);
-          return mark;
-        },
-        Outcome.of(
-            _ -> {
-              markDue = false;
-              if (ring.nextGroup() > mark.position()) {
-                markEndSoon();
-              }
-            },
-            cause -> fail("cannot write the journal's end mark", cause)));
   }
 
   private void checkpointIfHalfFull() {
@@ -301,8 +280,8 @@ public final class Journal {
             if (!isWriting()) {
               checkpointIfHalfFull();
             }
-            // An upgrade of the groups says nothing about the load.
-            if (ring.head().groupVersion() == head.groupVersion()) {
+            // An upgrade of the groups or an erasure says nothing about the load.
+            if (ring.head().groupVersion() == head.groupVersion() && !eraser.isErasing()) {
               growIfSmall();
             }
             write();
@@ -430,8 +409,27 @@ public final class Journal {
     owner.post(() -> outcome.failed(cause));
   }
 
-  /// Delivers messages from journal writers to the journal's loop.
-  private final class Inbox implements JournalWriter.Receiver {
+  /// Delivers messages from journal writers and from the eraser to the journal's loop.
+  private final class Inbox implements JournalWriter.Receiver, JournalEraser.Owner {
+    @Override
+    public boolean hasEnded() {
+      return failure != null || stopping != null;
+    }
+
+    @Override
+    public boolean releaseBefore(long position) {
+      if (ring.head().tailPosition() < position) {
+        beginCheckpoint();
+        return false;
+      }
+      return !paused;
+    }
+
+    @Override
+    public void spaceFreed() {
+      write();
+    }
+
     @Override
     public void handOver(JournalWriter writer, List<FrameBuffer.Frame> frames) {
       loop.runOrPost(

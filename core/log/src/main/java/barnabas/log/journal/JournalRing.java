@@ -1,5 +1,6 @@
 package barnabas.log.journal;
 
+import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
@@ -32,6 +33,12 @@ public final class JournalRing {
   private JournalHeader head;
   private long nextGroup;
   private long endPosition;
+
+  /// The free part of the ring has only zeros before this stream position.
+  private long erasedPosition = Long.MIN_VALUE;
+
+  /// Whether zeros are being written at `erasedPosition`, so that no group may go there.
+  private boolean erasing;
 
   JournalRing(DiskFile file, JournalHeader head) {
     this.file = file;
@@ -91,9 +98,8 @@ public final class JournalRing {
   /// Adds one loop's consecutive frames to the current group, as far as the group and the ring have
   /// space, and returns their number.
   int gather(List<FrameBuffer.Frame> frames) {
-    return group.add(
-        frames,
-        (int) Math.min(group.capacity(), head.capacityBytes() - liveBytes() - inFlightBytes));
+    long limit = (erasing ? erasedPosition : head.tailPosition()) + head.capacityBytes();
+    return group.add(frames, (int) Math.min(group.capacity(), limit - endPosition - inFlightBytes));
   }
 
   /// Completes the gathered group, which is in flight from now on.
@@ -140,7 +146,32 @@ public final class JournalRing {
   void headWritten(JournalHeader newHead) {
     Invariant.ordered(
         head.generation() + 1, newHead.generation(), "a header must build on the last one", head);
+    if (newHead.capacityBytes() != head.capacityBytes()) {
+      // The bytes of the previous lap now have other stream positions.
+      erasedPosition = Long.MIN_VALUE;
+    }
     head = newHead;
+  }
+
+  /// The first stream position whose bytes may still be in the file.
+  long oldestPosition() {
+    return Math.max(erasedPosition, endPosition + inFlightBytes - head.capacityBytes());
+  }
+
+  /// Reserves the oldest piece before a position. The task overwrites the piece with zeros, and
+  /// returns its size.
+  Disk.Task<Long> beginErasure(long toPosition) {
+    Invariant.ordered(toPosition, head.tailPosition(), "only released groups may be erased", head);
+    erasedPosition = oldestPosition();
+    erasing = true;
+    long from = head.filePosition(erasedPosition) - JournalFormat.HEADS_BYTES;
+    long to = from + Math.min(toPosition - erasedPosition, head.bytesToRingEnd(erasedPosition));
+    return _ -> zeroFill(file, from, to);
+  }
+
+  void endErasure(long bytes) {
+    erasedPosition += bytes;
+    erasing = false;
   }
 
   /// Whether the live data from this tail on does not wrap around the ring's end.
@@ -148,11 +179,10 @@ public final class JournalRing {
     return endPosition - tailPosition <= head.bytesToRingEnd(tailPosition);
   }
 
-  /// Writes zeros into a piece of the file that is to become part of the ring. Blocks.
+  /// Writes zeros into a piece of the ring, or of the file that is to become part of it. Blocks.
   ///
   /// @return bytes written, a multiple of a block, at most up to `toBytes` of ring
   static long zeroFill(DiskFile file, long fromBytes, long toBytes) throws IOException {
-
     int count = (int) Math.min(ZEROS.capacity(), toBytes - fromBytes);
     file.write(JournalFormat.HEADS_BYTES + fromBytes, ZEROS.slice(0, count));
     return count;

@@ -10,15 +10,19 @@ import barnabas.world.Folder;
 /// @param groupBytesMax the largest group, including padding and headers
 /// @param entryBytesMax the largest batch; larger ones bypass the journal
 /// @param busyGroupBytes from this average size on, late groups mean that the device is saturated
+/// @param eraseDelayMs the age from which the ring's batches are [erased][JournalEraser]
 public record JournalSettings(
     long ringBytesMin,
     long ringBytesMax,
     int groupBytesMax,
     int entryBytesMax,
-    int busyGroupBytes) {
+    int busyGroupBytes,
+    long eraseDelayMs) {
 
   /// The largest group that the format allows.
   static final int GROUP_BYTES_LIMIT = 16 << 20;
+
+  private static final long ERASE_DELAY_MS = 30 * 60_000;
 
   /// A ring of 8 MiB is zero-filled while a first start elects its controller; at 256 MiB the files
   /// of 1,000 partitions are synced every few seconds at full load. From 256 KiB up, syncing one
@@ -45,11 +49,17 @@ public record JournalSettings(
 
   public JournalSettings(
       long ringBytesMin, long ringBytesMax, int groupBytesMax, int entryBytesMax) {
-    this(ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax, entryBytesMax);
+    this(ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax, entryBytesMax, ERASE_DELAY_MS);
   }
 
   public JournalSettings withBusyGroupBytes(int bytes) {
-    return new JournalSettings(ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax, bytes);
+    return new JournalSettings(
+        ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax, bytes, eraseDelayMs);
+  }
+
+  public JournalSettings withEraseDelayMs(long delayMs) {
+    return new JournalSettings(
+        ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax, busyGroupBytes, delayMs);
   }
 
   private static void requireBlocks(String name, long bytes) {

@@ -32,7 +32,8 @@ final class JournalCrashTest {
   }
 
   private static long runSeed(long seed) {
-    JournalRig rig = new JournalRig(seed, SimTuning.ROUGH, JournalRig.SMALL, FILES);
+    var settings = seed % 2 == 0 ? JournalRig.SMALL : JournalRig.SMALL.withEraseDelayMs(seed % 40);
+    JournalRig rig = new JournalRig(seed, SimTuning.ROUGH, settings, FILES);
     for (int incarnation = 0; incarnation < 5; incarnation++) {
       live(rig);
     }

@@ -205,6 +205,9 @@ public final class ScenarioGenerator {
     if (Seeds.hasCloudVolumes(seed)) {
       journal = journal.withBusyGroupBytes(number % 3 * 1_000);
     }
+    if (number % 2 == 0) {
+      journal = journal.withEraseDelayMs(3_000);
+    }
     return new Scenario.Broker(
         1 + random.nextInt(4),
         random.chance(30) ? random.upTo(7_200_000) - 3_600_000 : 0,
