@@ -3,9 +3,11 @@ package barnabas.broker;
 import barnabas.broker.shard.Shard;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionLookup;
+import barnabas.metadata.image.Topic;
 import barnabas.quorum.NodeFailure;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,15 +137,15 @@ final class NodeLogs {
             directory -> shelve(number, directory, all),
             cause -> quorumLoop.post(() -> failed.accept(cause)));
     Loop loop = place.journalLoop();
-    Consumer<Consumer<Boolean>> isAlone =
+    Consumer<Consumer<Predicate<LogId>>> keepsOffsets =
         answer ->
             quorumLoop.post(
                 () ->
                     node.metadata()
                         .upToDate(
                             () -> {
-                              boolean alone = node.isAlone();
-                              loop.post(() -> answer.accept(alone));
+                              Predicate<LogId> logs = keepingOffsets();
+                              loop.post(() -> answer.accept(logs));
                             }));
     loop.post(
         () ->
@@ -152,8 +155,20 @@ final class NodeLogs {
                 node.settings().logs(),
                 random,
                 node.ports().meter(),
-                isAlone,
+                keepsOffsets,
                 outcome));
+  }
+
+  /// The logs that must not assign the offsets of a damaged last frame again. In a cluster, another
+  /// replica tells where a log ended. No client stores the offsets of a coordinator's log, and a
+  /// gap there would stop its replay.
+  private Predicate<LogId> keepingOffsets() {
+    ClusterImage image = node.image();
+    boolean alone = node.isAlone();
+    return log ->
+        alone
+            && !(image.topic(log.topicId()) instanceof Topic topic
+                && InternalTopic.isWrittenByBrokers(topic.name()));
   }
 
   /// Gives each loop its part of a directory. On the directory's journal loop.

@@ -4,8 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.record.BatchHeader;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.FindCoordinatorRequest;
+import barnabas.wire.FindCoordinatorResponse;
 import java.io.IOException;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,5 +42,30 @@ class DamagedLastFrameTest {
 
       assertThat(node.highWatermark("t")).isBetween(3L, isExact ? 3L : 100L);
     }
+  }
+
+  /// No client stores the offsets of that topic, and a gap would stop the partition's replay.
+  @Test
+  void aCoordinatorLosesOnlyItsLastChange() throws IOException {
+    var node = new LostQuorum(1, 1, Map.of("offsets.topic.num.partitions", "1"));
+    node.create("t", 1);
+    assertThat(commit(node, "kept")).isEqualTo(ErrorCode.NONE);
+    commit(node, "damaged-group");
+    node.commit("t", "a later group shows that the frame was synced");
+    node.nodes.kill(1);
+    int name =
+        ISO_8859_1.decode(node.disk(1).bytes(JOURNAL)).toString().lastIndexOf("damaged-group");
+    node.disk(1).flipBit(JOURNAL, name, 0);
+
+    node.nodes.start(1);
+
+    assertThat(commit(node, "kept")).isEqualTo(ErrorCode.NONE);
+  }
+
+  private static ErrorCode commit(LostQuorum node, String group) {
+    Caller caller = node.nodes.caller(1);
+    caller.call(FindCoordinatorRequest.DEFAULT.withKey(group), 3, FindCoordinatorResponse.class);
+    node.world.runFor(2_000);
+    return caller.commit(Requests.commit(group, "t", 0), 8);
   }
 }

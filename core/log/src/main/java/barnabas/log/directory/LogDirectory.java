@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,19 +115,20 @@ public final class LogDirectory {
       Randomness randomness,
       Meter meter,
       Outcome<LogDirectory> outcome) {
-    open(disk, loop, settings, randomness, meter, answer -> answer.accept(false), outcome);
+    open(disk, loop, settings, randomness, meter, answer -> answer.accept(_ -> false), outcome);
   }
 
   /// The same on a node that may be alone in its cluster.
   ///
-  /// @param isAlone asked only if the journal is damaged; answers on `loop`
+  /// @param keepsOffsets see [DirectoryRecovery.Paused#resume]. Asked only if the journal is
+  ///   damaged; answers on `loop`
   public static void open(
       Disk disk,
       Loop loop,
       LogDirectorySettings settings,
       Randomness randomness,
       Meter meter,
-      Consumer<Consumer<Boolean>> isAlone,
+      Consumer<Consumer<Predicate<LogId>>> keepsOffsets,
       Outcome<LogDirectory> outcome) {
     long runId = randomness.nextLong();
     Outcome<DirectoryRecovery.Recovered> recovered =
@@ -148,9 +150,9 @@ public final class LogDirectory {
               switch (progress) {
                 case DirectoryRecovery.Recovered from -> recovered.done(from);
                 case DirectoryRecovery.Paused paused ->
-                    isAlone.accept(
-                        alone ->
-                            disk.run(loop, Lanes.DIRECTORY, _ -> paused.resume(alone), recovered));
+                    keepsOffsets.accept(
+                        logs ->
+                            disk.run(loop, Lanes.DIRECTORY, _ -> paused.resume(logs), recovered));
               }
             },
             recovered::failed));

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,9 +84,9 @@ public final class DirectoryRecovery {
 
   /// A recovery that has found damaged frames, and continues in another disk task.
   public non-sealed interface Paused extends Progress {
-    /// @param isAlone whether the node is its cluster's only one. Its logs then keep the offsets of
-    ///   damaged last frames, since no other replica can tell where they ended.
-    Recovered resume(boolean isAlone) throws IOException;
+    /// @param keepsOffsets the logs that keep the offsets of their damaged last frames as damage.
+    ///   The others end before such a frame
+    Recovered resume(Predicate<LogId> keepsOffsets) throws IOException;
   }
 
   public Progress run() throws IOException {
@@ -120,12 +121,12 @@ public final class DirectoryRecovery {
     boolean pointsLost =
         checkpointLost || (stored == null && (clean || replay.followsCheckpoint()));
     Paused rest =
-        isAlone -> {
-          damagedFrames.keySet().removeIf(_ -> !isAlone);
+        keepsOffsets -> {
+          damagedFrames.keySet().removeIf(keepsOffsets.negate());
           damagedFrames.values().forEach(all -> all.forEach(each -> summaries.lose(each.header())));
           return finish(summaries, replay, clean, checkpointLost, pointsLost, floor);
         };
-    return damagedFrames.isEmpty() ? rest.resume(false) : rest;
+    return damagedFrames.isEmpty() ? rest.resume(_ -> false) : rest;
   }
 
   private Recovered finish(
