@@ -163,9 +163,10 @@ public final class BackupCommand implements Callable<Integer> {
               description = "Keep those that are younger, such as 30d.")
           @Nullable String age,
       @Option(
-              names = "--force",
-              description =
-                  "Count the backups of all clusters as one, and also delete damaged backups and unknown files.")
+              names = "--as-one-history",
+              description = "Count the backups of all clusters and copies as one.")
+          boolean asOneHistory,
+      @Option(names = "--force", description = "Also delete damaged backups and unknown files.")
           boolean force,
       @Option(names = "--execute", description = "Delete them.") boolean execute)
       throws IOException {
@@ -178,7 +179,7 @@ public final class BackupCommand implements Callable<Integer> {
             : System.currentTimeMillis() - Times.spanMs("--older-than: ", age);
     try (Repository repository = from.open(false)) {
       new Maintenance(repository, terminal)
-          .prune(keep == null ? 1 : keep, beforeMs, force, execute);
+          .prune(keep == null ? 1 : keep, beforeMs, asOneHistory, force, execute);
     }
   }
 }

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /// Verifies and prunes a repository, without a cluster.
 record Maintenance(Repository repository, Terminal terminal) {
@@ -61,26 +62,29 @@ record Maintenance(Repository repository, Terminal terminal) {
   /// Deletes the backups from before a time, except for the newest `keep` of each history, and the
   /// packs that only they name.
   ///
-  /// @param force counts all histories as one, and also deletes what is unreadable or unknown
-  void prune(int keep, long beforeMs, boolean force, boolean execute) {
+  /// @param asOneHistory whether only the newest `keep` of all histories together stay
+  /// @param force also deletes what is unreadable or unknown
+  void prune(int keep, long beforeMs, boolean asOneHistory, boolean force, boolean execute) {
     List<String> ids = repository.ids();
     SortedMap<String, Long> packs = repository.packs();
     List<String> old = new ArrayList<>();
     Set<String> needed = new HashSet<>();
     Set<String> released = new HashSet<>();
     Map<String, History> histories = new HashMap<>();
+    String historyId = "";
     for (String id : ids.reversed()) {
-      Manifest manifest = force ? null : readable(id);
-      History history =
-          histories.computeIfAbsent(
-              manifest == null ? "" : manifest.clusterId() + "/" + manifest.history(),
-              _ -> new History());
+      Manifest manifest = read(id, force);
+      // An unreadable backup counts with the next newer one.
+      if (manifest != null && !asOneHistory) {
+        historyId = manifest.clusterId() + "/" + manifest.history();
+      }
+      History history = histories.computeIfAbsent(historyId, _ -> new History());
       if (++history.count <= keep || Repository.timeOf(id) >= beforeMs) {
         Manifest kept = manifest == null ? repository.manifest(id) : manifest;
         history.keepsWholeBackup |= kept.isWithin(packs);
         addPacks(kept, needed);
       } else {
-        if (manifest != null) {
+        if (manifest != null && !force) {
           requireWholeSuccessor(history, id);
           addPacks(manifest, released);
         }
@@ -120,7 +124,7 @@ record Maintenance(Repository repository, Terminal terminal) {
   private void explainWhatStays(Map<String, Long> unknown, int historyCount) {
     if (historyCount > 1) {
       terminal.message(
-          "backup: the backups are of %d clusters or copies, and each keeps its newest; --force counts them as one"
+          "backup: the backups are of %d clusters or copies, and each keeps its newest; --as-one-history counts them as one"
               .formatted(historyCount));
     }
     if (!unknown.isEmpty()) {
@@ -131,10 +135,14 @@ record Maintenance(Repository repository, Terminal terminal) {
     repository.lifecycleWarnings().forEach(each -> terminal.message("backup: " + each));
   }
 
-  private Manifest readable(String id) {
+  /// Null if the manifest is damaged, and that is accepted.
+  private @Nullable Manifest read(String id, boolean acceptsDamage) {
     try {
       return repository.manifest(id);
     } catch (ToolFailure damaged) {
+      if (acceptsDamage) {
+        return null;
+      }
       throw new ToolFailure(
           damaged.getMessage()
               + "; nothing was deleted, since its records are unknown. Put it back, or give --force once it is old enough to be deleted");

@@ -51,6 +51,8 @@ class BackupOwnerTest extends BackupFixture {
     assertThat(target.records("t")).containsExactly("a:1", "b:1");
     assertThat(backup("").refused()).contains(COPY);
     prune(" --force").done();
+    assertThat(files("backups")).hasSize(2);
+    prune(" --as-one-history").done();
     assertThat(files("backups")).hasSize(1);
   }
 

@@ -17,7 +17,8 @@ public final class RecordApis {
     handlers.add(ApiKey.DELETE_RECORDS, new DeleteRecordsHandler(apis));
     handlers.add(ApiKey.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(apis));
     handlers.add(ApiKey.IMPORT_RECORDS, new ImportRecordsHandler(apis));
-    handlers.add(ApiKey.PREPARE_BACKUP, new PrepareBackupHandler(apis.shard(), apis.controller()));
+    handlers.addAfterCatchUp(
+        ApiKey.PREPARE_BACKUP, new PrepareBackupHandler(apis.shard(), apis.controller()));
     handlers.add(ApiKey.DESCRIBE_PRODUCERS, new DescribeProducersHandler(apis));
   }
 }
