@@ -71,6 +71,13 @@ public final class Acls {
     return new Acls(all, byPrincipal, characters, groups);
   }
 
+  /// Whether an ACL denies anything to one of these groups.
+  public boolean deniesAnyOf(List<String> groups) {
+    return groups.stream()
+        .anyMatch(
+            group -> naming(UserIdentity.GROUP + group).sorted().stream().anyMatch(Acl::denies));
+  }
+
   /// All of them, ordered by pattern and then by principal.
   public SortedSet<Acl> all() {
     return all.sorted();

@@ -9,6 +9,7 @@ import barnabas.auth.Principal;
 import barnabas.auth.Scram;
 import barnabas.auth.ScramCredential;
 import barnabas.auth.Secret;
+import barnabas.metadata.acl.Acls;
 import barnabas.metadata.acl.LastGroups;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
@@ -18,11 +19,15 @@ import barnabas.metadata.image.Users;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.LastGroupsSet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,13 +83,37 @@ public record AlterUsers(List<Change> changes, Secret decoyKey, boolean initial)
       if (!changes(image)) {
         return Decision.nothing(Verdict.NONE);
       }
-      LastGroups before = image.acls().lastGroups();
-      long characters = before.with(principal, groups).characters();
-      if (characters > Math.max(CHARACTERS_MAX, before.characters()) && !ownsToken(image)) {
-        return Decision.nothing(
-            Verdict.of(POLICY_VIOLATION, "The cluster has the groups of too many users."));
+      Acls acls = image.acls();
+      Set<String> owners =
+          image
+              .users()
+              .tokens()
+              .all()
+              .map(each -> each.owner().toString())
+              .collect(Collectors.toSet());
+      long charactersMax = Math.max(CHARACTERS_MAX, acls.lastGroups().characters());
+      LastGroups next = acls.lastGroups().with(principal, groups);
+      List<Event> events = new ArrayList<>();
+      // When the table is full, the users to whom a denial applies replace the others.
+      Iterator<String> replaceable =
+          acls.deniesAnyOf(groups)
+              ? next.byPrincipal().entrySet().stream()
+                  .filter(
+                      each -> !owners.contains(each.getKey()) && !acls.deniesAnyOf(each.getValue()))
+                  .map(Map.Entry::getKey)
+                  .iterator()
+              : Collections.emptyIterator();
+      while (next.characters() > charactersMax && !owners.contains(principal)) {
+        if (!replaceable.hasNext()) {
+          return Decision.nothing(
+              Verdict.of(POLICY_VIOLATION, "The cluster has the groups of too many users."));
+        }
+        String other = replaceable.next();
+        next = next.with(other, List.of());
+        events.add(new LastGroupsSet(other, List.of()));
       }
-      return new Decision<>(List.of(new LastGroupsSet(principal, groups)), Verdict.NONE);
+      events.add(new LastGroupsSet(principal, groups));
+      return new Decision<>(events, Verdict.NONE);
     }
 
     /// Whether the cluster stores groups, and has others for this user.
@@ -96,14 +125,6 @@ public record AlterUsers(List<Change> changes, Secret decoyKey, boolean initial)
     @Override
     public boolean repeatable() {
       return true;
-    }
-
-    private boolean ownsToken(ClusterImage image) {
-      return image
-          .users()
-          .tokens()
-          .all()
-          .anyMatch(each -> each.owner().toString().equals(principal));
     }
   }
 

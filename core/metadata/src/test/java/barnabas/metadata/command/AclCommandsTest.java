@@ -9,6 +9,7 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
+import barnabas.metadata.command.AlterUsers.SetLastGroups;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.EventCodec;
@@ -140,6 +141,24 @@ class AclCommandsTest {
     assertThat(snapshot).contains(newer);
     assertThat(ClusterImage.EMPTY.with(snapshot)).isEqualTo(image);
     assertThat(image.with(List.of(ImageEvents.acl(ORDERS, true)))).isEqualTo(rulings.image);
+  }
+
+  @Test
+  void aMemberOfADeniedGroupReplacesOtherUsersOnceTheLastGroupsAreFull() {
+    var denial = new Acl(ORDERS.pattern(), "Group:interns", "*", Operation.READ, Permission.DENY);
+    create(List.of(denial));
+    String large = "g".repeat(1 << 20);
+    for (String user : List.of("User:b", "User:c", "User:d")) {
+      rulings.decide(new SetLastGroups(user, List.of(large)));
+    }
+
+    Verdict other = rulings.decide(new SetLastGroups("User:e", List.of(large)));
+    Verdict intern = rulings.decide(new SetLastGroups("User:a", List.of(large, "interns")));
+
+    assertThat(other.code()).isEqualTo(ErrorCode.POLICY_VIOLATION);
+    assertThat(intern).isEqualTo(Verdict.NONE);
+    assertThat(rulings.image.acls().lastGroups().byPrincipal())
+        .containsOnlyKeys("User:a", "User:c", "User:d");
   }
 
   private List<ErrorCode> create(List<Acl> acls) {
