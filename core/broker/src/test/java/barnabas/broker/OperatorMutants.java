@@ -51,6 +51,7 @@ final class OperatorMutants {
     "replica.tier.TierJobs, needsObjects, theObjectsStayWhileNoReplicaCanLeaveTheIsr",
     "replica.common.Tiers, completesLog, aNewReplicaThatLeadsWhenTieringIsSwitchedOffLosesNoRecord",
     "replica.leader.TailCopy, lacksStart, aNewReplicaThatIsDownWhenTieringIsSwitchedOffCopiesAllRecordsLater",
+    "metadata.image.RecoveredImage, isTakingOver, aRecoveryDuringATakeOverNeedsANewConfirmation",
     "replica.tier.Sweeper, awaitsRenewal, nothingIsDeletedUntilTheOwnershipIsRenewed",
     "replica.model.TierSettings, disowned, aClusterWhoseStoreWasPutBackKeepsItsLocalRecords"
   })

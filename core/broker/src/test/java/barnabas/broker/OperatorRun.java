@@ -196,11 +196,14 @@ public final class OperatorRun {
   /// `remote.log.delete.on.disable` names the loss of the records that no replica has. Replicas may
   /// delete some until they have the new config.
   private void switchTiering() {
+    // Tiering does not end while no replica may leave the ISR, so later steps meet that state.
+    boolean ends = replicas == 1 || random.nextInt(3) > 0;
+    production.configure("min.insync.replicas", "" + (ends ? Math.max(1, replicas - 1) : replicas));
     if (!production.isTiered()) {
       production.configure(TierConfigs.ENABLE, "true");
     } else if (production.configure(TierConfigs.ENABLE, "false")) {
       expected.lose(0, production.leastLocalOffset());
-      if (random.nextBoolean()) {
+      if (ends && random.nextBoolean()) {
         production.await("the objects are dropped", () -> !production.pointer().hasRecords());
       }
     }
@@ -236,22 +239,7 @@ public final class OperatorRun {
   private void recover() {
     if (count > 1) {
       production.stop();
-      recover(production);
-    }
-  }
-
-  private void recover(Site site) {
-    site.quorum.recover(1, 2, 3);
-    site.nodes.start(1);
-    if (count > 1) {
-      for (int id : List.of(2, 3)) {
-        // After a second recovery, `rejoin` works only on a node that was fenced.
-        site.nodes.launch(id);
-        site.await("an old voter is fenced", () -> site.nodes.failures.remove(id) != null);
-        site.nodes.kill(id);
-        site.quorum.rejoin(id);
-      }
-      site.start().quorum.awaitVoters(1, 1, 2, 3);
+      production.recover();
     }
   }
 
@@ -337,7 +325,7 @@ public final class OperatorRun {
     List<Image> disks = oldDisks.isEmpty() || random.nextBoolean() ? snapshot() : oldDisks;
     Site clone = sites.add(production.nodes.image().clusterId(), count).with(disks);
     if (recovers) {
-      recover(clone);
+      clone.recover();
     } else {
       clone.start();
     }
@@ -378,7 +366,7 @@ public final class OperatorRun {
     for (int node : copy.ids()) {
       copy.quorum.command(node, folder -> Identity.detachForRehearsal(folder) != null);
     }
-    recover(copy);
+    copy.recover();
     if (copy.isTiered() && !compacted) {
       expected.assertServedBy(copy);
     }

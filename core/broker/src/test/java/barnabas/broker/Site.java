@@ -95,6 +95,22 @@ final class Site {
     }
   }
 
+  /// Does what `cluster recover` does to the stopped nodes, and starts them.
+  void recover() {
+    quorum.recover(1, 2, 3);
+    nodes.start(1);
+    if (count > 1) {
+      for (int id : List.of(2, 3)) {
+        // After a second recovery, `rejoin` works only on a node that was fenced.
+        nodes.launch(id);
+        await("an old voter is fenced", () -> nodes.failures.remove(id) != null);
+        nodes.kill(id);
+        quorum.rejoin(id);
+      }
+      start().quorum.awaitVoters(1, 1, 2, 3);
+    }
+  }
+
   /// A snapshot of all disks at one moment.
   List<Image> disks() {
     return IntStream.of(ids()).mapToObj(id -> quorum.disk(id).image()).toList();

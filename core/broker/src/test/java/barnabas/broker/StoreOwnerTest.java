@@ -2,10 +2,13 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.metadata.command.ClaimStore.TakeOverStores;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.image.Ownership;
+import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.TierConfigs;
+import barnabas.replica.remote.PartitionTakeOver.Loss;
 import barnabas.sim.ports.SimMedium.Image;
 import barnabas.sim.ports.SimObjectStore;
 import java.io.IOException;
@@ -15,6 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scripted cases of the store's ownership, for moments that [OperatorRun] rarely draws.
 class StoreOwnerTest {
@@ -74,6 +79,88 @@ class StoreOwnerTest {
     assertThat(site.read()).isEqualTo(written);
     site.configure("min.insync.replicas", "2");
     assertAllReplicasBecomeWhole(site);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theObjectsStayThroughATakeOverOrARecoveryWhileTieringEnds(boolean recovers)
+      throws IOException {
+    Site site = withNewReplica();
+    site.configure("min.insync.replicas", "3");
+    site.configure(TierConfigs.ENABLE, "false");
+    site.runFor(5_000);
+
+    if (recovers) {
+      site.stop();
+      site.recover();
+    } else {
+      displace(site);
+      assertThat(site.takeOver(false)).isEmpty();
+    }
+    site.awaitInSync();
+    lead(site, 2);
+    site.runFor(10_000);
+
+    assertThat(site.read()).isEqualTo(written);
+    site.configure("min.insync.replicas", "2");
+    assertAllReplicasBecomeWhole(site);
+  }
+
+  @Test
+  void aTakeOverWithoutALeaderNamesTheRecordsThatDiffer() throws IOException {
+    settings.remove("log.segment.delete.delay.ms");
+    Site original = uploaded(3, "500");
+    Site clone = sites.add("c", 3).with(original.disks());
+    original.write(100);
+    original.await("the upload", () -> original.pointer().endOffset() == 200);
+    original.stop();
+    assertThat(clone.start().awaitVerdict()).isFalse();
+    clone.takeOver(true);
+    clone.write(50);
+    clone.await("the upload", () -> clone.pointer().endOffset() == 150);
+
+    original.recover();
+    original.await("the refusal", () -> original.claim().isRefused());
+    sites.remove(clone);
+
+    assertThat(original.takeOver(false))
+        .contains(new Loss(Loss.Kind.REPLACED, 100, Long.MAX_VALUE));
+  }
+
+  @Test
+  void keepingTheOwnManifestAfterARecoveryKeepsItsRecords() throws IOException {
+    settings.remove("log.segment.delete.delay.ms");
+    settings.put("log.retention.check.interval.ms", "500");
+    Site original = uploaded(3, "500");
+    Image early = original.disks().getFirst();
+    original.write(100);
+    original.await(
+        "the local deletion",
+        () -> localStart(original, 2) == 200 && localStart(original, 3) == 200);
+    Site site =
+        sites.add("c", 3).with(List.of(early, original.disks().get(1), original.disks().get(2)));
+
+    site.recover();
+    site.await("the refusal", () -> site.claim().isRefused());
+    sites.remove(original);
+
+    assertThat(site.takeOver(true)).containsExactly(new Loss(Loss.Kind.GIVEN_UP, 100, 200));
+    assertThat(site.read()).isEqualTo(written);
+  }
+
+  @Test
+  void aRecoveryDuringATakeOverNeedsANewConfirmation() {
+    Site site = uploaded(3, "-2");
+    site.nodes.store.faults(new SimObjectStore.Faults(100, 0, 0, 0, 0));
+    var own = new TakeOverStores.Partition(site.id(), RemotePointer.Adoption.OWN, 0);
+    site.nodes.submit(new TakeOverStores(site.claim().token().generation(), 0, 0, List.of(own)));
+    site.stop();
+
+    site.nodes.store.faults(SimObjectStore.Faults.NONE);
+    site.recover();
+
+    assertThat(site.awaitVerdict()).isFalse();
+    assertThat(site.claim().refusal()).contains("during a take-over");
   }
 
   @Test
@@ -175,6 +262,15 @@ class StoreOwnerTest {
     written.putAll(site.write(1));
     assertThat(localStart(site, 2)).isPositive();
     return site;
+  }
+
+  /// Lets a clone be the owner for a while, so that the site needs a take-over.
+  private void displace(Site site) {
+    site.stop();
+    Site clone = sites.add("c", site.ids().length).with(site.disks()).start();
+    clone.awaitOwner();
+    sites.remove(clone);
+    assertThat(site.start().awaitVerdict()).isFalse();
   }
 
   private void assertAllReplicasBecomeWhole(Site site) {

@@ -21,6 +21,7 @@ import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.objects.TierStore;
 import barnabas.record.BatchHeader;
+import barnabas.record.RecordBatches;
 import barnabas.replica.remote.NewestManifest;
 import barnabas.replica.remote.OwnerTokens;
 import barnabas.replica.remote.PartitionTakeOver;
@@ -30,9 +31,11 @@ import barnabas.replica.remote.RemotePrefix;
 import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.Manifest;
 import barnabas.replica.schema.StatePart;
+import barnabas.schemas.store.SchemaRecords;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.SchemaCopy;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.tools.transfer.WorkQueue;
 import barnabas.wire.CreatePartitionsResponse;
@@ -61,6 +64,7 @@ final class OwnStoreTakeOver {
   private static final long EARLIEST_LOCAL = -4;
 
   private final Endpoint target;
+  private final SchemaCopy schemas;
   private final Terminal terminal;
   private final Notes notes;
   private final Topology cluster;
@@ -74,8 +78,9 @@ final class OwnStoreTakeOver {
   private int leaderEpoch;
   private long nextProducerId;
 
-  OwnStoreTakeOver(Endpoint target, Terminal terminal, Notes notes) {
+  OwnStoreTakeOver(Endpoint target, SchemaCopy schemas, Terminal terminal, Notes notes) {
     this.target = target;
+    this.schemas = schemas;
     this.terminal = terminal;
     this.notes = notes;
     this.cluster = target.describe();
@@ -180,6 +185,7 @@ final class OwnStoreTakeOver {
       } else if (own == null) {
         terminal.println("the topic " + stored.name() + " is added from the store");
         creations.add(() -> create(found));
+        compareAdded(store, stored);
       } else if (!own.id().equals(stored.id())) {
         terminal.println(
             "%s stays, since this cluster has another topic %s"
@@ -193,6 +199,20 @@ final class OwnStoreTakeOver {
       }
     }
     compareSchemas(other.otherCopies(store, notes::add).get(StateFolder.SCHEMAS));
+  }
+
+  /// An added topic continues from the store as one does whose replicas are empty.
+  private void compareAdded(ObjectStore store, TopicDefinition topic) throws IOException {
+    for (TopicPartition partition : topic.partitions()) {
+      var id = new PartitionId(topic.topicId(), partition.partition());
+      var prefix = new RemotePrefix(clusterId, id);
+      if (NewestManifest.find(store, prefix, List.of()) instanceof RemoteLog newest) {
+        var takeOver =
+            new PartitionTakeOver(
+                store, prefix, RemotePointer.NONE, newest, PartitionTakeOver.LocalLog.EMPTY);
+        record(partition, id, newest, takeOver.decide(false));
+      }
+    }
   }
 
   private void compareConfigs(TopicDefinition own, TopicDefinition stored) {
@@ -215,10 +235,23 @@ final class OwnStoreTakeOver {
     return limit < 0 ? Long.MAX_VALUE : limit;
   }
 
+  /// Adopted records may have the ids of schemas that only the other cluster has registered.
   private void compareSchemas(@Nullable StatePart copy) {
-    if (copy != null && StoredCluster.endOffset(copy) > StateCheck.schemasEnd(target, cluster)) {
+    if (copy == null) {
+      return;
+    }
+    var records = new SchemaRecords();
+    for (ByteBuffer piece : StoredCluster.pieces(copy)) {
+      RecordBatches.in(piece).forEach(batch -> SchemaCopy.apply(records, batch, notes));
+    }
+    List<String> obstacles = schemas.obstaclesTo(records.state());
+    if (!obstacles.isEmpty()) {
       losses.add(
-          "the schemas that only the other cluster has registered; adopted records may have their ids, so import them first from a rebuilt cluster");
+          "the other cluster's schemas, so its records may be read with wrong ones: "
+              + Notes.list(obstacles));
+    } else if (StoredCluster.endOffset(copy) > StateCheck.schemasEnd(target, cluster)) {
+      terminal.println("the other cluster's schemas are added from the store");
+      creations.addFirst(() -> schemas.begin(() -> records, Set.of(InternalTopic.SCHEMAS), false));
     }
   }
 

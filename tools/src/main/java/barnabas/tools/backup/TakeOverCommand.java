@@ -6,8 +6,11 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
+import barnabas.tools.schemas.RegistryMerge;
+import barnabas.tools.schemas.RegistryOptions;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.SchemaCopy;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -39,6 +42,7 @@ public final class TakeOverCommand implements Callable<Integer> {
   @Nullable String location;
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin RegistryOptions registry = new RegistryOptions();
 
   @Option(names = "--force", description = "Accept the losses that the command names.")
   boolean force;
@@ -60,7 +64,9 @@ public final class TakeOverCommand implements Callable<Integer> {
     var notes = new Notes(terminal, "take-over");
     try (ObjectStore store = location == null ? null : RepositoryOptions.store(location);
         Endpoint target = Endpoint.patient(connecting, notes::add)) {
-      var own = new OwnStoreTakeOver(target, terminal, notes);
+      var schemas =
+          new SchemaCopy(target, new RegistryMerge(connecting, registry, terminal), notes);
+      var own = new OwnStoreTakeOver(target, schemas, terminal, notes);
       if (store == null && own.needsRemoteStore()) {
         throw ToolFailure.usage("give the brokers' " + TierConfigs.URL);
       } else if (!own.plan(store, keepsOwn, execute)) {

@@ -72,6 +72,21 @@ public final class SchemaCopy {
         isDryRun);
   }
 
+  /// The reasons why the target can't get all versions of another registry; empty if it can, or has
+  /// them.
+  public synchronized List<String> obstaclesTo(RegistryState other) {
+    RegistryState here = target.read().state();
+    List<VersionKey> missing =
+        other.versions().all().stream()
+            .filter(each -> !isPresent(each, here, true))
+            .map(SchemaVersion::key)
+            .toList();
+    boolean adds = missing.stream().anyMatch(key -> here.versions().find(key) == null);
+    return adds && merge.whyAbsent() instanceof String reason
+        ? List.of(reason)
+        : RegistryMerge.conflicts(other, missing, here);
+  }
+
   /// The versions that a dry run would have added.
   synchronized List<VersionKey> notAdded() {
     return List.copyOf(notAdded);

@@ -1,15 +1,22 @@
 package barnabas.tools.backup;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.ProducerRecord;
 import barnabas.tools.CommandResult;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Copies, restores and reused ids, with the commands that an operator runs.
 class TakeOverCommandTest extends TieredClusters {
@@ -75,6 +82,52 @@ class TakeOverCommandTest extends TieredClusters {
     awaitUpload(cluster, "t", 3);
     cluster.await("the health", () -> !cluster.run("cluster").out().contains(NOT_THE_OWNER));
     assertThat(takeOver(cluster, " --execute").refused()).contains("nothing to take over");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDiskFromAnEarlierTimeAdoptsSchemasUnlessTheirIdsAreTaken(boolean reusesId)
+      throws Exception {
+    TestCluster cluster = start("old", 1, "schema.registry.listener", "127.0.0.1:0");
+    upload(cluster, "t", "a:1");
+    register(cluster, "first", "int");
+    cluster.copyFolders();
+    register(cluster, "second", "long");
+    cluster.await("the copy of the schemas", () -> isStored("/schemas/", "second"));
+    cluster.rollBack();
+    awaitRefusal(cluster);
+
+    if (reusesId) {
+      register(cluster, "third", "string");
+      assertThat(takeOver(cluster, "").out()).contains("lost: the other cluster's schemas");
+    } else {
+      takeOver(cluster, " --execute").done();
+      assertThat(cluster.run("schemas list").out()).contains("first", "second");
+    }
+  }
+
+  @Test
+  void theMissingObjectsOfAnAddedTopicAreNamed() throws Exception {
+    TestCluster cluster = start("old", 1);
+    upload(cluster, "t", "a:1");
+    cluster.copyFolders();
+    List<Path> before = objects("old", ".data");
+    upload(cluster, "later", "b:lost");
+    Path lost =
+        objects("old", ".data").stream()
+            .filter(each -> !before.contains(each))
+            .findAny()
+            .orElseThrow();
+    cluster.produce("later", "c:kept");
+    awaitUpload(cluster, "later", 2);
+    cluster.rollBack();
+    awaitRefusal(cluster);
+    Files.delete(lost);
+
+    assertThat(takeOver(cluster, " --execute").out()).contains("lost: later-0: offsets 0 to 0");
+    takeOver(cluster, " --execute --force").done();
+
+    assertThat(cluster.records("later")).containsExactly("c:kept");
   }
 
   @Test
@@ -171,6 +224,32 @@ class TakeOverCommandTest extends TieredClusters {
 
   @Test
   void aTransactionThatWasUploadedInPartIsAbortedByARebuild() throws Exception {
+    uploadAPartOfATransaction();
+
+    TestCluster copy = start("new", 1);
+    rebuild(copy, " --execute").done();
+
+    assertThat(listOffset(copy, "t", -1)).isBetween(4L, 31L);
+    assertThat(copy.run("consume t --isolation-level read_committed --format %o\\n").done())
+        .containsExactly("0");
+  }
+
+  @Test
+  void aDamagedObjectDoesNotKeepSuchAPartitionWithoutALeader() throws Exception {
+    uploadAPartOfATransaction();
+    Path last =
+        objects("old", ".data").stream()
+            .max(Comparator.comparing(each -> each.toFile().length()))
+            .orElseThrow();
+    Files.write(last, new byte[(int) Files.size(last)]);
+
+    TestCluster copy = start("new", 1);
+    rebuild(copy, " --execute").done();
+
+    assertThat(listOffset(copy, "t", -1)).isBetween(4L, 31L);
+  }
+
+  private void uploadAPartOfATransaction() throws Exception {
     TestCluster old = start("old", 1);
     old.run("topics create t --config segment.bytes=1048576" + TIERED).done();
     old.run("topics create last").done();
@@ -192,13 +271,27 @@ class TakeOverCommandTest extends TieredClusters {
     }
     old.await("a part of the upload", () -> listOffset(old, "t", -5) > 2);
     old.close();
+  }
 
-    TestCluster copy = start("new", 1);
-    rebuild(copy, " --execute").done();
+  private void register(TestCluster cluster, String subject, String type) throws IOException {
+    Path file = Files.writeString(folder.resolve(type + ".avsc"), '"' + type + '"');
+    cluster.run("schemas register " + subject + " " + file).done();
+  }
 
-    assertThat(listOffset(copy, "t", -1)).isBetween(4L, 31L);
-    assertThat(copy.run("consume t --isolation-level read_committed --format %o\\n").done())
-        .containsExactly("0");
+  private boolean isStored(String folderName, String text) {
+    try {
+      for (Path object : objects("old", "")) {
+        if (object.toString().contains(folderName)
+            && Files.readString(object, ISO_8859_1).contains(text)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (NoSuchFileException replaced) {
+      return false;
+    } catch (IOException cause) {
+      throw new UncheckedIOException(cause);
+    }
   }
 
   private CommandResult takeOver(TestCluster cluster, String options) {

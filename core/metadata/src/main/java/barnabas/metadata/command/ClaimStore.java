@@ -247,13 +247,17 @@ public record ClaimStore(long brokerEpoch, String storeId) implements Command.Wi
     }
 
     private static RemotePointerSet confirmed(RemotePointer pointer, Partition partition) {
+      // After a recovery, the records that are given up may be this cluster's own later uploads.
+      long givenUpEnd =
+          partition.adoption == RemotePointer.Adoption.OWN ? partition.replacedEndOffset : 0;
+      long formerEnd =
+          Math.max(pointer.takeOver().formerEndOffset(), pointer.manifest().endOffset());
       return pointer
           .event(partition.id)
           .withSweep(null)
           .withReplacedEndOffset(partition.replacedEndOffset)
           .withAdoption(partition.adoption.code())
-          .withFormerEndOffset(
-              Math.max(pointer.takeOver().formerEndOffset(), pointer.manifest().endOffset()));
+          .withFormerEndOffset(Math.max(formerEnd, givenUpEnd));
     }
   }
 }

@@ -22,6 +22,8 @@ public final class RecoveredImage {
   /// A million blocks.
   private static final long PRODUCER_ID_SKIP = 1_000_000_000;
 
+  private static final String INTERRUPTED_TAKE_OVER = "its quorum was recovered during a take-over";
+
   private RecoveredImage() {}
 
   /// The image after one more recovery. All brokers have stopped, and each partition waits for a
@@ -47,7 +49,11 @@ public final class RecoveredImage {
     for (Ownership.Store store : Ownership.Store.values()) {
       Ownership claim = image.remoteLogs().ownership(store);
       if (claim.version() > 0 && !claim.isRefused()) {
-        events.add(claim.superseding(true).event(store));
+        Ownership next =
+            store == Ownership.Store.TIERS && isTakingOver(image)
+                ? claim.refused(claim.origin(), INTERRUPTED_TAKE_OVER, claim.token().generation())
+                : claim.superseding(true);
+        events.add(next.event(store));
       }
     }
     ClusterImage after = image.with(events);
@@ -83,6 +89,14 @@ public final class RecoveredImage {
     return partition.replicas().stream()
         .filter(each -> partition.isr().contains(each) || partition.elr().contains(each))
         .toList();
+  }
+
+  /// Whether an operator's decision is pending. The lost voters may have carried it out and gone
+  /// on, and a second time it would give up the later uploads.
+  private static boolean isTakingOver(ClusterImage image) {
+    return image.remoteLogs().pointers().values().stream()
+        .flatMap(topic -> topic.values().stream())
+        .anyMatch(pointer -> pointer.adoption() != RemotePointer.Adoption.NONE);
   }
 
   private static PartitionState recovering(PartitionState before, Set<Integer> survivors) {

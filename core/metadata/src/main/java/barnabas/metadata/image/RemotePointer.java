@@ -35,7 +35,8 @@ public record RemotePointer(
   /// The unfinished work of a take-over of the store.
   ///
   /// @param adoption the operator's decision, until the next manifest
-  /// @param replacedEndOffset the end of the replicas' logs that the operator has agreed to replace
+  /// @param replacedEndOffset the end of the records that the operator has agreed to replace: of
+  ///   the replicas' logs or, if the pointer's manifest stays, of the store's
   /// @param formerEndOffset the remote end before the take-over, until a manifest reaches it again.
   ///   Replicas may have deleted records before it that the store has lost
   public record TakeOver(Adoption adoption, long replacedEndOffset, long formerEndOffset) {

@@ -29,11 +29,15 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
   }
 
   /// After tiering is switched off, the objects stay readable until each replica has the records
-  /// that another one has. That needs objects that this log is known to continue.
+  /// that another one has. That needs objects that this log continues. After a recovery, its epochs
+  /// decide that; the replica does not lead before they are loaded.
   private boolean completesLog() {
     return log.endOffset() >= pointer().endOffset()
         && !log.settings().compaction().enabled()
-        && !pointer().awaitsAdoption(leadership.leaderEpoch());
+        && !(pointer().awaitsAdoption(leadership.leaderEpoch())
+            && log.startOffset() < log.endOffset()
+            && isLastEpochLoaded()
+            && hasOtherEpoch());
   }
 
   /// Whether tiering is switched off, and the store still has records.
@@ -141,16 +145,24 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
   }
 
   private boolean knowsEpochs() {
-    return !mayDiverge() || log.isReady(new Need.Epoch(pointer().manifest().lastEpoch()));
+    return !mayDiverge() || isLastEpochLoaded();
+  }
+
+  private boolean isLastEpochLoaded() {
+    return log.isReady(new Need.Epoch(pointer().manifest().lastEpoch()));
   }
 
   private boolean diverges() {
+    return mayDiverge() && hasOtherEpoch();
+  }
+
+  /// Whether the local epoch at the remote end contradicts the manifest's.
+  private boolean hasOtherEpoch() {
     long end = pointer().endOffset();
     int lastEpoch = pointer().manifest().lastEpoch();
-    return mayDiverge()
-        && (log.startOffset() < end
-            ? log.epochs().epochAt(end - 1) != lastEpoch
-            : log.epochs().epochAt(end) < lastEpoch);
+    return log.startOffset() < end
+        ? log.epochs().epochAt(end - 1) != lastEpoch
+        : log.epochs().epochAt(end) < lastEpoch;
   }
 
   /// Without a loss, another epoch would only be a sign of damaged batches.

@@ -86,10 +86,7 @@ public record PartitionTakeOver(
   /// @param prefersOwn whether this cluster's records stay where the store has others
   public Decision decide(boolean prefersOwn) throws IOException {
     Decision choice = choose(prefersOwn);
-    RemoteLog chosen =
-        choice.adoption != Adoption.OWN
-            ? newest
-            : pointer.hasRecords() ? RemoteLog.read(store, prefix, pointer) : null;
+    RemoteLog chosen = choice.adoption == Adoption.OWN ? ownLog() : newest;
     List<Loss> losses = new ArrayList<>(choice.losses);
     for (Manifest.Entry each : chosen == null ? List.<Manifest.Entry>of() : chosen.missing(store)) {
       add(
@@ -103,7 +100,9 @@ public record PartitionTakeOver(
 
   private Decision choose(boolean prefersOwn) throws IOException {
     List<Loss> losses = new ArrayList<>();
-    boolean hasOwn = hasOwnObjects();
+    RemoteLog own = ownLog();
+    // A sweep deletes a manifest before the objects that it names.
+    boolean hasOwn = own != null || !pointer.hasRecords();
     if (newest == null) {
       add(losses, Loss.Kind.MISSING, pointer.startOffset(), pointer.endOffset());
       return new Decision(hasOwn ? Adoption.OWN : Adoption.NEWEST, 0, losses);
@@ -119,12 +118,12 @@ public record PartitionTakeOver(
         Loss.Kind.GIVEN_UP,
         Math.max(start, pointer.manifest().endOffset()),
         Math.min(end, pointer.startOffset()));
-    long commonEnd = commonEnd(newest);
+    long commonEnd = commonEnd(newest, own);
     boolean hasOthers = start < end && (commonEnd < Math.min(end, localEnd) || localEnd < end);
     boolean conflicts = hasOthers || (start < end && precedesEpoch(newest));
     if (hasOwn && (!hasOthers || prefersOwn)) {
       add(losses, Loss.Kind.GIVEN_UP, Math.max(start, commonEnd), hasOthers ? end : 0);
-      return new Decision(Adoption.OWN, 0, losses);
+      return new Decision(Adoption.OWN, local == null ? end : 0, losses);
     }
     long readableStart =
         local == null || pointer.hasRecords() ? pointer.startOffset() : local.startOffset;
@@ -143,29 +142,42 @@ public record PartitionTakeOver(
     }
   }
 
-  /// A sweep deletes a manifest before the objects that it names.
-  private boolean hasOwnObjects() throws IOException {
+  /// The pointer's manifest; null if it has no records, or is gone.
+  private @Nullable RemoteLog ownLog() throws IOException {
     try {
-      return !pointer.hasRecords() || RemoteLog.read(store, prefix, pointer).name().number() > 0;
+      return pointer.hasRecords() ? RemoteLog.read(store, prefix, pointer) : null;
     } catch (DamagedObject _) {
-      return false;
+      return null;
     }
   }
 
-  /// The offset before which the store and the local log have no different records. Logs only grow,
-  /// so they differ at all offsets after the first such one.
-  private long commonEnd(RemoteLog stored) throws IOException {
-    if (local == null) {
-      return isBehind(pointer, newest) ? stored.manifest().endOffset() : pointer.endOffset();
+  /// The offset before which the store and this cluster have no different records. Without a
+  /// leader, only the records that this cluster has uploaded are known.
+  private long commonEnd(RemoteLog stored, @Nullable RemoteLog own) throws IOException {
+    long end = stored.manifest().endOffset();
+    if (local != null) {
+      return firstDifference(
+          stored, local.batchAt::apply, local.startOffset, Math.min(local.endOffset, end));
+    } else if (own == null) {
+      return isBehind(pointer, newest) ? end : pointer.endOffset();
     }
-    long to = Math.min(local.endOffset, stored.manifest().endOffset());
-    long from = Math.max(local.startOffset, stored.manifest().startOffset());
-    if (from >= to || isSame(stored, local, to - 1)) {
+    long from = Math.max(pointer.startOffset(), pointer.compaction().rewrittenOffset());
+    return firstDifference(
+        stored, offset -> batchAt(own, offset), from, Math.min(pointer.endOffset(), end));
+  }
+
+  /// Logs only grow, so they differ at all offsets after the first such one.
+  ///
+  /// @return `to` if there is none
+  private long firstDifference(RemoteLog stored, Batches own, long ownStart, long to)
+      throws IOException {
+    long from = Math.max(ownStart, stored.manifest().startOffset());
+    if (from >= to || isSame(stored, own, to - 1)) {
       return to;
     }
     for (to--; from < to; ) {
       long middle = from + (to - from) / 2;
-      if (isSame(stored, local, middle)) {
+      if (isSame(stored, own, middle)) {
         from = middle + 1;
       } else {
         to = middle;
@@ -176,24 +188,28 @@ public record PartitionTakeOver(
 
   /// A batch that is missing, or that compaction may have changed, counts as the same only if this
   /// cluster has uploaded it.
-  private boolean isSame(RemoteLog stored, LocalLog log, long offset) throws IOException {
+  private boolean isSame(RemoteLog stored, Batches own, long offset) throws IOException {
     if (offset < Math.min(stored.manifest().compaction().rewrittenOffset(), pointer.endOffset())) {
       return true;
     }
-    List<BatchId> batches = new ArrayList<>();
     try {
-      RemoteObject object = stored.object(store, stored.objectsFrom(store, offset).getFirst());
-      object.scan(
-          store,
-          offset,
-          object.holding(offset) + 1,
-          ObjectContent.BLOCK_BYTES,
-          () -> true,
-          (batch, _) -> batches.add(BatchId.of(batch)));
+      return batchAt(stored, offset).equals(own.at(offset));
     } catch (DamagedObject _) {
       return offset < pointer.endOffset();
     }
-    return batches.getFirst().equals(log.batchAt.apply(offset));
+  }
+
+  private BatchId batchAt(RemoteLog log, long offset) throws IOException {
+    List<BatchId> batches = new ArrayList<>();
+    RemoteObject object = log.object(store, log.objectsFrom(store, offset).getFirst());
+    object.scan(
+        store,
+        offset,
+        object.holding(offset) + 1,
+        ObjectContent.BLOCK_BYTES,
+        () -> true,
+        (batch, _) -> batches.add(BatchId.of(batch)));
+    return batches.getFirst();
   }
 
   /// Whether a local log that begins after the stored records has an earlier leader epoch.
@@ -202,5 +218,9 @@ public record PartitionTakeOver(
         && local.startOffset >= stored.manifest().endOffset()
         && local.startOffset < local.endOffset
         && local.batchAt.apply(local.startOffset).leaderEpoch < stored.epochs().latest();
+  }
+
+  private interface Batches {
+    BatchId at(long offset) throws IOException;
   }
 }

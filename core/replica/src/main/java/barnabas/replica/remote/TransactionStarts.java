@@ -30,11 +30,28 @@ final class TransactionStarts {
         .forEach(each -> search.open.add(each.producerId()));
     long end = log.manifest().endOffset();
     while (!search.open.isEmpty() && end > log.manifest().startOffset()) {
-      Manifest.Entry entry = log.objectsFrom(store, end - 1).getFirst();
-      search.read(store, log.object(store, entry));
-      end = entry.baseOffset();
+      end = search.readBefore(store, log, end);
     }
     return search.starts;
+  }
+
+  /// Reads the object that ends at an offset, and returns its first offset. A transaction may begin
+  /// before a damaged object or page, so the search goes on there.
+  private long readBefore(ObjectStore store, RemoteLog log, long end) throws IOException {
+    long start =
+        RemoteLog.holding(log.manifest().pages(), end - 1) instanceof Manifest.Entry page
+            ? page.baseOffset()
+            : end - 1;
+    try {
+      Manifest.Entry entry = log.objectsFrom(store, end - 1).getFirst();
+      start = entry.baseOffset();
+      read(store, log.object(store, entry));
+    } catch (DamagedObject _) {
+      for (long producerId : open) {
+        starts.put(producerId, start);
+      }
+    }
+    return start;
   }
 
   /// A transaction begins after its producer's previous marker. A producer's first transaction has
