@@ -25,8 +25,14 @@ record OwnershipEvidence(
       return "it is a rehearsal, and its tables are those of the original cluster";
     } else if (store == Ownership.Store.TABLES && image.remoteLogs().tiers().isRefused()) {
       return "it does not own its remote store either";
+    } else if (!now.newest().successor().isEmpty()) {
+      return "cluster %s was rebuilt from the store, and has taken it over"
+          .formatted(now.newest().successor());
+    } else if (hasRival(claim, now) && Identity.isRehearsal(image.clusterId())) {
+      return "another rehearsal has used the store. Stop both, delete the folder %s/ there, and rehearse with a new copy"
+          .formatted(image.clusterId());
     } else if (hasRival(claim, now) || (claim.yields() && isStillRenewed(claim, first, now))) {
-      return "another cluster with its id has changed the store since%s. Either this cluster is a copy of that one, or its disks were put back to an earlier state"
+      return "another cluster with its id has used the store%s. Either this cluster is a copy of that one, or its disks were put back to an earlier state"
           .formatted(describe(now.newest()));
     } else if (isRestored(claim, now)) {
       return "the store lacks what this cluster has last written there. The store may have been put back to an earlier state";

@@ -253,9 +253,10 @@ final class OwnershipRenewer {
       return false;
     }
     first = null;
-    int generation = now.tokens().isEmpty() ? 0 : now.tokens().getLast().generation();
+    int generation =
+        now.tokens().isEmpty() ? Ownership.NO_TOKENS : now.tokens().getLast().generation();
     submitUnless(
-        claim().refusal().equals(reason) && claim().rivalGeneration() >= generation,
+        claim().refusal().equals(reason) && claim().rivalGeneration() == generation,
         claim().refused(origin, reason, generation));
     return true;
   }
@@ -325,7 +326,8 @@ final class OwnershipRenewer {
         shard.loop().wallMs(),
         (int) intervalMs,
         node.disks().getFirst().path(),
-        addresses(shard.image().brokers().values().stream()));
+        addresses(shard.image().brokers().values().stream()),
+        "");
   }
 
   private static List<String> addresses(Stream<Broker> brokers) {

@@ -1,6 +1,5 @@
 package barnabas.tools.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.connection.BlockingAdmin;
@@ -19,7 +18,6 @@ import barnabas.metadata.image.Predecessors;
 import barnabas.metadata.image.RemoteLogs;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.TierConfigs;
-import barnabas.objects.TierStore;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatches;
 import barnabas.replica.remote.NewestManifest;
@@ -102,6 +100,12 @@ final class OwnStoreTakeOver {
     return RemoteLogs.of(EventCodec.decode(response.events()));
   }
 
+  /// The brokers' `remote.log.storage.url`; empty if they have none.
+  String brokersLocation() {
+    var broker = ConfigAdmin.Resource.broker(cluster.brokers().firstKey());
+    return RebuildRun.configs(target, broker).getOrDefault(TierConfigs.URL, "");
+  }
+
   boolean needsRemoteStore() {
     return state.tiers().isRefused() || !state.tables().isRefused();
   }
@@ -109,9 +113,11 @@ final class OwnStoreTakeOver {
   /// Compares the cluster with the store, and prints what a take-over would do.
   ///
   /// @param store null unless [#needsRemoteStore]
+  /// @param location the store's URL
   /// @param waits whether to make sure first that the other cluster has stopped
   /// @return false if the cluster is the owner, and the store has all of its manifests
-  boolean plan(@Nullable ObjectStore store, boolean prefersOwn, boolean waits) throws IOException {
+  boolean plan(@Nullable ObjectStore store, String location, boolean prefersOwn, boolean waits)
+      throws IOException {
     for (Ownership.Store each : Ownership.Store.values()) {
       if (state.ownership(each).isRefused()) {
         terminal.println(
@@ -120,14 +126,13 @@ final class OwnStoreTakeOver {
       }
     }
     if (store != null && state.tiers().version() > 0) {
-      requireOwnStore(store);
+      OwnerTokens.Listing found = tokens().read(store);
+      requireOwnStore(found, location);
       if (state.tiers().isRefused()) {
+        requireNoSuccessor(store, found.newest().successor());
         if (waits) {
           OwnerActivity.requireStopped(
-              store,
-              OwnerTokens.of(Ownership.Store.TIERS, clusterId, state.tiers().origin()),
-              target,
-              "stop it, or take away its access to the store");
+              store, tokens(), target, "stop it, or take away its access to the store");
         }
         compareTopics(store);
       }
@@ -159,14 +164,32 @@ final class OwnStoreTakeOver {
                 topics.values().stream().filter(each -> ids.contains(each.topicId())).toList()));
   }
 
-  private void requireOwnStore(ObjectStore store) throws IOException {
-    String expected = brokerConfigs.getOrDefault(TierConfigs.STORE_ID, "");
-    if (!expected.isEmpty()
-        && !(store.list("").containsKey(TierStore.ID)
-            && new String(store.get(TierStore.ID), UTF_8).strip().equals(expected))) {
+  /// The brokers act on what this command has found, so it must have read their store. A mistyped
+  /// path would look like a store that has lost everything.
+  private void requireOwnStore(OwnerTokens.Listing found, String location) {
+    Ownership claim = state.tiers();
+    boolean brokersFindNone =
+        claim.isRefused()
+            ? claim.rivalGeneration() == Ownership.NO_TOKENS
+            : claim.token().nonce() == 0;
+    if (found.tokens().isEmpty() && !(brokersFindNone && location.equals(brokersLocation()))) {
       throw new ToolFailure(
-          "this is not the cluster's store; give the brokers' " + TierConfigs.URL);
+          "%s is not this cluster's store, or can't be reached from this machine: it lacks %s. The brokers' %s is %s"
+              .formatted(location, tokens().folder(), TierConfigs.URL, brokersLocation()));
     }
+  }
+
+  /// A successor serves the same objects, and renews no token in this cluster's folder.
+  private static void requireNoSuccessor(ObjectStore store, String successor) throws IOException {
+    if (!successor.isEmpty() && !store.list(successor + "/").isEmpty()) {
+      throw new ToolFailure(
+          "cluster %s has taken over this cluster's objects. Use that cluster, or rebuild from it. Only if it is gone for good, delete its folder %s/ in the store and run this again"
+              .formatted(successor, successor));
+    }
+  }
+
+  private OwnerTokens tokens() {
+    return OwnerTokens.of(Ownership.Store.TIERS, clusterId, state.tiers().origin());
   }
 
   /// Finds what the other cluster has added, and what this one's own state would delete.

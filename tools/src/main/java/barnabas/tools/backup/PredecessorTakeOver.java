@@ -7,6 +7,7 @@ import barnabas.client.ConfigAdmin;
 import barnabas.client.Topology;
 import barnabas.metadata.image.Ownership;
 import barnabas.metadata.image.Predecessors;
+import barnabas.quorum.Identity;
 import barnabas.replica.remote.NewestManifest;
 import barnabas.replica.remote.OwnerTokens;
 import barnabas.replica.remote.RemoteLog;
@@ -40,6 +41,10 @@ record PredecessorTakeOver(ObjectStore store, Endpoint target, Terminal terminal
   void run(boolean force, boolean execute) throws IOException {
     Topology cluster = target.describe();
     String id = requireNonNull(cluster.clusterId());
+    if (Identity.isRehearsal(id)) {
+      throw new ToolFailure(
+          "this cluster is a rehearsal, which never changes the original's objects; nothing was changed");
+    }
     List<String> predecessors = new StateCheck(store, target, cluster, notes).require();
     Set<Uuid> topics =
         cluster.topics().values().stream().map(Topology.Topic::id).collect(Collectors.toSet());
@@ -70,15 +75,17 @@ record PredecessorTakeOver(ObjectStore store, Endpoint target, Terminal terminal
       WorkQueue.forEach(inherited, own -> requireAllInherited(store, own, predecessors));
       for (StoredCluster old : origins) {
         requireUndamaged(old, topics);
-        if (execute) {
-          OwnerActivity.requireStopped(
-              store, tokens(old), target, "stop it and rebuild again, or add --force");
-        }
       }
     }
     if (execute) {
+      for (StoredCluster old : isRepeated ? List.<StoredCluster>of() : origins) {
+        OwnerActivity.requireStopped(store, tokens(old), target, "stop it, and rebuild again");
+      }
       for (StoredCluster old : origins) {
-        tokens(old).supersede(store, OwnerDetails.DEFAULT.withTimeMs(System.currentTimeMillis()));
+        tokens(old)
+            .supersede(
+                store,
+                OwnerDetails.DEFAULT.withTimeMs(System.currentTimeMillis()).withSuccessor(id));
       }
       SortedMap<String, @Nullable String> owner = new TreeMap<>();
       owner.put(Predecessors.OWNER_KEY, id);

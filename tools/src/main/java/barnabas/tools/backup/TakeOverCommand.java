@@ -28,17 +28,14 @@ import picocli.CommandLine.Parameters;
       "It is needed after a disk or the store was copied or put back, and after a rebuild.",
       "The former owner must be stopped. The command first says what would be lost."
     },
-    footer = {
-      "  ./barnabas cluster take-over s3://history/main",
-      "  ./barnabas cluster take-over s3://history/main --execute"
-    })
+    footer = {"  ./barnabas cluster take-over", "  ./barnabas cluster take-over --execute"})
 public final class TakeOverCommand implements Callable<Integer> {
   private final Terminal terminal;
 
   @Parameters(
       paramLabel = "STORE",
       arity = "0..1",
-      description = "The brokers' remote.log.storage.url; not needed for tables alone.")
+      description = "The remote store (default: the brokers' remote.log.storage.url).")
   @Nullable String location;
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
@@ -62,19 +59,23 @@ public final class TakeOverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     var notes = new Notes(terminal, "take-over");
-    try (ObjectStore store = location == null ? null : RepositoryOptions.store(location);
-        Endpoint target = Endpoint.patient(connecting, notes::add)) {
+    try (Endpoint target = Endpoint.patient(connecting, notes::add)) {
       var schemas =
           new SchemaCopy(target, new RegistryMerge(connecting, registry, terminal), notes);
       var own = new OwnStoreTakeOver(target, schemas, terminal, notes);
-      if (store == null && own.needsRemoteStore()) {
+      String url = location == null ? own.brokersLocation() : location;
+      if (url.isEmpty() && own.needsRemoteStore()) {
         throw ToolFailure.usage("give the brokers' " + TierConfigs.URL);
-      } else if (!own.plan(store, keepsOwn, execute)) {
-        new PredecessorTakeOver(requireNonNull(store), target, terminal, notes).run(force, execute);
-      } else if (execute && own.losesRecords() && !force) {
-        throw new ToolFailure("nothing was changed; add --force to accept these losses");
-      } else if (execute) {
-        own.execute();
+      }
+      try (ObjectStore store = url.isEmpty() ? null : RepositoryOptions.store(url)) {
+        if (!own.plan(store, url, keepsOwn, execute)) {
+          new PredecessorTakeOver(requireNonNull(store), target, terminal, notes)
+              .run(force, execute);
+        } else if (execute && own.losesRecords() && !force) {
+          throw new ToolFailure("nothing was changed; add --force to accept these losses");
+        } else if (execute) {
+          own.execute();
+        }
       }
       terminal.println(execute ? "done" : "nothing was changed; add --execute to do it");
     }

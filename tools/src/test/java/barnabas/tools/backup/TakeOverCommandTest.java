@@ -62,6 +62,62 @@ class TakeOverCommandTest extends TieredClusters {
   }
 
   @Test
+  void aRehearsalCannotTakeOverTheOriginalsObjects() throws Exception {
+    TestCluster original = start("old", 1);
+    upload(original, "t", "a:1");
+    original.close();
+    TestCluster.copy(folder.resolve("old"), folder.resolve("copy"));
+    Path directory = folder.resolve("copy/data/node-1");
+    CommandResult.of("", "cluster", "recover", directory.toString(), "--rehearsal", "--execute")
+        .done();
+
+    TestCluster copy = start("copy", 1, "cluster.id", "old-rehearsal");
+
+    // Until its leader has a manifest, the command acts on the rehearsal's own folder.
+    copy.await(
+        "the refusal", () -> takeOver(copy, " --execute --force").err().contains("is a rehearsal"));
+    assertThat(copy.records("t")).containsExactly("a:1");
+    assertThat(objects("old", ".manifest")).isNotEmpty();
+  }
+
+  @Test
+  void anotherPathIsNotTakenForTheStore() throws Exception {
+    TestCluster cluster = start("old", 1);
+    cluster.run("topics create t" + TIERED).done();
+    cluster.await("the first token", () -> !objects("old", ".owner").isEmpty());
+    cluster.copyFolders();
+    cluster.produce("t", "a:1");
+    awaitUpload(cluster, "t", 1);
+    String mistyped = "cluster take-over " + folder.resolve("stroe") + " --execute --force";
+    assertThat(cluster.run(mistyped).refused()).contains("is not this cluster's store");
+    cluster.rollBack();
+    awaitRefusal(cluster);
+
+    assertThat(cluster.run(mistyped).refused()).contains("is not this cluster's store");
+
+    cluster.run("cluster take-over --execute").done();
+    assertThat(cluster.records("t")).containsExactly("a:1");
+  }
+
+  @Test
+  void aClusterAndItsRebuiltSuccessorAreNeverBothOwners() throws Exception {
+    TestCluster old = start("old", 1);
+    upload(old, "t", "a:1");
+    old.await("the state", () -> plan().contains("\"end\":1"));
+    TestCluster copy = start("new", 1);
+    rebuild(copy, " --execute").done();
+    copy.await(
+        "the refusal", () -> takeOver(copy, " --execute --force").refused().contains("still runs"));
+
+    old.restart(() -> takeOver(copy, " --execute").done());
+
+    old.await("the warning", () -> old.run("cluster").out().contains("cluster new was rebuilt"));
+    assertThat(takeOver(old, " --execute --force").refused())
+        .contains("cluster new has taken over");
+    assertThat(copy.records("t")).containsExactly("a:1");
+  }
+
+  @Test
   void aDiskFromAnEarlierTimeAdoptsRecordsAndTopics() throws Exception {
     TestCluster cluster = start("old", 1);
     upload(cluster, "t", "a:1");

@@ -22,6 +22,8 @@ class TakeOverMutants {
     "tools.backup.OwnStoreTakeOver, losesRecords, recordsThatTheStoreWouldReplaceAreNamedAndNeedForce",
     "tools.backup.RemoteTopics, mayBeOfAnotherOrigin, aRebuildGetsOnlyTheTopicsOfTheNamedOrigin",
     "tools.backup.PredecessorTakeOver, requireAllInherited, objectsWithoutTheirManifestAreNotDeletedWithoutForce",
+    "tools.backup.OwnStoreTakeOver, requireOwnStore, anotherPathIsNotTakenForTheStore",
+    "tools.backup.OwnStoreTakeOver, requireNoSuccessor, aClusterAndItsRebuiltSuccessorAreNeverBothOwners",
     "replica.remote.ManifestDraft, abortUnmarked, aTransactionThatWasUploadedInPartIsAbortedByARebuild"
   })
   void aTestRevealsAMissingSafeguard(String type, String method, String test) throws Exception {

@@ -56,7 +56,7 @@ public record TierMetrics(TierRow row, @Nullable String delay, @Nullable String 
     if (status.problem() != null) {
       return partition.isLeading()
           ? "remote storage can't be updated: " + status.problem()
-          : "the partition is unavailable until remote storage works: %s. Only if its objects are gone for good, as when a recovery brings back a deleted topic: delete the topic, or keep its local records with remote.storage.enable=false and remote.log.delete.on.disable=true"
+          : "the partition is unavailable until remote storage works: %s. If its objects are gone for good, as when a recovery brings back a deleted topic, './barnabas cluster take-over' shows how it can go on"
               .formatted(status.problem());
     } else if (blockedMs >= OVERDUE_MS) {
       return "an open transaction has blocked uploads at offset %d for %d min; see './barnabas transactions list'"

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 ///   stopped, as by a recovery of the quorum. The cluster then gives way to an owner that still
 ///   runs
 /// @param refusal why the cluster is not the owner; empty if nothing shows that
-/// @param rivalGeneration with a refusal, the highest generation in the store
+/// @param rivalGeneration with a refusal, the highest generation in the store, or [#NO_TOKENS]
 public record Ownership(
     long version,
     String origin,
@@ -41,6 +41,9 @@ public record Ownership(
 
   /// A forgotten attempt can only cause a needless refusal.
   private static final int ATTEMPTS_MAX = 16;
+
+  /// The [#rivalGeneration] if the brokers have found no token at all.
+  public static final int NO_TOKENS = -1;
 
   /// The stores that a cluster's brokers change.
   public enum Store {
@@ -90,7 +93,7 @@ public record Ownership(
 
   /// The sentences with which the log and the health report a refusal.
   public String warning(Store store) {
-    return "This cluster is not the owner of the store in %s, so %s: %s. If this cluster should be the owner, stop the other one, and run './barnabas cluster take-over'"
+    return "This cluster is not the owner of the store in %s, so %s: %s. If this cluster should be the owner, stop any other that uses the store, and run './barnabas cluster take-over'"
         .formatted(
             store.setting,
             store == Store.TIERS

@@ -107,7 +107,8 @@ public record PartitionTakeOver(
       add(losses, Loss.Kind.MISSING, pointer.startOffset(), pointer.endOffset());
       return new Decision(hasOwn ? Adoption.OWN : Adoption.NEWEST, 0, losses);
     } else if (newest.name().equals(ObjectName.of(pointer.manifest()))) {
-      return new Decision(Adoption.OWN, 0, losses);
+      // A rehearsal's pointer names a manifest in its predecessor's folder.
+      return new Decision(hasOwn ? Adoption.OWN : Adoption.NEWEST, 0, losses);
     }
     long start = newest.manifest().startOffset();
     long end = newest.manifest().endOffset();
