@@ -124,7 +124,8 @@ final class ChildRun implements Child.Listener {
           RIGHT,
           CHANGED,
           VERDICT,
-          TABLES -> {
+          TABLES,
+          CLAIM -> {
         if (!owner.asked(message, child())) {
           log.warn("{} sent an unexpected message: {}", role.name(), message);
         }

@@ -245,19 +245,17 @@ final class TableWriter implements AutoCloseable {
       RecordReader reader) {
     Losses losses = Losses.after(table, config);
     Position from = position(config, table, errors, losses);
-    Function<Position, TopicReader> topics =
-        start -> new TopicReader(context.log().admin(), config, bounds, start, losses);
-    TopicReader read = topics.apply(from);
+    var read = new TopicReader(context.log().admin(), config, bounds, from, losses);
     if (bounds.epochs().equals(checkedEpochs)) {
       read.skipIdle();
     }
     Layout layout = Layout.stored(table, config);
     if (layout == null) {
       commitGroup(read.position(0, Map.of()));
-      layout = Layout.choose(table, config, topics.apply(from), reader, turns(LONG_TURNS));
+      var sample = new TopicReader(context.log().admin(), config, bounds, from, losses);
+      layout = Layout.choose(table, config, sample, reader, turns(LONG_TURNS));
     }
-    // The writer's own snapshot on top keeps the position when other engines expire the earlier
-    // ones.
+    // The writer's own snapshot on top keeps the position when other engines expire earlier ones.
     boolean isForeign = table.foreignChange() != PinnedTable.ForeignChange.NONE;
     if (layout == null) {
       if (from.topicId().isEmpty() || isForeign) {
