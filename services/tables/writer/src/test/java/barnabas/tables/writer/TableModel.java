@@ -258,6 +258,7 @@ final class TableModel {
     if (hasStarted) {
       predict(unread, isPresent, certain, possible);
     }
+    predictKeys(unread, isPresent, possible);
 
     Set<Loss> named = resumeUntilRunning();
 
@@ -332,9 +333,6 @@ final class TableModel {
     }
     if (!unread.stream().allMatch(isPresent)) {
       possible.add(Loss.COMPACTION);
-      if (hasChanges) {
-        possible.add(Loss.KEYS);
-      }
     }
     if (hasKeys && state.partitionCount != topic.partitionCount()) {
       boolean wasAccepted = isCut && writtenPartitionCount == topic.partitionCount();
@@ -348,6 +346,13 @@ final class TableModel {
     }
     if ((isChanged || isCut) && !equalsTopic(isPresent)) {
       possible.add(Loss.ENGINE);
+    }
+  }
+
+  /// A tombstone whose change is gone does not tell the source of its key schema.
+  private void predictKeys(List<Sent> unread, Predicate<Sent> isPresent, Set<Loss> possible) {
+    if (hasChanges && !unread.stream().allMatch(isPresent)) {
+      possible.add(Loss.KEYS);
     }
   }
 
