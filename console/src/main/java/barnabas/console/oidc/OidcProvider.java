@@ -213,7 +213,11 @@ final class OidcProvider {
   }
 
   /// Some providers never send `auth_time`, and their users could not log in again after a logout.
+  /// So only a configured `max_age` requires that claim (OpenID Connect Core 2).
   private void requireRecent(IDTokenClaimsSet claims, String verifier) throws LoginRefusal {
+    if (claims.getAuthenticationTime() == null && parameters(false).containsKey("max_age")) {
+      throw new LoginRefusal("the ID token has no auth_time, which max_age requires");
+    }
     int dot = verifier.indexOf('.');
     if (dot >= 0
         && claims.getAuthenticationTime() != null

@@ -140,6 +140,15 @@ class OidcProviderTest {
     assertThat(logsIn(claims, reauthenticate)).isEqualTo(isAccepted);
   }
 
+  @ParameterizedTest
+  @CsvSource({"prompt=login, true", "max_age=600, false"})
+  void onlyAConfiguredMaxAgeRequiresTheTimeOfTheAuthentication(
+      String parameters, boolean isAccepted) throws Exception {
+    provider = provider("issuer", issuer, "parameters", parameters);
+
+    assertThat(logsIn(claims(issuer), true)).isEqualTo(isAccepted);
+  }
+
   /// Keycloak's document has the outer address everywhere, only for the browser, or nowhere.
   @ParameterizedTest
   @ValueSource(strings = {"none", "URL/(?=token|keys)", "URL/?"})
