@@ -111,8 +111,8 @@ final class OwnershipRenewer {
     }
     if (claim().isRefused() && !claim().refusal().equals(before.refusal())) {
       LOG.error("{}", claim().warning(store));
-    } else if (before.isRefused() && !claim().isRefused()) {
-      LOG.info("this cluster is the owner of {} again", store.setting());
+    } else if (before.isRefused() && !claim().isRefused() && isWanted()) {
+      LOG.info("this cluster claims {} again", store.setting());
     }
     changed |=
         !delta.changedBrokers().isEmpty()

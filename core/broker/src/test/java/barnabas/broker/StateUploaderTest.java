@@ -61,10 +61,10 @@ class StateUploaderTest {
     nodes.world.runFor(5 * ROUND_MS);
 
     assertThat(requests()).isEqualTo(before);
-    // A write, a listing and a deletion, at most once a second.
+    // A write, two listings and a deletion, at most once a second; and the index of a new range.
     assertThat(store.renewalRequests() - renewalsBefore)
-        .isBetween(3L, 3L * (5 * ROUND_MS / 1_000 + 1));
-    assertThat(store.objects().keySet()).filteredOn(name -> name.endsWith(".owner")).hasSize(2);
+        .isBetween(4L, 4L * (5 * ROUND_MS / 1_000 + 3));
+    assertThat(store.objects().keySet()).filteredOn(name -> name.contains("/tokens/")).hasSize(2);
   }
 
   @Test

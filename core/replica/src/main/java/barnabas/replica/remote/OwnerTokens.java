@@ -18,12 +18,18 @@ import java.util.regex.Pattern;
 ///
 /// No conditional write is needed. Each contender stores a token with a name of its own, and then
 /// lists the folder. Of two that do so at once, at least one sees the other's token.
+///
+/// A bucket with versioning keeps a delete marker for each name, and a listing has to skip those.
+/// So each *range* of 256 numbers has a subfolder, and an index names the ranges in use.
 public record OwnerTokens(String folder) {
   /// The longest time between two renewals. A single node waits twice as long after a crash, and
-  /// each renewal costs two billed requests.
+  /// each renewal costs three billed requests.
   public static final int INTERVAL_MS_MAX = 5_000;
 
   private static final HexFormat HEX = HexFormat.of();
+  private static final String INDEX = "index/";
+  private static final String TOKENS = "tokens/";
+  private static final Pattern INDEX_FILE = Pattern.compile("([0-9a-f]{8}-[0-9a-f]{14})\\.owner");
   private static final Pattern FILE =
       Pattern.compile("([0-7][0-9a-f]{7})-([0-7][0-9a-f]{15})-([0-9a-f]{8})\\.owner");
 
@@ -72,8 +78,9 @@ public record OwnerTokens(String folder) {
   public Listing renew(ObjectStore store, Ownership claim, int nonce, OwnerDetails details)
       throws IOException {
     Ownership.Token next = claim.next(nonce);
-    store.put(path(next), RemoteCodec.encode(details));
-    List<Ownership.Token> tokens = new ArrayList<>(list(store));
+    put(store, next, details);
+    List<String> ranges = rangesWith(store, next);
+    List<Ownership.Token> tokens = list(store, ranges);
     if (!tokens.remove(next)) {
       throw new IOException("the store does not list the new object " + path(next));
     } else if (tokens.stream().anyMatch(claim::isRival) || isLost(claim, tokens)) {
@@ -81,6 +88,11 @@ public record OwnerTokens(String folder) {
       return read(store);
     }
     store.delete(tokens.stream().filter(claim.token()::isAfter).map(this::path).toList());
+    for (String range : ranges) {
+      if (range.compareTo(range(claim.token())) < 0) {
+        store.delete(indexPath(range));
+      }
+    }
     return new Listing(List.of(claim.token(), next), details);
   }
 
@@ -90,7 +102,9 @@ public record OwnerTokens(String folder) {
     List<Ownership.Token> tokens = list(store);
     int generation = tokens.isEmpty() ? 0 : tokens.getLast().generation();
     // A recovery of that cluster raises its generation by one.
-    store.put(path(new Ownership.Token(generation + 2, 0, 1)), RemoteCodec.encode(successor));
+    var token = new Ownership.Token(generation + 2, 0, 1);
+    put(store, token, successor);
+    var _ = rangesWith(store, token);
   }
 
   /// Whether the store lacks the token that the cluster has left there.
@@ -98,26 +112,76 @@ public record OwnerTokens(String folder) {
     return claim.token().nonce() != 0 && !tokens.contains(claim.token());
   }
 
-  private List<Ownership.Token> list(ObjectStore store) throws IOException {
-    return store.list(folder).keySet().stream()
-        .map(FILE::matcher)
+  private void put(ObjectStore store, Ownership.Token token, OwnerDetails details)
+      throws IOException {
+    store.put(path(token), RemoteCodec.encode(details));
+  }
+
+  /// The names of the ranges that may have tokens, in ascending order.
+  private List<String> ranges(ObjectStore store) throws IOException {
+    return store.list(folder + INDEX).keySet().stream()
+        .map(INDEX_FILE::matcher)
         .filter(Matcher::matches)
-        .map(
-            name ->
-                new Ownership.Token(
-                    HexFormat.fromHexDigits(name.group(1)),
-                    HexFormat.fromHexDigitsToLong(name.group(2)),
-                    HexFormat.fromHexDigits(name.group(3))))
+        .map(name -> name.group(1))
         .toList();
   }
 
+  /// The same, after adding the range of a token that was just stored.
+  private List<String> rangesWith(ObjectStore store, Ownership.Token token) throws IOException {
+    List<String> ranges = ranges(store);
+    if (ranges.contains(range(token))) {
+      return ranges;
+    }
+    store.put(indexPath(range(token)), RemoteCodec.encode(OwnerDetails.DEFAULT));
+    return ranges(store);
+  }
+
+  /// An owner may go on to its next range, and empty the last one, between the two listings. The
+  /// store must not look empty then.
+  private List<Ownership.Token> list(ObjectStore store) throws IOException {
+    List<String> ranges = ranges(store);
+    List<Ownership.Token> tokens = list(store, ranges);
+    while (tokens.isEmpty()) {
+      List<String> later = ranges(store);
+      if (later.equals(ranges)) {
+        break;
+      }
+      ranges = later;
+      tokens = list(store, ranges);
+    }
+    return tokens;
+  }
+
+  private List<Ownership.Token> list(ObjectStore store, List<String> ranges) throws IOException {
+    List<Ownership.Token> tokens = new ArrayList<>();
+    for (String range : ranges) {
+      for (String file : store.list(folder + TOKENS + range + "/").keySet()) {
+        Matcher name = FILE.matcher(file);
+        if (name.matches()) {
+          tokens.add(
+              new Ownership.Token(
+                  HexFormat.fromHexDigits(name.group(1)),
+                  HexFormat.fromHexDigitsToLong(name.group(2)),
+                  HexFormat.fromHexDigits(name.group(3))));
+        }
+      }
+    }
+    return tokens;
+  }
+
+  /// The tokens of a range differ only in the last byte of their numbers, and in their nonces.
+  private static String range(Ownership.Token token) {
+    return HEX.toHexDigits(token.generation())
+        + "-"
+        + HEX.toHexDigits(token.number() >> Byte.SIZE, 14);
+  }
+
+  private String indexPath(String range) {
+    return folder + INDEX + range + ".owner";
+  }
+
   private String path(Ownership.Token token) {
-    return folder
-        + HEX.toHexDigits(token.generation())
-        + "-"
-        + HEX.toHexDigits(token.number())
-        + "-"
-        + HEX.toHexDigits(token.nonce())
-        + ".owner";
+    return "%s%s%s/%08x-%016x-%08x.owner"
+        .formatted(folder, TOKENS, range(token), token.generation(), token.number(), token.nonce());
   }
 }
