@@ -39,6 +39,25 @@ class TieredBacklogTest {
     topic.assertReadsFrom(start);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void uploadsGetPriorityOnlyIfTheirBacklogGrows(boolean grows) {
+    var topic = new TieredTopic(1, "remote.storage.enable", "false");
+    topic.nodes.configure(
+        ConfigResource.ALL_BROKERS, "remote.log.manager.copy.max.bytes.per.second", "300000");
+    topic.write(400);
+
+    topic.configure("remote.storage.enable", "true");
+    for (int second = 0; grows && second < 25; second++) {
+      topic.write(30);
+      topic.nodes.world.runFor(1_000);
+    }
+    topic.awaitOnlyRemote();
+
+    assertThat(topic.store.lateTasks() > 0).isEqualTo(grows);
+    topic.assertReadsFrom(0);
+  }
+
   @Test
   void slowUploadsSkipExpiredSegments() {
     var topic = new TieredTopic(1, "retention.bytes", "3000000");

@@ -24,20 +24,28 @@ public interface RemoteStorage {
   /// @param owner where the outcome is delivered, after this call has returned
   <T> void run(Loop owner, Pool pool, Task<T> task, Outcome<T> outcome);
 
-  /// The tasks of one pool never wait for those of another.
+  /// Readers, copiers and renewals never wait for each other.
   enum Pool {
     /// A client waits for the task.
     READER,
     /// Uploads, compaction and deletions.
     COPIER,
+    /// The copier's threads, for the uploads of a partition that grows faster than it is uploaded.
+    /// Their reads have the priority [Disk.Priority#FLUSH], since the disk would otherwise fill up.
+    LATE_COPIER,
     /// The renewal of the store's ownership, which another cluster must see on time.
-    OWNER
+    OWNER;
+
+    /// Whether the tasks may change objects that only the store's owner may change.
+    public boolean needsOwnership() {
+      return this == COPIER || this == LATE_COPIER;
+    }
   }
 
   /// A piece of blocking work.
   interface Task<T> {
-    /// Must not access state owned by a loop. It may read an open [DiskFile], which then has the
-    /// priority [Disk.Priority#BACKGROUND].
+    /// Must not access state owned by a loop. It may read an open [DiskFile], which then usually
+    /// has the priority [Disk.Priority#BACKGROUND].
     T run(ObjectStore store) throws IOException;
   }
 }

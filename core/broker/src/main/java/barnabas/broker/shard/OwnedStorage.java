@@ -35,7 +35,7 @@ public final class OwnedStorage implements RemoteStorage {
 
   @Override
   public <T> void run(Loop owner, Pool pool, Task<T> task, Outcome<T> outcome) {
-    if (pool == Pool.COPIER) {
+    if (pool.needsOwnership()) {
       whenOwned(
           claim().token().generation(),
           owner.nanos(),

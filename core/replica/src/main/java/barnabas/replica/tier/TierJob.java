@@ -61,6 +61,7 @@ final class TierJob {
   private final int leaderEpoch;
   private final long startOffset;
   private final boolean leading;
+  private final RemoteStorage.Pool pool;
   private final Consumer<@Nullable IOException> ended;
   private @Nullable UploadRange range;
   private @Nullable WholeUpload whole;
@@ -69,15 +70,18 @@ final class TierJob {
   /// The manifest with the result of a compaction step.
   private @Nullable ObjectName compacted;
 
+  /// @param pool stores the objects
   /// @param ended gets null unless the job has failed
   TierJob(
       TierContext context,
       LocalReplica replica,
       TierPolicy policy,
+      RemoteStorage.Pool pool,
       Consumer<@Nullable IOException> ended) {
     this.context = context;
     this.replica = replica;
     this.policy = policy;
+    this.pool = pool;
     this.ended = ended;
     this.log = policy.tiers().log();
     this.prefix = context.prefix(replica);
@@ -151,7 +155,8 @@ final class TierJob {
         () -> {
           range =
               new UploadRange(
-                  context.loop(),
+                  context,
+                  pool,
                   policy.tiers(),
                   whole == null
                       ? Math.max(startOffset, pointer.endOffset())
@@ -342,7 +347,7 @@ final class TierJob {
             ObjectName.Kind.MANIFEST);
     Map<String, String> configs = image.configs(ConfigResource.topic(topic.name()));
     context.run(
-        RemoteStorage.Pool.COPIER,
+        pool,
         store -> {
           var draft = new ManifestDraft(store, base, name, pointer.sweptNumber());
           edit.apply(draft);

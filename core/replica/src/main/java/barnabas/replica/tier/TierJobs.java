@@ -5,6 +5,7 @@ import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.Tiers;
 import barnabas.replica.model.ReplicaStarts;
 import barnabas.world.Backoff;
+import barnabas.world.RemoteStorage;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -35,9 +36,8 @@ final class TierJobs {
   private final ArrayDeque<Backlog> queue = new ArrayDeque<>();
   private final Map<LocalReplica, WholeUpload> wholeUploads = new LinkedHashMap<>();
 
-  /// The manifest number before each partition's last upload. If that upload is given up, another
-  /// change must take its number, or no sweep deletes its objects.
-  private final Map<LocalReplica, Long> uploadBases = new HashMap<>();
+  /// The state before each partition's last upload, until no further step is due.
+  private final Map<LocalReplica, UploadBase> uploadBases = new HashMap<>();
 
   private final Compactions compactions;
   private int running;
@@ -118,8 +118,8 @@ final class TierJobs {
         policy.next(replica.isLeading(), periodic || compactions.isRunning(replica));
     if (step == TierPolicy.Step.NONE
         && replica.isLeading()
-        && uploadBases.get(replica) instanceof Long base) {
-      if (base != replica.leadership().remote().number()) {
+        && uploadBases.get(replica) instanceof UploadBase base) {
+      if (base.number != replica.leadership().remote().number()) {
         uploadBases.remove(replica);
       } else {
         return replica.settings().tier().enabled() ? TierPolicy.Step.TRIM : TierPolicy.Step.CLEAR;
@@ -167,10 +167,15 @@ final class TierJobs {
 
   private void start(Backlog backlog, TierPolicy policy, TierPolicy.Step step) {
     LocalReplica replica = backlog.replica;
-    var job = new TierJob(context, replica, policy, failure -> ended(backlog, failure));
+    RemoteStorage.Pool pool = RemoteStorage.Pool.COPIER;
     if (step == TierPolicy.Step.UPLOAD) {
-      uploadBases.put(replica, replica.leadership().remote().number());
+      boolean late = isLate(uploadBases.get(replica), policy);
+      uploadBases.put(
+          replica,
+          new UploadBase(replica.leadership().remote().number(), policy.pendingBytes(), late));
+      pool = late ? RemoteStorage.Pool.LATE_COPIER : pool;
     }
+    var job = new TierJob(context, replica, policy, pool, failure -> ended(backlog, failure));
     if (compactions.claim(replica, step) instanceof Compactions.Pass pass) {
       job.run(pass);
     } else if (step == TierPolicy.Step.UPLOAD
@@ -188,6 +193,15 @@ final class TierJobs {
     } else {
       job.run(step);
     }
+  }
+
+  /// Uploads are late once the backlog has grown during one of them, until less than two objects
+  /// wait. A backlog that shrinks anyway, as when tiering is switched on, delays no producer.
+  private static boolean isLate(@Nullable UploadBase last, TierPolicy policy) {
+    long pendingBytes = policy.pendingBytes();
+    return last != null
+        && pendingBytes >= 2L * policy.tiers().settings().objectBytes()
+        && (last.late || pendingBytes > last.pendingBytes);
   }
 
   private void ended(Backlog backlog, @Nullable IOException failure) {
@@ -227,6 +241,10 @@ final class TierJobs {
     running--;
     context.loop().post(this::startNext);
   }
+
+  /// @param number the manifest's. If the upload is given up, another change must take the next
+  ///   number, or no sweep deletes its objects
+  private record UploadBase(long number, long pendingBytes, boolean late) {}
 
   private static final class Backlog {
     private final LocalReplica replica;

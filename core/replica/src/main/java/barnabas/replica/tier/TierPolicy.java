@@ -94,12 +94,18 @@ record TierPolicy(Tiers tiers, long nowMs) {
         local().sizeFrom(endOffset).bytesMin());
   }
 
+  /// The size of the stable records that are not uploaded.
+  long pendingBytes() {
+    return local().sizeFrom(tiers.pendingOffset()).bytes()
+        - local().sizeFrom(stableOffset()).bytes();
+  }
+
   private boolean isUploadDue(boolean periodic) {
     long from = tiers.pendingOffset();
     if (from >= stableOffset()) {
       return false;
     }
-    long bytes = local().sizeFrom(from).bytes() - local().sizeFrom(stableOffset()).bytes();
+    long bytes = pendingBytes();
     if (bytes >= HOURLY_BYTES_MIN && local().needsSpaceOf(bytes)) {
       return true;
     }

@@ -2,6 +2,7 @@ package barnabas.replica.tier;
 
 import barnabas.log.ReadResult;
 import barnabas.log.TierAccess;
+import barnabas.log.file.BytesFile;
 import barnabas.log.producer.AbortedTransaction;
 import barnabas.replica.common.Tiers;
 import barnabas.replica.remote.ObjectContent;
@@ -9,8 +10,8 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 import barnabas.world.FileSlice;
-import barnabas.world.Loop;
 import barnabas.world.Outcome;
+import barnabas.world.RemoteStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,7 +28,10 @@ final class UploadRange {
 
   private static final int FILES_MAX = 64;
 
-  private final Loop loop;
+  private static final int READ_AHEAD_BYTES = 8 << 20;
+
+  private final TierContext context;
+  private final RemoteStorage.Pool pool;
   private final Tiers tiers;
   private final TierAccess log;
   private final long baseOffset;
@@ -38,9 +42,18 @@ final class UploadRange {
   private final Set<String> files = new HashSet<>();
   private long bytesLeft;
 
-  UploadRange(Loop loop, Tiers tiers, long baseOffset, long limitOffset) {
+  /// The selected bytes that may follow before the next read-ahead.
+  private long readAheadLeft;
+
+  UploadRange(
+      TierContext context,
+      RemoteStorage.Pool pool,
+      Tiers tiers,
+      long baseOffset,
+      long limitOffset) {
     this.tiers = tiers;
-    this.loop = loop;
+    this.context = context;
+    this.pool = pool;
     this.log = new TierAccess(tiers.log());
     this.baseOffset = baseOffset;
     this.limitOffset = limitOffset;
@@ -59,7 +72,7 @@ final class UploadRange {
           if (result instanceof ReadResult.Batches batches
               && add(batches, overlapping)
               && hasSpace()) {
-            loop.post(() -> select(outcome));
+            selectNext(outcome);
           } else if (!blocks.isEmpty()) {
             outcome.done(new ObjectContent(baseOffset, blocks, aborted, log.log().epochs()));
           } else if (lostEnd(result) > offset) {
@@ -80,6 +93,40 @@ final class UploadRange {
   void release() {
     slices.forEach(FileSlice::release);
     slices.clear();
+  }
+
+  /// A log reads from the device in the background, which a late upload has found too slow. So its
+  /// own pool brings the next blocks into the page cache first.
+  private void selectNext(Outcome<ObjectContent> outcome) {
+    ObjectContent.Block last = blocks.getLast();
+    readAheadLeft -= last.size();
+    if (pool != RemoteStorage.Pool.LATE_COPIER
+        || readAheadLeft > 0
+        || last.file() instanceof BytesFile) {
+      context.loop().post(() -> select(outcome));
+      return;
+    }
+    int bytes = (int) Math.min(READ_AHEAD_BYTES, bytesLeft);
+    context.run(
+        pool,
+        _ -> readAfter(last, bytes),
+        Outcome.of(
+            count -> {
+              readAheadLeft = count;
+              select(outcome);
+            },
+            // The selection finds the unreadable batches itself, and has them repaired.
+            _ -> select(outcome)));
+  }
+
+  /// In a store task. Returns the number of bytes that were read.
+  private static int readAfter(ObjectContent.Block block, int bytes) throws IOException {
+    ByteBuffer piece = ByteBuffer.allocate(ObjectContent.BLOCK_BYTES);
+    int count = 0;
+    do {
+      count += block.file().read(block.position() + block.size() + count, piece.clear());
+    } while (count < bytes && !piece.hasRemaining());
+    return count;
   }
 
   /// The end of the first batches if they are damaged for good; otherwise -1. They would keep all

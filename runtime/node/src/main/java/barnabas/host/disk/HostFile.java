@@ -94,7 +94,8 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   @Override
   public int read(long position, ByteBuffer target) throws IOException {
     if (target.hasRemaining() && IoBudget.applies() && disk.budget.isRemote()) {
-      readInIfCold(new Range(position, target.remaining()));
+      int aheadBytes = isWarm(position, target.remaining()) ? 0 : disk.budget.readAheadBytes();
+      readInIfCold(new Range(position, Math.max(target.remaining(), aheadBytes)));
     }
     int total = 0;
     while (target.hasRemaining()) {

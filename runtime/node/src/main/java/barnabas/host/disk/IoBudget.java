@@ -100,6 +100,12 @@ public final class IoBudget {
     return applies() ? pieceBytes(PRIORITY.get()) : 1 << 30;
   }
 
+  /// How much the calling thread reads from the device at least. A read that takes turns with the
+  /// flushes must be as large as those, or it gets a small share of the bandwidth.
+  int readAheadBytes() {
+    return PRIORITY.get() == Disk.Priority.FLUSH ? pieceBytes() : 0;
+  }
+
   /// The size of a request within the budget, a power of two.
   int pieceBytes(Disk.Priority priority) {
     return Math.clamp(Integer.highestOneBit(limitBytes(priority) / 2), BYTES_MIN, PIECE_BYTES_MAX);

@@ -64,7 +64,7 @@ public final class HostRemoteStorage implements RemoteStorage {
     ThreadPoolExecutor threads =
         switch (pool) {
           case READER -> readers;
-          case COPIER -> copiers;
+          case COPIER, LATE_COPIER -> copiers;
           case OWNER -> owners;
         };
     threads.execute(() -> owner.post(attempt(pool, task, outcome)));
@@ -101,7 +101,7 @@ public final class HostRemoteStorage implements RemoteStorage {
     try {
       T value =
           IoBudget.with(
-              Disk.Priority.BACKGROUND,
+              pool == Pool.LATE_COPIER ? Disk.Priority.FLUSH : Disk.Priority.BACKGROUND,
               () -> pool == Pool.READER ? store.read(task) : store.run(task));
       return () -> outcome.done(value);
     } catch (AccessDeniedException e) {

@@ -27,6 +27,7 @@ public final class SimObjectStore implements ObjectStore {
   private boolean renewing;
   private boolean failsRenewals;
   private long renewalRequests;
+  private long lateTasks;
   private Consumer<String> observer = _ -> {};
 
   /// The kinds of requests.
@@ -69,6 +70,7 @@ public final class SimObjectStore implements ObjectStore {
             life,
             () -> {
               renewing = pool == Pool.OWNER;
+              lateTasks += pool == Pool.LATE_COPIER ? 1 : 0;
               try {
                 T value = task.run(SimObjectStore.this);
                 later(life, () -> owner.post(() -> outcome.done(value)));
@@ -118,7 +120,11 @@ public final class SimObjectStore implements ObjectStore {
     return renewalRequests;
   }
 
-  /// The requests of all other tasks.
+  /// The requests of all other tasks. The number of tasks that have run for late uploads.
+  public long lateTasks() {
+    return lateTasks;
+  }
+
   public long count(Request kind) {
     return requests.getOrDefault(kind, 0L);
   }
