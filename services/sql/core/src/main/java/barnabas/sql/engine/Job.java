@@ -16,12 +16,15 @@ import java.util.UUID;
 ///   [QueryReader#positions]
 /// @param upstream the id and topic of each query that writes its inputs, in dependency order. With
 ///   a topic alone, the job waits for the topic's open transactions, but not for the query
+/// @param serial whether it must run with the parallelism 1, since a join depends on the order of
+///   its results
 public record Job(
     String id,
     List<String> statements,
     boolean persistent,
     List<String> starts,
-    List<String> upstream)
+    List<String> upstream,
+    boolean serial)
     implements Serializable {
   /// The folder in Flink's directory that has a checkpoint folder for each query.
   public static final String CHECKPOINT_FOLDER = "checkpoints";
@@ -35,6 +38,16 @@ public record Job(
   /// A job without upstream queries.
   public Job(String id, List<String> statements, boolean persistent, List<String> starts) {
     this(id, statements, persistent, starts, List.of());
+  }
+
+  /// A job as it is stored. Its order matters only in relation to other queries.
+  public Job(
+      String id,
+      List<String> statements,
+      boolean persistent,
+      List<String> starts,
+      List<String> upstream) {
+    this(id, statements, persistent, starts, upstream, false);
   }
 
   /// The group whose offsets say how far a persistent query has read and written.

@@ -55,7 +55,8 @@ public record Signal(Kind kind, long ticket, List<?> fields) {
         job.statements(),
         job.persistent(),
         job.starts(),
-        job.upstream());
+        job.upstream(),
+        job.serial());
   }
 
   /// Reads a line without its end.
@@ -87,7 +88,8 @@ public record Signal(Kind kind, long ticket, List<?> fields) {
 
   /// The job of a `START` signal.
   public Job job() {
-    return new Job(text(0), texts(1), (Boolean) fields.get(2), texts(3), texts(4));
+    return new Job(
+        text(0), texts(1), (Boolean) fields.get(2), texts(3), texts(4), (Boolean) fields.get(5));
   }
 
   public String text(int index) {

@@ -171,6 +171,10 @@ final class Flow {
     mergesPartitions = true;
   }
 
+  boolean mergesPartitions() {
+    return mergesPartitions;
+  }
+
   void warn(String warning) {
     warnings.add(warning);
   }

@@ -119,6 +119,11 @@ public final class Planner {
     return !flow.stages().isEmpty();
   }
 
+  /// Whether the results of one key come from several partitions, whose order then matters.
+  public boolean regroups() {
+    return flow.mergesPartitions();
+  }
+
   public List<String> warnings() {
     return flow.warnings();
   }

@@ -96,7 +96,7 @@ final class Runs {
     try (Clients clients = Clients.open(client);
         Dataflow dataflow = Jobs.plan(job, clients.cluster(), clients.registry())) {
       Configuration own = jobConfiguration();
-      if (dataflow.needsOneReader()) {
+      if (job.serial() || dataflow.needsOneReader()) {
         own.set(CoreOptions.DEFAULT_PARALLELISM, 1);
       }
       return Graph.of(recipe(job), dataflow.stageCount(), own, folder);

@@ -96,7 +96,7 @@ record Changes(
       forget.accept(id);
     }
     return storeQuery(command("stream", sink.name(), "create"), query, List.of(query))
-        .with(warnings(checked, query));
+        .with(checked.warnings());
   }
 
   Answer.Done alter(Statement.Alter alter) {
@@ -323,14 +323,7 @@ record Changes(
             topics.require(sources.getFirst().topic()),
             select.window() == null ? -1 : select.window().retentionMs());
     query = withSink(query, registration.get());
-    return storeQuery(command, query, List.of(entry(sink, before), query))
-        .with(warnings(checked, query));
-  }
-
-  private List<String> warnings(Definitions.Checked checked, QueryEntry query) {
-    List<String> order =
-        parallel ? new QueryGraph(catalog).orderWarnings(query.parsed().sources()) : List.of();
-    return Stream.concat(checked.warnings().stream(), order.stream()).toList();
+    return storeQuery(command, query, List.of(entry(sink, before), query)).with(checked.warnings());
   }
 
   private List<Field> inferredColumns(String topic, boolean key, Format format) {
@@ -367,6 +360,9 @@ record Changes(
           "The query would read the topic '"
               + sink.topic()
               + "' that it writes to, in an endless loop. Give it another KAFKA_TOPIC.");
+    }
+    if (parallel) {
+      new QueryGraph(catalog).requireOrder(sources, topics);
     }
     List<String> statements =
         Jobs.statements(

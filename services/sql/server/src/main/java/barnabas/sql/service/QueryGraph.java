@@ -2,7 +2,10 @@ package barnabas.sql.service;
 
 import barnabas.sql.engine.Job;
 import barnabas.sql.expression.Source;
+import barnabas.sql.plan.Planner;
 import barnabas.sql.service.Catalog.QueryEntry;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.SqlRefusal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -28,6 +31,18 @@ record QueryGraph(List<QueryEntry> queries) {
   /// @param parallel whether writers have subtasks, whose commits are not in timestamp order
   Job job(QueryEntry query, boolean parallel) {
     Job stored = query.job();
+    return new Job(
+        stored.id(),
+        stored.statements(),
+        true,
+        stored.starts(),
+        upstream(query, parallel),
+        parallel && isSerial(query));
+  }
+
+  /// The [Job#upstream] that a query needs now.
+  List<String> upstream(QueryEntry query, boolean parallel) {
+    Job stored = query.job();
     List<Source> sources = query.parsed().sources();
     Set<String> upstream = new LinkedHashSet<>();
     for (QueryEntry writer : writers(sources)) {
@@ -39,27 +54,75 @@ record QueryGraph(List<QueryEntry> queries) {
       }
     }
     upstream.addAll(stored.upstream());
-    return new Job(stored.id(), stored.statements(), true, stored.starts(), List.copyOf(upstream));
+    return List.copyOf(upstream);
   }
 
   /// The queries for which others wait.
   List<QueryEntry> awaited(boolean parallel) {
     Set<String> upstream = new HashSet<>();
-    queries.forEach(query -> upstream.addAll(job(query, parallel).upstream()));
+    queries.forEach(query -> upstream.addAll(upstream(query, parallel)));
     return queries.stream().filter(query -> upstream.contains(words(query))).toList();
   }
 
-  /// For a parallel engine. No wait restores the order within a partition that subtasks share.
-  List<String> orderWarnings(List<Source> sources) {
-    return sources.stream()
-        .filter(
-            each ->
-                !sources.getFirst().table() && each.table() && writers(List.of(each)).size() > 1)
-        .map(
-            table ->
-                "The table %s is computed from the results of other queries, which a parallelism above 1 may reorder. If it regroups them, the join may miss rows. To avoid that, compute the table in one query."
-                    .formatted(table.name()))
-        .toList();
+  /// The queries whose waits for parallel writers are not stored yet, with those waits. They must
+  /// outlast the parallelism, since the writer's partitions are then at different times.
+  List<QueryEntry> withUnstoredWaits() {
+    List<QueryEntry> changed = new ArrayList<>();
+    for (QueryEntry query : queries) {
+      Job stored = query.job();
+      List<String> upstream = upstream(query, true);
+      if (stored.upstream().size() < upstream.size()
+          && query.parsed().sources().size() == 1
+          && query.parsed().planner().regroups()) {
+        var job = new Job(stored.id(), stored.statements(), true, stored.starts(), upstream);
+        changed.add(
+            new QueryEntry(job, query.parsed(), query.paused(), query.owner(), query.host()));
+      }
+    }
+    return changed;
+  }
+
+  /// Refuses a new join that would miss rows, because a parallel query has reordered the input of
+  /// its table. No wait restores the order within a partition that subtasks share.
+  void requireOrder(List<Source> sources, Topics topics) {
+    for (QueryEntry writer : orderedFor(sources)) {
+      if (!isSerial(writer) && sharesPartitions(writer, topics)) {
+        throw SqlRefusal.invalid(
+            "The join would miss rows: its table regroups the results of %s, which a parallelism above 1 has reordered. Compute the table in one query, or create all of these queries while parallelism.default is 1."
+                .formatted(writer.job().id()));
+      }
+    }
+  }
+
+  private static boolean sharesPartitions(QueryEntry query, Topics topics) {
+    Planner planner = query.parsed().planner();
+    List<Source> sources = query.parsed().sources();
+    boolean joinsTable = sources.stream().skip(1).anyMatch(Source::table);
+    return !planner.regroups()
+        && !joinsTable
+        && (planner.hasState()
+            || !query.sink().keyFormat().equals(sources.getFirst().keyFormat())
+            || topics.require(query.sink().topic()).partitions().size()
+                != topics.require(sources.getFirst().topic()).partitions().size());
+  }
+
+  private boolean isSerial(QueryEntry query) {
+    return queries.stream().anyMatch(join -> orderedFor(join.parsed().sources()).contains(query));
+  }
+
+  /// The queries whose results must be in timestamp order for a join of a stream with these tables.
+  /// A table that regroups rows in another order gets its versions too late.
+  private List<QueryEntry> orderedFor(List<Source> sources) {
+    List<Source> tables =
+        sources.getFirst().table() ? List.of() : sources.stream().filter(Source::table).toList();
+    List<QueryEntry> ordered = new ArrayList<>();
+    for (QueryEntry writer : writers(tables)) {
+      List<QueryEntry> earlier = writers(writer.parsed().sources());
+      if (!earlier.isEmpty() && writer.parsed().planner().regroups()) {
+        ordered.addAll(earlier);
+      }
+    }
+    return ordered;
   }
 
   /// Direct and indirect ones, in dependency order.

@@ -269,6 +269,7 @@ public final class SqlService implements Sql, AutoCloseable {
       requireCluster();
       catchUp();
       removeOrphans();
+      storeWaits();
       persistent
           .renewOffsets()
           .completeOnTimeout(false, ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
@@ -385,6 +386,17 @@ public final class SqlService implements Sql, AutoCloseable {
       persistent.removeOrphans();
     } finally {
       changing.unlock();
+    }
+  }
+
+  private void storeWaits() {
+    if (parallel && leads() && !new QueryGraph(catalog).withUnstoredWaits().isEmpty()) {
+      var _ =
+          change(
+              () -> {
+                catalog.change(new QueryGraph(catalog).withUnstoredWaits(), List.of());
+                return new Answer.Done("", "", null, catalog.sequence());
+              });
     }
   }
 

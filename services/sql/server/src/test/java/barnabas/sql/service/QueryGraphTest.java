@@ -2,12 +2,16 @@ package barnabas.sql.service;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import barnabas.sql.engine.Job;
 import barnabas.testkit.Barnabas;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class QueryGraphTest {
   private static final String JOIN = "SELECT s.k AS k, n AS v FROM s JOIN t ON s.k = t.v";
@@ -35,11 +39,47 @@ class QueryGraphTest {
     sql.runInParallel();
     sql.restart();
 
-    assertThat(((Answer.Done) sql.run("INSERT INTO j " + JOIN)).warnings())
-        .singleElement()
-        .asString()
-        .contains("may reorder");
     assertThat(upstream("CTAS_T")).containsExactly("CSAS_C C");
+    assertThat(sql.engine().jobs.values())
+        .filteredOn(Job::serial)
+        .singleElement()
+        .matches(job -> job.id().startsWith("CSAS_C"));
+  }
+
+  @Test
+  void theWaitOutlastsTheParallelism() {
+    sql.runInParallel();
+    sql.restart();
+    sql.service().tidy();
+
+    sql.engine().parallel = false;
+    sql.restart();
+
+    assertThat(upstream("CTAS_T")).contains("CSAS_C C");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "STREAM d AS SELECT * FROM s, true",
+    "STREAM d AS SELECT * FROM s PARTITION BY v, true",
+    "STREAM d WITH (PARTITIONS=3) AS SELECT * FROM s, false",
+    "'TABLE d AS SELECT k, MAX(v) AS v FROM s GROUP BY k', false"
+  })
+  void aJoinIsRefusedIfSubtasksHaveReorderedTheInputOfItsTable(String writer, boolean isAccepted) {
+    sql.runInParallel();
+    sql.restart();
+    sql.run("CREATE " + writer);
+    sql.run("CREATE TABLE u AS SELECT v, SUM(k) AS n FROM d GROUP BY v");
+
+    Throwable refusal =
+        catchThrowable(
+            () -> sql.run("CREATE STREAM l AS SELECT s.k AS k, n FROM s JOIN u ON s.k = u.v"));
+
+    if (isAccepted) {
+      assertThat(refusal).isNull();
+    } else {
+      assertThat(refusal).hasMessageContaining("would miss rows");
+    }
   }
 
   @Test
