@@ -2,16 +2,22 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.metadata.command.ClaimStore.TakeOverStores;
 import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;
+import barnabas.replica.remote.NewestManifest;
+import barnabas.replica.remote.PartitionTakeOver;
+import barnabas.replica.remote.RemoteLog;
+import barnabas.replica.remote.RemotePrefix;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimObjectStore;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.OwnTimestamps;
 import barnabas.wire.ProduceResponse;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -272,6 +278,33 @@ class TieredCompactionTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void objectsThatARecoveryHasForgottenDoNotRestoreADeletedKey(boolean trimmed) {
+    purgeWhileTieringIsForgotten(trimmed);
+
+    assertThat(read()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTakeOverGivesSuchAPartitionALeaderAgain(boolean keepsOwn) throws IOException {
+    purgeWhileTieringIsForgotten(true);
+    topic.nodes.stop(topic.leader());
+    topic.nodes.world.runFor(5_000);
+
+    var prefix = new RemotePrefix(topic.nodes.image().clusterId(), topic.id);
+    RemoteLog newest = NewestManifest.find(topic.store, prefix);
+    var decision =
+        new PartitionTakeOver(topic.store, prefix, topic.pointer(), newest, null).decide(keepsOwn);
+    var choice =
+        new TakeOverStores.Partition(topic.id, decision.adoption(), decision.replacedEndOffset());
+    int generation = topic.nodes.image().remoteLogs().tiers().token().generation();
+    topic.nodes.submit(
+        new TakeOverStores(generation, newest.name().leaderEpoch(), 0, List.of(choice)));
+
+    assertThat(decision.losses()).isNotEmpty();
+    topic.await(() -> topic.listOffset(-1) == (keepsOwn ? 4 : 2));
+  }
+
+  private void purgeWhileTieringIsForgotten(boolean trimmed) {
     create(3, "remote.storage.enable", "false");
     var cluster = new LostQuorum(topic.nodes);
     write(1, 600_000);
@@ -301,8 +334,6 @@ class TieredCompactionTest {
             trimmed
                 ? String.valueOf(topic.status().problem()).contains("keys would return")
                 : topic.listOffset(-4) == topic.end);
-
-    assertThat(read()).isEqualTo(2);
   }
 
   private void create(int brokers, String... configs) {
