@@ -12,6 +12,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.temporal.ChronoField;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -74,7 +75,7 @@ final class ProtobufLogicalTypes {
               : time(
                   Type.INT64,
                   Timestamp.LOGICAL_NAME,
-                  it -> Instant.ofEpochSecond((long) field(it, 0), integer(it, 1)).toEpochMilli(),
+                  it -> Instant.ofEpochSecond((long) field(it, 0), nanos(it, 1)).toEpochMilli(),
                   ms ->
                       build(
                           type, Math.floorDiv(ms, 1_000), Math.floorMod(ms, 1_000) * NANOS_PER_MS));
@@ -112,7 +113,7 @@ final class ProtobufLogicalTypes {
             Type.INT64,
             null,
             it -> {
-              int nanos = integer(it, nanosIndex);
+              int nanos = nanos(it, nanosIndex);
               if (nanos % 1_000 != 0) {
                 ReadReport.noteUnselected();
               }
@@ -143,6 +144,11 @@ final class ProtobufLogicalTypes {
             },
             number -> encode.apply(((Number) number).longValue()))
         .named(name);
+  }
+
+  /// The specification allows only 0 to 999,999,999, also before 1970.
+  private static int nanos(Object message, int index) {
+    return ChronoField.NANO_OF_SECOND.checkValidIntValue(integer(message, index));
   }
 
   private static int integer(Object message, int index) {

@@ -11,11 +11,9 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.TypeRegistry;
-import com.google.protobuf.util.JsonFormat;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,10 +43,10 @@ final class ProtobufMapper {
 
   private final Nesting nesting = new Nesting();
   private final Set<DataOption> options;
-  private final TypeRegistry types;
+  private final ProtobufJson json;
 
   private ProtobufMapper(Set<DataOption> options, TypeRegistry types) {
-    this.types = types;
+    json = new ProtobufJson(types);
     this.options = options;
   }
 
@@ -88,7 +86,7 @@ final class ProtobufMapper {
     return nesting.expand(
         type,
         () -> fields(type).named(name),
-        () -> Mapping.recursive(type.getFullName(), this::json));
+        () -> Mapping.recursive(type.getFullName(), json::print));
   }
 
   /// A oneof is a struct in which one field has a value.
@@ -156,7 +154,7 @@ final class ProtobufMapper {
                               ? ((Message) datum).getField(parts.get(index))
                               : get(datum, parts.get(index)),
                       (k, v) -> build(entry, k, v)),
-              () -> Mapping.array(Mapping.recursive(entry.getFullName(), this::json)));
+              () -> Mapping.array(Mapping.recursive(entry.getFullName(), json::print)));
     } else {
       mapping = field.isRepeated() ? Mapping.array(single(field)) : single(field);
     }
@@ -282,17 +280,5 @@ final class ProtobufMapper {
     return WRAPPER.matcher(type.getFullName()).matches()
         && type.getFields().size() == 1
         && !type.getFields().getFirst().isRepeated();
-  }
-
-  private String json(Object message) {
-    try {
-      return JsonFormat.printer()
-          .usingTypeRegistry(types)
-          .preservingProtoFieldNames()
-          .omittingInsignificantWhitespace()
-          .print((Message) message);
-    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new DataException("not possible in JSON: " + e.getMessage(), e);
-    }
   }
 }
