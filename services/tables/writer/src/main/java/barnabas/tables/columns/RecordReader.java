@@ -67,6 +67,16 @@ public final class RecordReader {
     return new Datum(Schema.BYTES_SCHEMA, Bytes.copy(value));
   }
 
+  /// Such as `id 7`.
+  public static String schemaId(Record record, boolean key) {
+    ByteBuffer bytes = key ? record.key() : record.value();
+    return bytes != null
+            && WireFormat.read(bytes, SchemaFraming.header(record, key))
+                instanceof WireFormat framed
+        ? framed.id().toString()
+        : "no id";
+  }
+
   public boolean hasSubject() {
     return registry != null
         && registry.version(SchemaFraming.subject(topic, false), "latest") != null;

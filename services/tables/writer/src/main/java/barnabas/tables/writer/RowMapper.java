@@ -77,6 +77,9 @@ final class RowMapper {
     private boolean isKeyRead;
     private boolean truncates;
 
+    /// Whether the part that is being decoded is the key.
+    private boolean isAtKey;
+
     /// Null unless the schema exceeds the table.
     private @Nullable Refusal refusal;
 
@@ -131,7 +134,7 @@ final class RowMapper {
     var report = new ReadReport();
     var change = new Change();
     boolean hasKeys = mode != Layout.Mode.APPEND;
-    String failure = attemptOrBlock(record, report, () -> decode(record, change));
+    String failure = attemptOrBlock(record, change, report, () -> decode(record, change));
     if (failure != null && hasKeys && !change.isKeyRead && record.key() != null) {
       decodeOnlyKey(record, change);
     }
@@ -211,15 +214,23 @@ final class RowMapper {
 
   /// As [#attempt]. A forbidden schema blocks the table, and is the record's fault once that is
   /// accepted.
-  private @Nullable String attemptOrBlock(Record record, ReadReport report, Runnable decoding) {
+  private @Nullable String attemptOrBlock(
+      Record record, Change change, ReadReport report, Runnable decoding) {
     try {
       return attempt(record, report, decoding);
     } catch (RegistryException e) {
       if (e.status() != HttpURLConnection.HTTP_FORBIDDEN) {
         throw e;
       }
-      String reason = "the user of iceberg.client.config may not read a record's schema";
-      losses.blockUnlessAccepted("forbidden", reason);
+      String id = RecordReader.schemaId(record, change.isAtKey);
+      String reason = "the user of iceberg.client.config may not read the schema with " + id;
+      losses.blockUnlessEverAccepted(
+          "forbidden " + id,
+          reason
+              + "; resuming sends all records with this schema to the error table while that is so"
+              + (mode == Layout.Mode.APPEND
+                  ? ""
+                  : ", so their keys lose their rows or keep outdated ones"));
       return reason;
     }
   }
@@ -235,10 +246,11 @@ final class RowMapper {
             record.headers().stream()
                 .filter(each -> each.key().equals(WireFormat.KEY_HEADER))
                 .toList());
-    var _ = attemptOrBlock(keyOnly, new ReadReport(), () -> readKey(keyOnly, change));
+    var _ = attemptOrBlock(keyOnly, change, new ReadReport(), () -> readKey(keyOnly, change));
   }
 
   private void readKey(Record record, Change change) {
+    change.isAtKey = true;
     if (mode == Layout.Mode.CHANGES
         && record.key() != null
         && reader.read(record, true) instanceof Datum key) {

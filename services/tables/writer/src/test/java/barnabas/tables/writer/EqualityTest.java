@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.schemas.format.SchemaType;
 import barnabas.testkit.Barnabas;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +50,40 @@ class EqualityTest {
         .containsExactly("v long", "v_2 double", "v_3 struct<string string, long long>");
     assertThat(topic.rows())
         .containsExactly("null|1.5|null", "3|3.0|null", "null|null|Record(text, null)");
+  }
+
+  @Test
+  void eachForbiddenSchemaBlocksATableOnce() throws IOException {
+    var registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    registry.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(403, 0);
+          exchange
+              .getResponseBody()
+              .write("{\"error_code\":40301,\"message\":\"no\"}".getBytes(UTF_8));
+          exchange.close();
+        });
+    registry.start();
+    var topic = rig.topic("iceberg.value.format=schema");
+    topic.sendBytes("a", avro(topic, "'float'", "1"));
+    topic.write();
+    String url = "http://127.0.0.1:" + registry.getAddress().getPort();
+    try (var writer = new TableWriter(rig.context("warehouse", url), topic.name)) {
+      for (String type : List.of("'int'", "'long'")) {
+        topic.sendBytes("a", avro(topic, type, "1"));
+        assertThat(topic.run(writer).reason()).contains("may not read");
+        topic.configs.put("iceberg.resume", writer.status().resumeToken());
+        topic.run(writer);
+
+        topic.sendBytes("b", avro(topic, type, "2"));
+
+        assertThat(topic.run(writer).reason()).isEmpty();
+      }
+      assertThat(topic.errors()).hasSize(4);
+    } finally {
+      registry.stop(0);
+    }
   }
 
   @Test

@@ -62,6 +62,7 @@ class TableMutants {
     "writer.FirstLoad, observe, aFirstLoadIsBlockedIfTheTombstonesRetentionWasEverShorter",
     "writer.RowMapper, requireFittingSchema, eachSchemaBeyondTheLimitsBlocksATableOnce",
     "writer.Losses, remember, eachSchemaBeyondTheLimitsBlocksATableOnce",
+    "writer.Losses, blockUnlessEverAccepted, eachForbiddenSchemaBlocksATableOnce",
     "writer.KeptRows, hasRow, recordsThatALaterBackupBringsBackGetNoSecondRow",
     "writer.Recovery, writeAgain, aTableWhoseMetadataIsGoneIsWrittenAgain",
     "files.Cleanup, requireCurrentFiles, aTableWhoseRowsAreGoneIsWrittenAgain",
