@@ -145,8 +145,9 @@ public record Cleanup(PinnedTable table) {
     forEachFileOf(
         snapshots,
         location -> {
-          if (!exists(location, listings)) {
-            throw new NotFoundException("the warehouse lacks %s", location);
+          // A listing may be incomplete, and other engines may have files elsewhere.
+          if (table.io().warehouse().contains(location) && !exists(location, listings)) {
+            table.io().requireFile(location);
           }
         });
   }

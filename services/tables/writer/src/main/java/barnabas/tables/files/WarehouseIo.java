@@ -68,6 +68,11 @@ public record WarehouseIo(Warehouse warehouse, Path staging, Deletions deletions
     return call(() -> warehouse.store().list(warehouse.name(folder)).keySet());
   }
 
+  /// @throws NotFoundException if the store answers that it has no such file
+  void requireFile(String location) {
+    var _ = call(() -> warehouse.store().get(warehouse.name(location), 0, 1));
+  }
+
   /// Turns an I/O error into the unchecked one that Iceberg's interfaces have.
   static <T> T call(Io<T> operation) {
     try {

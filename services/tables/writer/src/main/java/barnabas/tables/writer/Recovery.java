@@ -5,10 +5,8 @@ import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.WriterOptions;
 import barnabas.tables.files.Cleanup;
 import barnabas.tables.files.PinnedTable;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.apache.iceberg.exceptions.NotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /// Blocks a table after a recovery of the cluster or a take-over of the warehouse, and says how it
@@ -32,7 +30,7 @@ final class Recovery {
     this.context = context;
   }
 
-  /// Returns when the topic's tables may be written, or have been removed from the catalog.
+  /// Returns when the topic's tables may be written.
   ///
   /// @throws Blocked until the operator has accepted that
   void requireAccepted(TableConfig config, BooleanSupplier hasTime) {
@@ -46,16 +44,9 @@ final class Recovery {
     }
     block = null;
     blockedState = List.of(version, config);
-    try {
-      PinnedTable table = context.catalog().load(context.names().rows(topic), topic);
-      if (table != null && !recoveries(table).equals(config.recoveries())) {
-        resume(config, table, hasTime);
-      }
-    } catch (NotFoundException | UncheckedIOException e) {
-      if (config.recoveries().equals("0") || !context.catalog().isBuiltIn() || !isMissingFile(e)) {
-        throw e;
-      }
-      writeAgain(config, version);
+    PinnedTable table = context.catalog().load(context.names().rows(topic), topic);
+    if (table != null && !recoveries(table).equals(config.recoveries())) {
+      resume(config, table, hasTime);
     }
     accepted = config.recoveries();
   }
@@ -71,9 +62,6 @@ final class Recovery {
     PinnedTable errors =
         context.catalog().load(context.names().errors(config.topic()), config.topic());
     List<PinnedTable> both = errors == null ? List.of(table) : List.of(table, errors);
-    both.stream()
-        .filter(PinnedTable::isBuiltIn)
-        .forEach(each -> new Cleanup(each).requireCurrentFiles());
     String token = "recovery-" + config.recoveries();
     if (!config.resumeToken().equals(token)) {
       block =
@@ -112,23 +100,6 @@ final class Recovery {
     } catch (ToolFailure _) {
       return unknown;
     }
-  }
-
-  /// The token names the metadata file, so it accepts no later loss of files.
-  private void writeAgain(TableConfig config, String version) {
-    String token = "recovery-%s-%08x".formatted(config.recoveries(), version.hashCode());
-    if (!config.resumeToken().equals(token)) {
-      throw new Blocked(
-          "the cluster was recovered, or has taken over the warehouse, which lacks files of this cluster's version of the table; resuming writes the table again from the topic, in a new folder, so rows whose records are gone stay only in the old one",
-          token);
-    }
-    context.log().removeTable(context.names().errors(config.topic()));
-    context.log().removeTable(context.names().rows(config.topic()));
-  }
-
-  private static boolean isMissingFile(@Nullable Throwable failure) {
-    return failure != null
-        && (failure instanceof NotFoundException || isMissingFile(failure.getCause()));
   }
 
   private static String recoveries(PinnedTable table) {

@@ -63,6 +63,7 @@ final class TableWriter implements AutoCloseable {
   private final KeyIndex index;
   private final Verifier verifier;
   private final Recovery recovery;
+  private final MissingFiles missingFiles;
   private final Backoff backoff = new Backoff();
   private final FirstLoad firstLoad = new FirstLoad();
   private volatile TableStatus status;
@@ -108,6 +109,7 @@ final class TableWriter implements AutoCloseable {
     contents = stored.contents();
     warning = stored.warning();
     recovery = new Recovery(context);
+    missingFiles = new MissingFiles(context);
     verifier = new Verifier(context, stored.verification());
   }
 
@@ -187,6 +189,7 @@ final class TableWriter implements AutoCloseable {
       LOG.debug("the process is stopping, and Iceberg has closed its threads", e);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.debug("a round of {} has failed", topic, e);
+      missingFiles.observe(e);
       if (!isConflict(e) || ++conflicts > CONFLICTS_MAX) {
         report(
             config,
@@ -204,6 +207,7 @@ final class TableWriter implements AutoCloseable {
 
   /// @return whether no work is left
   private boolean round(TableConfig config, TopicBounds bounds) {
+    missingFiles.requireNone(config, bounds, roundMs);
     recovery.requireAccepted(config, turns(LONG_TURNS));
     var reader =
         new RecordReader(topic, context.registry(), config.jsonColumns(), config.timestampUnit());
@@ -347,6 +351,7 @@ final class TableWriter implements AutoCloseable {
     try {
       return maintain(config, table, errors);
     } catch (UncheckedIOException e) {
+      missingFiles.observe(e);
       maintenanceFailure = "records are written, but maintenance fails: " + Causes.of(e);
       return true;
     }

@@ -51,9 +51,7 @@ final class Verifier implements AutoCloseable {
       }
     } catch (RuntimeException e) {
       // The user gets the failure, and the table is written on.
-      result =
-          TableStatus.Verification.failed(
-              token, e instanceof ToolFailure ? String.valueOf(e.getMessage()) : Causes.of(e));
+      result = TableStatus.Verification.failed(token, reason(e));
       close();
     }
   }
@@ -64,6 +62,15 @@ final class Verifier implements AutoCloseable {
       running.close();
       running = null;
     }
+  }
+
+  private static String reason(RuntimeException failure) {
+    if (MissingFiles.named(failure) instanceof String missing) {
+      return missing + "; put it back, or write the table again from the topic";
+    }
+    return failure instanceof ToolFailure
+        ? String.valueOf(failure.getMessage())
+        : Causes.of(failure);
   }
 
   private Comparison begin(TableConfig config) {

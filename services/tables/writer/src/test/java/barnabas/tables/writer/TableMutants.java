@@ -64,7 +64,9 @@ class TableMutants {
     "writer.Losses, remember, eachSchemaBeyondTheLimitsBlocksATableOnce",
     "writer.Losses, blockUnlessEverAccepted, eachForbiddenSchemaBlocksATableOnce",
     "writer.KeptRows, hasRow, recordsThatALaterBackupBringsBackGetNoSecondRow",
-    "writer.Recovery, writeAgain, aTableWhoseMetadataIsGoneIsWrittenAgain",
+    "writer.MissingFiles, writeAgain, aTableWhoseMetadataIsGoneIsWrittenAgain",
+    "writer.MissingFiles, requireNone, aComparisonNamesAMissingFileAndBlocksTheTable",
+    "writer.MissingFiles, observe, eachFileThatARoundMissesBlocksTheTable",
     "files.Cleanup, requireCurrentFiles, aTableWhoseRowsAreGoneIsWrittenAgain",
     "files.Cleanup, forgetIncompleteHistory, aTableContinuesWithoutTheSnapshotsThatAreGone",
     "files.Deletions, holdBack, aDeletionWaitsForATokenThatWasBegunAfterIt",
@@ -79,7 +81,11 @@ class TableMutants {
 
   private boolean fails(String type, String method, String example) throws Exception {
     Class<?> examples =
-        Stream.of(EqualityTest.class, ChangeKeysTest.class, TakeOverTest.class)
+        Stream.of(
+                EqualityTest.class,
+                ChangeKeysTest.class,
+                TakeOverTest.class,
+                MissingFilesTest.class)
             .filter(each -> ReflectionSupport.findMethod(each, example).isPresent())
             .findFirst()
             .orElseThrow();
