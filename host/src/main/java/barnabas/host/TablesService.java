@@ -117,7 +117,7 @@ final class TablesService extends Service<String> implements CatalogProvider {
               admission,
               new CatalogReader(
                   new TableSettings(on.keys()),
-                  () -> tables.keySet(),
+                  () -> tables,
                   () -> requireNonNullElse(status(""), "it was not started by the launcher")));
       catalog = open;
     }

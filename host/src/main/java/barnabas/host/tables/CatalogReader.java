@@ -28,16 +28,18 @@ import org.jspecify.annotations.Nullable;
 /// The broker's view of the tables. It connects at its first use. Thread-safe; its methods block.
 public final class CatalogReader {
   private final TableSettings settings;
-  private final Supplier<Set<String>> enabled;
+  private final Supplier<Map<String, Map<String, String>>> enabled;
   private final Supplier<String> problem;
   private Map<String, String> client = Map.of();
   private @Nullable CatalogLog log;
   private @Nullable Warehouse warehouse;
 
-  /// @param enabled the topics that ask for a table
+  /// @param enabled the configs of the topics that ask for a table
   /// @param problem why this broker's writer does not run; else empty
   public CatalogReader(
-      TableSettings settings, Supplier<Set<String>> enabled, Supplier<String> problem) {
+      TableSettings settings,
+      Supplier<Map<String, Map<String, String>>> enabled,
+      Supplier<String> problem) {
     this.settings = settings;
     this.enabled = enabled;
     this.problem = problem;
@@ -45,7 +47,8 @@ public final class CatalogReader {
 
   /// A reason can quote a record, so only a topic's readers get it.
   public TablesReport report(HttpUser user) throws IOException {
-    Set<String> topics = enabled.get();
+    Map<String, Map<String, String>> configs = enabled.get();
+    Set<String> topics = configs.keySet();
     String trouble = problem.get();
     Map<String, TableStatus> statuses = new TreeMap<>();
     Map<String, Long> ends = Map.of();
@@ -60,8 +63,9 @@ public final class CatalogReader {
     statuses
         .values()
         .removeIf(each -> !topics.contains(each.topic()) && each.contents().location().isEmpty());
-    for (String topic : topics) {
-      statuses.putIfAbsent(topic, TableStatus.starting(topic));
+    for (var each : configs.entrySet()) {
+      TableStatus last = statuses.getOrDefault(each.getKey(), TableStatus.starting(each.getKey()));
+      statuses.put(each.getKey(), last.under(each.getValue()));
     }
     List<TablesReport.TableRow> rows = new ArrayList<>();
     for (TableStatus status : statuses.values()) {

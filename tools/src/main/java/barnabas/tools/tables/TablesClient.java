@@ -36,6 +36,10 @@ public record TablesClient(RestEndpoint rest) {
   private static final long POLL_MS = 250;
   private static final long WAIT_MS_MAX = 20_000;
 
+  /// After a take-over, a writer starts, joins its group, and compares the table for up to a
+  /// minute.
+  private static final long START_MS_MAX = 120_000;
+
   /// A first round can fail while the brokers' writers divide the tables.
   private static final long FAILURE_MS_MIN = 3_000;
 
@@ -96,6 +100,29 @@ public record TablesClient(RestEndpoint rest) {
     } catch (IOException e) {
       throw new ToolFailure(
           "cannot read the status of tables at " + rest.url() + ": " + e.getMessage());
+    }
+  }
+
+  /// A table's row, once its writer has reported. A table is also starting while its last report is
+  /// from before a recovery or a take-over.
+  ///
+  /// @throws ToolFailure if the topic has no table, or no report comes
+  TableRow awaitReport(BlockingAdmin admin, String topic, Runnable onWait) {
+    for (long waitedMs = 0; ; waitedMs += POLL_MS) {
+      TablesReport report = report();
+      if (!(report.table(topic) instanceof TableRow row)) {
+        throw TablesCommand.missing(topic);
+      } else if (row.status().state() != State.STARTING) {
+        return row;
+      } else if (waitedMs >= (report.problem().isEmpty() ? START_MS_MAX : WAIT_MS_MAX)) {
+        throw new ToolFailure(
+            "the writer has not reported on the table of %s yet%s"
+                .formatted(
+                    topic, report.problem().isEmpty() ? "; try again" : ": " + report.problem()));
+      } else if (waitedMs == 0) {
+        onWait.run();
+      }
+      admin.pause(POLL_MS);
     }
   }
 

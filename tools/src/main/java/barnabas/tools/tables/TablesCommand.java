@@ -96,20 +96,20 @@ public record TablesCommand(Terminal terminal) {
       @Mixin RegistryOptions registry,
       @Parameters(paramLabel = "TOPIC") String topic) {
     var client = new TablesClient(registry.endpoint(here));
-    if (!(client.report().table(topic) instanceof TableRow row)) {
-      throw missing(topic);
-    }
-    TableStatus status = row.status();
-    if (status.resumeToken().isEmpty()) {
-      throw new ToolFailure(
-          TablesClient.summary(row)
-              + switch (status.state()) {
-                case BLOCKED -> "; resuming it needs READ on the topic";
-                case STOPPED -> "; './barnabas tables create " + topic + "' continues it";
-                case STARTING, RUNNING, FAILED -> "; only a blocked table needs to be resumed";
-              });
-    }
     try (var admin = here.admin()) {
+      TableRow row =
+          client.awaitReport(
+              admin, topic, () -> terminal.message("waiting for the table's writer"));
+      TableStatus status = row.status();
+      if (status.resumeToken().isEmpty()) {
+        throw new ToolFailure(
+            TablesClient.summary(row)
+                + switch (status.state()) {
+                  case BLOCKED -> "; resuming it needs READ on the topic";
+                  case STOPPED -> "; './barnabas tables create " + topic + "' continues it";
+                  case STARTING, RUNNING, FAILED -> "; only a blocked table needs to be resumed";
+                });
+      }
       terminal.println(TablesClient.summary(row));
       var _ =
           client.change(admin, topic, Map.of("iceberg.resume", status.resumeToken()), here.dryRun);

@@ -1,5 +1,7 @@
 package barnabas.tools.tables;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Parameters;
     name = "verify",
     description = {
       "Compares each row of a table with its record in the topic.",
-      "The exit code is 1 if they differ."
+      "The exit code is 1 if they differ, or if the table is blocked or has failed."
     },
     footer = "  ./barnabas tables verify orders")
 public final class VerifyTableCommand implements Runnable {
@@ -54,19 +56,24 @@ public final class VerifyTableCommand implements Runnable {
   public void run() {
     var client = new TablesClient(registry.endpoint(connecting));
     TableRow row = writtenTable(client);
-    Verification result;
     try (var admin = connecting.admin()) {
       String token = UUID.randomUUID().toString();
       setToken(admin, token);
-      result = awaitResult(admin, client, token);
+      row = awaitResult(admin, client, token);
       setToken(admin, null);
     }
+    Verification result = requireNonNull(row.status().verification());
     if (!result.failure().isEmpty()) {
-      throw new ToolFailure("the comparison has failed: " + PrintableText.line(result.failure()));
+      throw new ToolFailure(
+          "the comparison has failed: "
+              + PrintableText.line(result.failure())
+              + (TablesClient.isStuck(row) ? "\n" + TablesClient.advice(row) : ""));
     }
-    print(row.name(), result);
-    if (result.differences() > 0) {
-      terminal.out().flush();
+    print(row, result);
+    terminal.out().flush();
+    if (TablesClient.isStuck(row)) {
+      throw new ToolFailure(TablesClient.advice(row));
+    } else if (result.differences() > 0) {
       throw new ToolFailure(
           "%s differs from its topic; to write it again from the topic, run './barnabas tables delete %s --forget' and 'tables create'"
               .formatted(row.name(), topic));
@@ -92,12 +99,14 @@ public final class VerifyTableCommand implements Runnable {
     admin.alterConfigs(ConfigAdmin.Resource.topic(topic), change);
   }
 
-  private Verification awaitResult(BlockingAdmin admin, TablesClient client, String token) {
+  /// The writer reports a result together with the state after its next round.
+  private TableRow awaitResult(BlockingAdmin admin, TablesClient client, String token) {
     for (int polls = 1; ; polls++) {
       admin.pause(POLL_MS);
-      if (writtenTable(client).status().verification() instanceof Verification result
+      TableRow row = writtenTable(client);
+      if (row.status().verification() instanceof Verification result
           && result.token().equals(token)) {
-        return result;
+        return row;
       } else if (polls % POLLS_UNTIL_NOTICE == 0
           && admin.configs(ConfigAdmin.Resource.topic(topic)).stream()
               .noneMatch(each -> token.equals(each.value()))) {
@@ -108,14 +117,16 @@ public final class VerifyTableCommand implements Runnable {
     }
   }
 
-  private void print(String table, Verification result) {
+  private void print(TableRow row, Verification result) {
     if (json) {
       Map<String, Object> object = new LinkedHashMap<>();
       object.put("topic", topic);
-      object.put("table", table);
+      object.put("table", row.name());
+      object.put("state", TablesClient.state(row));
       object.put("equalRows", result.rows());
       object.put("errors", result.errors());
       object.put("uncheckedRows", result.unchecked());
+      object.put("uncomparedOffsets", result.uncompared());
       object.put("differences", result.differences());
       object.put("examples", result.examples());
       terminal.println(Json.of(object));
@@ -124,6 +135,7 @@ public final class VerifyTableCommand implements Runnable {
     terminal.println("rows that equal their records: " + result.rows());
     terminal.println("records in the error table: " + result.errors());
     terminal.println("rows whose records the topic no longer has: " + result.unchecked());
+    terminal.println("offsets after the table's last commit, not compared: " + result.uncompared());
     terminal.println("differences: " + result.differences());
     result.examples().forEach(each -> terminal.println("  " + PrintableText.line(each)));
   }

@@ -1,13 +1,22 @@
 package barnabas.tools.tables;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.client.ConfigAdmin;
 import barnabas.tables.catalog.CatalogLog;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.TableStatus.State;
 import barnabas.tools.Broker;
+import barnabas.tools.schemas.RegistryOptions;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,6 +59,7 @@ class TablesCommandTest {
             0,
             new TableStatus.Contents("file:///lake/late", "append", 0, 0, 0, 0, -1, 0),
             null,
+            null,
             null));
 
     assertThat(broker.run("tables", "list").err()).contains("a gap", "tables resume late");
@@ -75,5 +85,89 @@ class TablesCommandTest {
 
     assertThat(log.catchUp().tables()).isEmpty();
     assertThat(log.statuses()).doesNotContainKey("gone");
+  }
+
+  @Test
+  void aReportFromBeforeATakeOverIsNotShown() {
+    broker.run("topics", "create", "taken", "--config", "iceberg.enable=true").done();
+    var contents = TableStatus.Contents.NONE;
+
+    log.report(new TableStatus("taken", State.RUNNING, "", "", 1, 0, contents, null, null, "0"));
+    assertThat(broker.run("tables", "describe", "taken").out()).contains("running");
+
+    log.report(new TableStatus("taken", State.RUNNING, "", "", 1, 0, contents, null, null, "7"));
+    assertThat(broker.run("tables", "describe", "taken").out()).contains("starting");
+    broker.run("tables", "delete", "taken").done();
+  }
+
+  @Test
+  void aResumeWaitsForTheWritersFirstReport() throws IOException {
+    broker.run("topics", "create", "slow").done();
+    var polls = new AtomicInteger();
+
+    try (var reports = new Reports(() -> status("slow", polls.incrementAndGet() > 2, ""))) {
+      assertThat(broker.run("tables", "resume", "slow", "--dry-run", reports.option()).out())
+          .contains("is blocked: a gap");
+    }
+  }
+
+  @Test
+  void aComparisonOfABlockedTableNamesTheBlockAndTheRest() throws IOException {
+    broker.run("topics", "create", "behind").done();
+    Supplier<String> status =
+        () ->
+            log.admin().configs(ConfigAdmin.Resource.topic("behind")).stream()
+                .filter(each -> each.name().equals("iceberg.verify"))
+                .map(each -> status("behind", true, each.value()))
+                .findFirst()
+                .orElse(status("behind", true, ""));
+
+    try (var reports = new Reports(status)) {
+      var result = broker.run("tables", "verify", "behind", reports.option());
+
+      assertThat(result.err()).contains("is blocked: a gap", "tables resume behind");
+      assertThat(result.out()).contains("not compared: 500");
+    }
+  }
+
+  private static String status(String topic, boolean isBlocked, String verifyToken) {
+    return """
+        {'topic':'%s',%s,'contents':{'location':'','mode':''},
+         'verification':{'token':'%s','uncompared':500,'examples':[],'failure':''}}
+        """
+        .formatted(
+            topic,
+            isBlocked
+                ? "'state':'BLOCKED','reason':'a gap','resumeToken':'t'"
+                : "'state':'STARTING','reason':'','resumeToken':''",
+            verifyToken);
+  }
+
+  /// The endpoint of a broker whose writer runs, with the status of one table.
+  private record Reports(HttpServer server) implements AutoCloseable {
+    Reports(Supplier<String> status) throws IOException {
+      this(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0));
+      server.createContext(
+          "/",
+          exchange -> {
+            try (exchange) {
+              String json =
+                  "{'problem':'','namespace':'kafka','tables':[{'name':'t','status':%s}]}"
+                      .formatted(status.get());
+              exchange.sendResponseHeaders(200, 0);
+              exchange.getResponseBody().write(json.replace('\'', '"').getBytes(UTF_8));
+            }
+          });
+      server.start();
+    }
+
+    String option() {
+      return RegistryOptions.URL + "=http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    @Override
+    public void close() {
+      server.stop(0);
+    }
   }
 }

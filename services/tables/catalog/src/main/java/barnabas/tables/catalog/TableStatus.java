@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param configHash of the configs that the report is for
 /// @param warning why a value in the table is probably not the meant one; else null
 /// @param verification the last one; null if there was none
+/// @param recoveries the value of [WriterOptions#RECOVERIES] that the report is for; null if
+///   unknown
 public record TableStatus(
     String topic,
     State state,
@@ -26,7 +28,8 @@ public record TableStatus(
     int configHash,
     Contents contents,
     @Nullable String warning,
-    @Nullable Verification verification) {
+    @Nullable Verification verification,
+    @Nullable String recoveries) {
   public TableStatus {
     Stream.of(topic, state, reason, resumeToken, contents).forEach(Objects::requireNonNull);
   }
@@ -72,6 +75,7 @@ public record TableStatus(
   /// @param rows that equal their records
   /// @param errors the records that are in the error table instead of a row
   /// @param unchecked the rows whose records the topic no longer has
+  /// @param uncompared the topic's offsets after that commit, when the comparison began
   /// @param examples of the differences
   /// @param failure why there is no result; else empty
   public record Verification(
@@ -79,6 +83,7 @@ public record TableStatus(
       long rows,
       long errors,
       long unchecked,
+      long uncompared,
       long differences,
       List<String> examples,
       String failure) {
@@ -90,17 +95,27 @@ public record TableStatus(
     }
 
     public static Verification failed(String token, String failure) {
-      return new Verification(token, 0, 0, 0, 0, List.of(), failure);
+      return new Verification(token, 0, 0, 0, 0, 0, List.of(), failure);
     }
   }
 
   public static TableStatus starting(String topic) {
-    return new TableStatus(topic, State.STARTING, "", "", -1, 0, Contents.NONE, null, null);
+    return new TableStatus(topic, State.STARTING, "", "", -1, 0, Contents.NONE, null, null, null);
   }
 
   /// Without the parts that can quote a record.
   public TableStatus in(State other, String why) {
-    return new TableStatus(topic, other, why, "", node, configHash, contents, null, null);
+    return new TableStatus(
+        topic, other, why, "", node, configHash, contents, null, null, recoveries);
+  }
+
+  /// A report from before a recovery or a take-over says nothing about the table after it.
+  ///
+  /// @param configs those that the writer gets
+  public TableStatus under(Map<String, String> configs) {
+    return recoveries == null || recoveries.equals(configs.get(WriterOptions.RECOVERIES))
+        ? this
+        : in(State.STARTING, "");
   }
 
   /// @param configs those that are set on the topic

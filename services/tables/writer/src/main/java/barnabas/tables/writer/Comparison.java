@@ -30,6 +30,7 @@ final class Comparison implements AutoCloseable {
   private final boolean hasKeys;
   private final String topicId;
   private final List<Long> ends;
+  private final long uncompared;
   private final List<RowMapper> mappers;
   private final RowDigest.Cache digests = new RowDigest.Cache();
   private final Deque<Runnable> files = new ArrayDeque<>();
@@ -57,6 +58,7 @@ final class Comparison implements AutoCloseable {
     TopicBounds bounds = TopicBounds.read(context.log().admin(), config.topic());
     topicId = bounds.id().toString();
     ends = reader(bounds, position).position(0, Map.of()).offsets();
+    uncompared = bounds.countFrom(ends);
     var keys = new ChangeKeys(table, Losses.ignored(), true);
     mappers = Reading.mappers(context, config, table, layout, keys);
     verdicts = new Verdicts(config.topic(), hasKeys, ends);
@@ -99,7 +101,8 @@ final class Comparison implements AutoCloseable {
     if (!topic.isAtEnd()) {
       return null;
     }
-    return verdicts.judge(entries, TopicBounds.read(context.log().admin(), config.topic()), token);
+    return verdicts.judge(
+        entries, TopicBounds.read(context.log().admin(), config.topic()), uncompared, token);
   }
 
   @Override

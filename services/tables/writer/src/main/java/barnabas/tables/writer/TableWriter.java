@@ -451,7 +451,8 @@ final class TableWriter implements AutoCloseable {
             TableStatus.hashOf(config.values()),
             contents,
             warning,
-            verifier.result());
+            verifier.result(),
+            config.recoveries());
     try {
       if (!status.equals(context.log().catchUp().statuses().get(topic))) {
         context.log().report(status);

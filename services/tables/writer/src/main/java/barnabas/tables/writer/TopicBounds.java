@@ -40,6 +40,16 @@ record TopicBounds(
     return new TopicBounds(id, epochs, starts, lower);
   }
 
+  /// The number of offsets that the topic has from these on.
+  long countFrom(List<Long> offsets) {
+    long count = 0;
+    for (var start : starts.entrySet()) {
+      long from = Math.max(start.getValue(), offsets.get(start.getKey().partition()));
+      count += Math.max(0, ends.getOrDefault(start.getKey(), from) - from);
+    }
+    return count;
+  }
+
   int partitionCount() {
     return epochs.size();
   }

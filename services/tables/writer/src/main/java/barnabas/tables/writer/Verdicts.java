@@ -119,7 +119,8 @@ final class Verdicts {
   }
 
   /// @param bounds the topic's, after its records were read
-  TableStatus.Verification judge(SortedEntries entries, TopicBounds bounds, String token) {
+  TableStatus.Verification judge(
+      SortedEntries entries, TopicBounds bounds, long uncompared, String token) {
     Deque<Group> open = new ArrayDeque<>();
     entries.forEach(
         (key, kind, hash) -> {
@@ -134,7 +135,7 @@ final class Verdicts {
         });
     open.forEach(last -> judge(last, bounds));
     return new TableStatus.Verification(
-        token, rows, errors, unchecked, differences, List.copyOf(examples), "");
+        token, rows, errors, unchecked, uncompared, differences, List.copyOf(examples), "");
   }
 
   /// The table may already have applied later records, so their keys need no row.

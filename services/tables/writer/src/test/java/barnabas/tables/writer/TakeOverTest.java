@@ -78,6 +78,19 @@ class TakeOverTest {
   }
 
   @Test
+  void aComparisonOfABlockedTableCountsTheRecordsThatItLacks() {
+    var topic = rig.topic();
+    write(topic, 1);
+    topic.send(null, "b");
+    topic.send(null, "c");
+
+    topic.configs.put(WriterOptions.RECOVERIES, "1");
+
+    assertThat(topic.verify().uncompared()).isEqualTo(2);
+    assertThat(topic.writer.status().recoveries()).isEqualTo("1");
+  }
+
+  @Test
   void aDeletionWaitsForATokenThatWasBegunAfterIt() {
     var topic = rig.topic();
     Deletions deletions = rig.context.catalog().deletions();
