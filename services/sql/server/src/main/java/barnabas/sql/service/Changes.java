@@ -1,5 +1,7 @@
 package barnabas.sql.service;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.sql.engine.Job;
 import barnabas.sql.expression.Source;
 import barnabas.sql.format.Format;
@@ -361,9 +363,7 @@ record Changes(
               + sink.topic()
               + "' that it writes to, in an endless loop. Give it another KAFKA_TOPIC.");
     }
-    if (parallel) {
-      new QueryGraph(catalog).requireOrder(sources, topics);
-    }
+    var graph = new QueryGraph(catalog);
     List<String> statements =
         Jobs.statements(
             text,
@@ -379,15 +379,22 @@ record Changes(
                 statements,
                 true,
                 Settings.starts(topics, sources, session, true),
-                new QueryGraph(catalog).upstream(sources));
+                parallel && requireNonNull(checked.planner()).regroups()
+                    ? graph.allUpstream(sources)
+                    : graph.upstream(sources));
     Caller caller = session.caller();
     String owner = replaced != null ? replaced.owner() : caller.principal();
-    return new QueryEntry(
-        job,
-        Jobs.parse(job),
-        replaced != null && replaced.paused(),
-        owner,
-        replaced == null || owner.equals(caller.principal()) ? caller.host() : replaced.host());
+    var entry =
+        new QueryEntry(
+            job,
+            Jobs.parse(job),
+            replaced != null && replaced.paused(),
+            owner,
+            replaced == null || owner.equals(caller.principal()) ? caller.host() : replaced.host());
+    if (parallel) {
+      graph.requireOrder(entry, topics);
+    }
+    return entry;
   }
 
   private List<Source> readable(Select select) {

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The dependencies between persistent queries. Decides what a query waits for: [Job#upstream].
 record QueryGraph(List<QueryEntry> queries) {
@@ -20,9 +21,11 @@ record QueryGraph(List<QueryEntry> queries) {
 
   /// The upstream queries of a new join. Empty for one source.
   List<String> upstream(List<Source> sources) {
-    return sources.size() > 1
-        ? writers(sources).stream().map(QueryGraph::words).toList()
-        : List.of();
+    return sources.size() > 1 ? allUpstream(sources) : List.of();
+  }
+
+  List<String> allUpstream(List<Source> sources) {
+    return writers(sources).stream().map(QueryGraph::words).toList();
   }
 
   /// The job to run, with the writers that its inputs have now. In a cycle, a join waits only for
@@ -37,7 +40,7 @@ record QueryGraph(List<QueryEntry> queries) {
         true,
         stored.starts(),
         upstream(query, parallel),
-        parallel && isSerial(query));
+        parallel && serial().contains(query));
   }
 
   /// The [Job#upstream] that a query needs now.
@@ -46,14 +49,17 @@ record QueryGraph(List<QueryEntry> queries) {
     List<Source> sources = query.parsed().sources();
     Set<String> upstream = new LinkedHashSet<>();
     for (QueryEntry writer : writers(sources)) {
-      if (sources.size() == 1 && !parallel) {
+      if (sources.size() == 1 && !parallel && !stored.upstream().contains(words(writer))) {
         upstream.add(sources.getFirst().topic());
       } else if (stored.upstream().contains(words(writer))
           || !writers(writer.parsed().sources()).contains(query)) {
         upstream.add(words(writer));
       }
     }
-    upstream.addAll(stored.upstream());
+    // A single source's former writer may since have become its reader, and wait for it.
+    if (sources.size() > 1) {
+      upstream.addAll(stored.upstream());
+    }
     return List.copyOf(upstream);
   }
 
@@ -71,7 +77,7 @@ record QueryGraph(List<QueryEntry> queries) {
     for (QueryEntry query : queries) {
       Job stored = query.job();
       List<String> upstream = upstream(query, true);
-      if (stored.upstream().size() < upstream.size()
+      if (!stored.upstream().containsAll(upstream)
           && query.parsed().sources().size() == 1
           && query.parsed().planner().regroups()) {
         var job = new Job(stored.id(), stored.statements(), true, stored.starts(), upstream);
@@ -82,13 +88,19 @@ record QueryGraph(List<QueryEntry> queries) {
     return changed;
   }
 
-  /// Refuses a new join that would miss rows, because a parallel query has reordered the input of
-  /// its table. No wait restores the order within a partition that subtasks share.
-  void requireOrder(List<Source> sources, Topics topics) {
-    for (QueryEntry writer : orderedFor(sources)) {
-      if (!isSerial(writer) && sharesPartitions(writer, topics)) {
+  /// Refuses a query with which a join would miss rows, because a parallel query has already
+  /// reordered the input of its table. No wait restores the order within a partition that subtasks
+  /// share.
+  void requireOrder(QueryEntry added, Topics topics) {
+    List<QueryEntry> others =
+        queries.stream().filter(each -> !each.key().equals(added.key())).toList();
+    var after = new QueryGraph(Stream.concat(others.stream(), Stream.of(added)).toList());
+    for (QueryEntry writer : after.serial()) {
+      if (others.contains(writer)
+          && !serial().contains(writer)
+          && sharesPartitions(writer, topics)) {
         throw SqlRefusal.invalid(
-            "The join would miss rows: its table regroups the results of %s, which a parallelism above 1 has reordered. Compute the table in one query, or create all of these queries while parallelism.default is 1."
+            "A join would miss rows: its table regroups the results of %s, which a parallelism above 1 has reordered. Compute the table in one query, or create all of these queries while parallelism.default is 1."
                 .formatted(writer.job().id()));
       }
     }
@@ -106,8 +118,11 @@ record QueryGraph(List<QueryEntry> queries) {
                 != topics.require(sources.getFirst().topic()).partitions().size());
   }
 
-  private boolean isSerial(QueryEntry query) {
-    return queries.stream().anyMatch(join -> orderedFor(join.parsed().sources()).contains(query));
+  private List<QueryEntry> serial() {
+    return queries.stream()
+        .flatMap(join -> orderedFor(join.parsed().sources()).stream())
+        .distinct()
+        .toList();
   }
 
   /// The queries whose results must be in timestamp order for a join of a stream with these tables.

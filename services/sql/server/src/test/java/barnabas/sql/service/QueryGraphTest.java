@@ -83,6 +83,16 @@ class QueryGraphTest {
   }
 
   @Test
+  void aQueryIsRefusedThatLeadsReorderedRowsToAJoinsTable() {
+    sql.runInParallel();
+    sql.restart();
+    sql.run("CREATE STREAM d WITH (PARTITIONS=3) AS SELECT * FROM s");
+
+    assertThat(catchThrowable(() -> sql.run("INSERT INTO c SELECT * FROM d")))
+        .hasMessageContaining("would miss rows");
+  }
+
+  @Test
   void aJoinWaitsForALaterWriterUnlessThatReadsItsResults() {
     sql.run("INSERT INTO c WITH (QUERY_ID='LATER') SELECT * FROM s");
     assertThat(upstream("CSAS_J")).containsExactly("CSAS_C C", "LATER C", "CTAS_T T");
