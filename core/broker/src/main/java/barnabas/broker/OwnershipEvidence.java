@@ -3,6 +3,7 @@ package barnabas.broker;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Ownership;
+import barnabas.metadata.image.RecoveredImage;
 import barnabas.quorum.Identity;
 import barnabas.replica.remote.OwnerTokens;
 import barnabas.replica.schema.OwnerDetails;
@@ -25,6 +26,8 @@ record OwnershipEvidence(
       return "it is a rehearsal, and its tables are those of the original cluster";
     } else if (store == Ownership.Store.TABLES && image.remoteLogs().tiers().isRefused()) {
       return "it does not own its remote store either";
+    } else if (claim.refusal().equals(RecoveredImage.INTERRUPTED_TAKE_OVER)) {
+      return claim.refusal();
     } else if (!now.newest().successor().isEmpty()) {
       return "cluster %s was rebuilt from the store, and has taken it over"
           .formatted(now.newest().successor());

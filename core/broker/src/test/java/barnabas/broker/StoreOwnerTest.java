@@ -12,6 +12,7 @@ import barnabas.replica.remote.PartitionTakeOver.Loss;
 import barnabas.sim.ports.SimMedium.Image;
 import barnabas.sim.ports.SimObjectStore;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -158,9 +159,42 @@ class StoreOwnerTest {
 
     site.nodes.store.faults(SimObjectStore.Faults.NONE);
     site.recover();
+    site.runFor(30_000);
 
-    assertThat(site.awaitVerdict()).isFalse();
     assertThat(site.claim().refusal()).contains("during a take-over");
+  }
+
+  @Test
+  void aTakeOverOfATopicThatIsNoLongerTieredDoesNotBlockALaterRecovery() throws IOException {
+    Site site = uploaded(3, "-2");
+    site.configure(TierConfigs.ENABLE, "false");
+    site.await("the objects are deleted", () -> data().isEmpty());
+    displace(site);
+    site.takeOver(false);
+
+    site.stop();
+    site.recover();
+
+    site.awaitOwner();
+  }
+
+  @Test
+  void aDamagedLastObjectDoesNotHideThatEarlierRecordsDiffer() throws IOException {
+    settings.remove("log.segment.delete.delay.ms");
+    Site original = uploaded(1, "500");
+    Site clone = sites.add("c", 1).with(original.disks());
+    uploadTwoObjects(original);
+    original.stop();
+    assertThat(clone.start().awaitVerdict()).isFalse();
+    clone.takeOver(true);
+    uploadTwoObjects(clone);
+    sites.remove(clone);
+    String last = clone.changes.stream().filter(name -> name.endsWith(".data")).toList().getLast();
+    Arrays.fill(sites.store.objects().get(last), (byte) 0);
+    assertThat(original.start().awaitVerdict()).isFalse();
+
+    assertThat(original.takeOver(false))
+        .anyMatch(loss -> loss.kind() == Loss.Kind.REPLACED && loss.from() <= 100);
   }
 
   @Test
@@ -262,6 +296,13 @@ class StoreOwnerTest {
     written.putAll(site.write(1));
     assertThat(localStart(site, 2)).isPositive();
     return site;
+  }
+
+  private static void uploadTwoObjects(Site site) {
+    for (long end : List.of(150L, 200L)) {
+      site.write(50);
+      site.await("the upload", () -> site.pointer().endOffset() == end);
+    }
   }
 
   /// Lets a clone be the owner for a while, so that the site needs a take-over.

@@ -22,7 +22,8 @@ public final class RecoveredImage {
   /// A million blocks.
   private static final long PRODUCER_ID_SKIP = 1_000_000_000;
 
-  private static final String INTERRUPTED_TAKE_OVER = "its quorum was recovered during a take-over";
+  /// A reason of [Ownership#refusal] that only another take-over ends.
+  public static final String INTERRUPTED_TAKE_OVER = "its quorum was recovered during a take-over";
 
   private RecoveredImage() {}
 
@@ -94,8 +95,9 @@ public final class RecoveredImage {
   /// Whether an operator's decision is pending. The lost voters may have carried it out and gone
   /// on, and a second time it would give up the later uploads.
   private static boolean isTakingOver(ClusterImage image) {
-    return image.remoteLogs().pointers().values().stream()
-        .flatMap(topic -> topic.values().stream())
+    return image.topics().values().stream()
+        .filter(topic -> TierConfigs.isEnabled(image, topic.name()))
+        .flatMap(topic -> image.remoteLogs().of(topic.id()).values().stream())
         .anyMatch(pointer -> pointer.adoption() != RemotePointer.Adoption.NONE);
   }
 

@@ -30,7 +30,7 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
 
   /// After tiering is switched off, the objects stay readable until each replica has the records
   /// that another one has. That needs objects that this log continues. After a recovery, its epochs
-  /// decide that; the replica does not lead before they are loaded.
+  /// decide that, once they are loaded.
   private boolean completesLog() {
     return log.endOffset() >= pointer().endOffset()
         && !log.settings().compaction().enabled()

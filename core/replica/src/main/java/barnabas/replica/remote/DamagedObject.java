@@ -6,6 +6,7 @@ import java.io.IOException;
 public final class DamagedObject extends IOException {
   private static final long serialVersionUID = 1;
 
+  private final long fromOffset;
   private final long endOffset;
 
   DamagedObject(String path, String condition, long fromOffset, long endOffset) {
@@ -18,7 +19,13 @@ public final class DamagedObject extends IOException {
             + path
             + " is "
             + condition);
+    this.fromOffset = fromOffset;
     this.endOffset = endOffset;
+  }
+
+  /// The first offset of the unreadable records.
+  long fromOffset() {
+    return fromOffset;
   }
 
   /// The offset after the unreadable records.

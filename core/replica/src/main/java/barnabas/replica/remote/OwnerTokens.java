@@ -80,7 +80,9 @@ public record OwnerTokens(String folder) {
     Ownership.Token next = claim.next(nonce);
     put(store, next, details);
     List<String> ranges = rangesWith(store, next);
-    List<Ownership.Token> tokens = list(store, ranges);
+    // If another cluster has emptied a range meanwhile, a confirmed token is missing. A new claim
+    // has none.
+    List<Ownership.Token> tokens = claim.token().nonce() == 0 ? list(store) : list(store, ranges);
     if (!tokens.remove(next)) {
       throw new IOException("the store does not list the new object " + path(next));
     } else if (tokens.stream().anyMatch(claim::isRival) || isLost(claim, tokens)) {
@@ -140,16 +142,14 @@ public record OwnerTokens(String folder) {
   /// store must not look empty then.
   private List<Ownership.Token> list(ObjectStore store) throws IOException {
     List<String> ranges = ranges(store);
-    List<Ownership.Token> tokens = list(store, ranges);
-    while (tokens.isEmpty()) {
+    while (true) {
+      List<Ownership.Token> tokens = list(store, ranges);
       List<String> later = ranges(store);
       if (later.equals(ranges)) {
-        break;
+        return tokens;
       }
       ranges = later;
-      tokens = list(store, ranges);
     }
-    return tokens;
   }
 
   private List<Ownership.Token> list(ObjectStore store, List<String> ranges) throws IOException {

@@ -172,13 +172,14 @@ public record PartitionTakeOver(
   /// @return `to` if there is none
   private long firstDifference(RemoteLog stored, Batches own, long ownStart, long to)
       throws IOException {
-    long from = Math.max(ownStart, stored.manifest().startOffset());
-    if (from >= to || isSame(stored, own, to - 1)) {
+    long start = Math.max(ownStart, stored.manifest().startOffset());
+    long from = start;
+    if (from >= to || isSame(stored, own, start, to - 1)) {
       return to;
     }
     for (to--; from < to; ) {
       long middle = from + (to - from) / 2;
-      if (isSame(stored, own, middle)) {
+      if (isSame(stored, own, start, middle)) {
         from = middle + 1;
       } else {
         to = middle;
@@ -188,16 +189,24 @@ public record PartitionTakeOver(
   }
 
   /// A batch that is missing, or that compaction may have changed, counts as the same only if this
-  /// cluster has uploaded it.
-  private boolean isSame(RemoteLog stored, Batches own, long offset) throws IOException {
-    if (offset < Math.min(stored.manifest().compaction().rewrittenOffset(), pointer.endOffset())) {
-      return true;
+  /// cluster has uploaded it. For a missing one, the last readable batch before it must agree too.
+  ///
+  /// @param startOffset the first offset that both have
+  private boolean isSame(RemoteLog stored, Batches own, long startOffset, long offset)
+      throws IOException {
+    long rewritten =
+        Math.min(stored.manifest().compaction().rewrittenOffset(), pointer.endOffset());
+    for (long at = offset; at >= Math.max(startOffset, rewritten); ) {
+      try {
+        return batchAt(stored, at).equals(own.at(at));
+      } catch (DamagedObject damage) {
+        if (at >= pointer.endOffset()) {
+          return false;
+        }
+        at = Math.min(at, damage.fromOffset()) - 1;
+      }
     }
-    try {
-      return batchAt(stored, offset).equals(own.at(offset));
-    } catch (DamagedObject _) {
-      return offset < pointer.endOffset();
-    }
+    return true;
   }
 
   private BatchId batchAt(RemoteLog log, long offset) throws IOException {

@@ -38,20 +38,15 @@ final class TransactionStarts {
   /// Reads the object that ends at an offset, and returns its first offset. A transaction may begin
   /// before a damaged object or page, so the search goes on there.
   private long readBefore(ObjectStore store, RemoteLog log, long end) throws IOException {
-    long start =
-        RemoteLog.holding(log.manifest().pages(), end - 1) instanceof Manifest.Entry page
-            ? page.baseOffset()
-            : end - 1;
     try {
       Manifest.Entry entry = log.objectsFrom(store, end - 1).getFirst();
-      start = entry.baseOffset();
       read(store, log.object(store, entry));
-    } catch (DamagedObject _) {
-      for (long producerId : open) {
-        starts.put(producerId, start);
-      }
+      return entry.baseOffset();
+    } catch (DamagedObject damage) {
+      long start = Math.min(damage.fromOffset(), end - 1);
+      open.forEach(producerId -> starts.put(producerId, start));
+      return start;
     }
-    return start;
   }
 
   /// A transaction begins after its producer's previous marker. A producer's first transaction has

@@ -120,11 +120,12 @@ public final class SimObjectStore implements ObjectStore {
     return renewalRequests;
   }
 
-  /// The requests of all other tasks. The number of tasks that have run for late uploads.
+  /// The number of tasks that have run for late uploads.
   public long lateTasks() {
     return lateTasks;
   }
 
+  /// The requests of all other tasks.
   public long count(Request kind) {
     return requests.getOrDefault(kind, 0L);
   }
