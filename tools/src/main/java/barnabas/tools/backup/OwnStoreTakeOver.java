@@ -45,12 +45,13 @@ import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -142,7 +143,7 @@ final class OwnStoreTakeOver {
       terminal.println(
           "tables are blocked until you resume them; they then go on from this cluster's catalog");
     }
-    losses.forEach(line -> terminal.println("lost: " + line));
+    losses.stream().sorted().forEach(line -> terminal.println("lost: " + line));
     return state.tiers().isRefused() || state.tables().isRefused() || !partitions.isEmpty();
   }
 
@@ -196,6 +197,7 @@ final class OwnStoreTakeOver {
   private void compareTopics(ObjectStore store) throws IOException {
     StoredCluster other =
         StoredCluster.ofOrigin(store, clusterId, state.tiers().origin(), notes::add);
+    Map<TopicPartition, PartitionId> added = new HashMap<>();
     for (RemoteTopics.Found found :
         new RemoteTopics(store, other).find(notes::add, notes::add).values()) {
       TopicDefinition stored = found.definition();
@@ -208,7 +210,9 @@ final class OwnStoreTakeOver {
       } else if (own == null) {
         terminal.println("the topic " + stored.name() + " is added from the store");
         creations.add(() -> create(found));
-        compareAdded(store, stored);
+        stored
+            .partitions()
+            .forEach(each -> added.put(each, new PartitionId(stored.topicId(), each.partition())));
       } else if (!own.id().equals(stored.id())) {
         terminal.println(
             "%s stays, since this cluster has another topic %s"
@@ -221,20 +225,20 @@ final class OwnStoreTakeOver {
         }
       }
     }
+    WorkQueue.forEach(
+        added.entrySet(), each -> compareAdded(store, each.getKey(), each.getValue()));
     compareSchemas(other.otherCopies(store, notes::add).get(StateFolder.SCHEMAS));
   }
 
   /// An added topic continues from the store as one does whose replicas are empty.
-  private void compareAdded(ObjectStore store, TopicDefinition topic) throws IOException {
-    for (TopicPartition partition : topic.partitions()) {
-      var id = new PartitionId(topic.topicId(), partition.partition());
-      var prefix = new RemotePrefix(clusterId, id);
-      if (NewestManifest.find(store, prefix, List.of()) instanceof RemoteLog newest) {
-        var takeOver =
-            new PartitionTakeOver(
-                store, prefix, RemotePointer.NONE, newest, PartitionTakeOver.LocalLog.EMPTY);
-        record(partition, id, newest, takeOver.decide(false));
-      }
+  private void compareAdded(ObjectStore store, TopicPartition partition, PartitionId id)
+      throws IOException {
+    var prefix = new RemotePrefix(clusterId, id);
+    if (NewestManifest.find(store, prefix, List.of()) instanceof RemoteLog newest) {
+      var takeOver =
+          new PartitionTakeOver(
+              store, prefix, RemotePointer.NONE, newest, PartitionTakeOver.LocalLog.EMPTY);
+      record(partition, id, newest, takeOver.decide(false));
     }
   }
 
@@ -290,19 +294,23 @@ final class OwnStoreTakeOver {
   }
 
   private void comparePartitions(ObjectStore store, boolean prefersOwn) throws IOException {
+    Map<PartitionId, TopicDefinition> all = new ConcurrentHashMap<>();
     for (TopicDefinition topic : topics.values()) {
-      Set<Integer> indexes = new TreeSet<>(state.of(topic.topicId()).keySet());
-      IntStream.range(0, topic.partitionCount())
-          .filter(index -> awaitsAdoption(topic, index))
-          .forEach(indexes::add);
-      if (state.tiers().isRefused()) {
-        RemoteTopics.partitionsUnder(store, clusterId, topic.topicId())
-            .forEach(each -> indexes.add(each.index()));
-      }
-      WorkQueue.forEach(
-          indexes,
-          index -> compare(store, topic, new PartitionId(topic.topicId(), index), prefersOwn));
+      IntStream.concat(
+              state.of(topic.topicId()).keySet().stream().mapToInt(index -> index),
+              IntStream.range(0, topic.partitionCount())
+                  .filter(index -> awaitsAdoption(topic, index)))
+          .forEach(index -> all.put(new PartitionId(topic.topicId(), index), topic));
     }
+    if (state.tiers().isRefused()) {
+      WorkQueue.forEach(
+          topics.values(),
+          topic ->
+              RemoteTopics.partitionsUnder(store, clusterId, topic.topicId())
+                  .forEach(id -> all.put(id, topic)));
+    }
+    WorkQueue.forEach(
+        all.entrySet(), each -> compare(store, each.getValue(), each.getKey(), prefersOwn));
   }
 
   private void compare(ObjectStore store, TopicDefinition topic, PartitionId id, boolean prefersOwn)
