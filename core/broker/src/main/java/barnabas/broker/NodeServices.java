@@ -149,7 +149,8 @@ final class NodeServices {
             new HashMap<>(),
             new MemoryQueue(settings.requestBytesMax() / 4));
     for (Shard shard : shards) {
-      var storage = new OwnedStorage(ports.remote(), shard, node.id());
+      var storage =
+          new OwnedStorage(ports.remote(), shard, node.id(), OwnershipRenewer.intervalMs(node));
       storages.add(storage);
       shard
           .partitions()

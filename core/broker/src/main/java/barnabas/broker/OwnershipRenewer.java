@@ -82,13 +82,15 @@ final class OwnershipRenewer {
     this.origin = node.quorum().origin().toString();
     this.randomness = new SeededRandom(node.incarnation().high() ^ store.setting().hashCode());
     this.nonce = drawNonce();
-    this.intervalMs =
-        Math.clamp(
-            node.settings()
-                .configs()
-                .brokerNumber(node.image(), "remote.log.manager.task.interval.ms"),
-            INTERVAL_MS_MIN,
-            OwnerTokens.INTERVAL_MS_MAX);
+    this.intervalMs = intervalMs(node);
+  }
+
+  /// The time between two renewals. On the quorum's loop.
+  static long intervalMs(NodeContext node) {
+    return Math.clamp(
+        node.settings().configs().brokerNumber(node.image(), "remote.log.manager.task.interval.ms"),
+        INTERVAL_MS_MIN,
+        OwnerTokens.INTERVAL_MS_MAX);
   }
 
   void start() {
@@ -184,6 +186,7 @@ final class OwnershipRenewer {
     if (refuse(first, now)) {
       return;
     } else if (now.tokens().isEmpty() && claim().token().nonce() != 0) {
+      LOG.warn("the store in {} lacks this cluster's tokens; claiming it again", store.setting());
       submit(claim().superseding(false), this::attempt);
     } else if (now.tokens().isEmpty() || !mayStillRun() || msSince(firstNanos) >= now.silenceMs()) {
       attempt();

@@ -52,6 +52,7 @@ final class OperatorMutants {
     "replica.common.Tiers, completesLog, aNewReplicaThatLeadsWhenTieringIsSwitchedOffLosesNoRecord",
     "replica.leader.TailCopy, lacksStart, aNewReplicaThatIsDownWhenTieringIsSwitchedOffCopiesAllRecordsLater",
     "metadata.image.RecoveredImage, isTakingOver, aRecoveryDuringATakeOverNeedsANewConfirmation",
+    "broker.shard.OwnedStorage, mayHaveBeenReplaced, anOwnerThatWasPausedChangesNothingAfterACloneHasTakenOver",
     "replica.tier.Sweeper, awaitsRenewal, nothingIsDeletedUntilTheOwnershipIsRenewed",
     "replica.model.TierSettings, disowned, aClusterWhoseStoreWasPutBackKeepsItsLocalRecords"
   })

@@ -198,6 +198,26 @@ class StoreOwnerTest {
   }
 
   @Test
+  void anOwnerThatWasPausedChangesNothingAfterACloneHasTakenOver() throws IOException {
+    settings.put("remote.log.state.interval.ms", "500");
+    Site original = uploaded(1, "500");
+    Site clone = sites.add("c", 1).with(original.disks());
+    original.runFor(3_000);
+    assertThat(clone.start().awaitVerdict()).isFalse();
+    original.write(1);
+    original.configure("retention.ms", "99999999");
+
+    original.nodes.machine(1).pause(30_000);
+    clone.runFor(15_000);
+    clone.takeOver(true);
+    original.changes.clear();
+    clone.runFor(30_000);
+
+    assertThat(original.claim().isRefused()).isTrue();
+    assertThat(original.changes).isEmpty();
+  }
+
+  @Test
   void nothingIsDeletedUntilTheOwnershipIsRenewed() {
     Site site = uploaded(1, "-2");
     List<String> objects = data();

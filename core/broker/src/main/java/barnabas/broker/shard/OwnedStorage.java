@@ -1,6 +1,9 @@
 package barnabas.broker.shard;
 
+import barnabas.metadata.image.ClusterDelta;
+import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Ownership;
+import barnabas.replica.remote.OwnerTokens;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import barnabas.world.RemoteStorage;
@@ -20,12 +23,17 @@ public final class OwnedStorage implements RemoteStorage {
   private final RemoteStorage storage;
   private final Shard shard;
   private final int brokerId;
+  private final long silenceNanos;
   private @Nullable IOException renewalFailure;
+  private long confirmedNanos;
 
-  public OwnedStorage(RemoteStorage storage, Shard shard, int brokerId) {
+  /// @param intervalMs the time between two renewals
+  public OwnedStorage(RemoteStorage storage, Shard shard, int brokerId, long intervalMs) {
     this.storage = storage;
     this.shard = shard;
     this.brokerId = brokerId;
+    this.silenceNanos = OwnerTokens.silenceMs(intervalMs) * 1_000_000;
+    shard.loop().post(() -> shard.onChange(this::follow));
   }
 
   /// Sets why this broker's last renewal has failed, so that waiting tasks name the cause.
@@ -64,7 +72,21 @@ public final class OwnedStorage implements RemoteStorage {
 
   private boolean mustWait(int generation) {
     return claim().token().generation() != generation
-        || !Ownership.mayChange(shard.image(), Ownership.Store.TIERS, brokerId);
+        || !Ownership.mayChange(shard.image(), Ownership.Store.TIERS, brokerId)
+        || mayHaveBeenReplaced();
+  }
+
+  /// An owner that has not renewed for a while, as in a paused virtual machine, passes for stopped.
+  /// Another cluster may have taken over meanwhile.
+  private boolean mayHaveBeenReplaced() {
+    return Features.reached(shard.image(), Features.OWNERSHIP_LEVEL)
+        && shard.loop().nanos() - confirmedNanos > silenceNanos;
+  }
+
+  private void follow(ClusterDelta delta) {
+    if (claim().token().isAfter(delta.before().remoteLogs().tiers().token())) {
+      confirmedNanos = shard.loop().nanos();
+    }
   }
 
   private Ownership claim() {

@@ -38,13 +38,18 @@ public record OwnerTokens(String folder) {
   /// @param tokens in ascending order
   /// @param newest the content of the last one; the defaults if it was not read, or is unreadable
   public record Listing(List<Ownership.Token> tokens, OwnerDetails newest) {
-    /// The time within which an owner that still runs stores another token: two of its intervals,
-    /// and the requests and commits of a renewal.
+    /// See [OwnerTokens#silenceMs].
     public long silenceMs() {
       int intervalMs = newest.intervalMs();
-      return 2 * (intervalMs > 0 ? Math.min(intervalMs, INTERVAL_MS_MAX) : INTERVAL_MS_MAX)
-          + 2_000L;
+      return OwnerTokens.silenceMs(
+          intervalMs > 0 ? Math.min(intervalMs, INTERVAL_MS_MAX) : INTERVAL_MS_MAX);
     }
+  }
+
+  /// The time within which an owner that still runs stores another token: two of its intervals, and
+  /// the requests and commits of a renewal.
+  public static long silenceMs(long intervalMs) {
+    return 2 * intervalMs + 2_000;
   }
 
   /// @param origin see [StateFolder]

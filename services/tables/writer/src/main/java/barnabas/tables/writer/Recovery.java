@@ -66,7 +66,7 @@ final class Recovery {
     if (!config.resumeToken().equals(token)) {
       block =
           new Blocked(
-              "the cluster was recovered, or has taken over the warehouse, so its catalog may be outdated; after a resume, the files that only a newer catalog had are deleted"
+              "the cluster was recovered, or has taken over the warehouse, or the folder barnabas-owner there was emptied, so its catalog may be outdated; after a resume, the files that only a newer catalog had are deleted"
                   + differences(config, table, errors, hasTime),
               token);
       throw block;
