@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +25,11 @@ class OperatorSeedsTest {
   @MethodSource("seeds")
   void noStepMakesARecordUnreadableUnlessACommandHasNamedThatLoss(long seed) {
     OperatorRun.play(seed, "").forEach((event, count) -> COVERAGE.merge(event, count, Long::sum));
+  }
+
+  @Test
+  void aStoreThatIsPutBackToAnAbandonedHistoryIsNamed() {
+    assertThat(OperatorRun.play(830_488, "")).containsKey("lost UNVERIFIED");
   }
 
   @AfterAll

@@ -370,6 +370,10 @@ final class OwnStoreTakeOver {
               .formatted(offsets);
       case DELETED -> offsets + ", which the other cluster has deleted";
       case MISSING -> offsets + ", which the store lacks, unless the leader uploads them again";
+      case UNVERIFIED ->
+          "possibly this cluster's records at "
+              + offsets
+              + ": the store's are from before an earlier take-over or recovery, and may be others";
       case GIVEN_UP -> "the other cluster's records at " + offsets;
     };
   }

@@ -1,5 +1,6 @@
 package barnabas.replica.remote;
 
+import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.RemotePointer.Adoption;
 import barnabas.record.BatchHeader;
@@ -59,6 +60,9 @@ public record PartitionTakeOver(
       DELETED,
       /// Uploaded ones that the store lacks, unless the leader uploads them again.
       MISSING,
+      /// Uploaded ones that the store has from before an earlier take-over, which may have replaced
+      /// them.
+      UNVERIFIED,
       /// Those that only the other owner has written.
       GIVEN_UP
     }
@@ -130,6 +134,14 @@ public record PartitionTakeOver(
         local == null || pointer.hasRecords() ? pointer.startOffset() : local.startOffset;
     add(losses, Loss.Kind.DELETED, readableStart, Math.min(start, localEnd));
     add(losses, Loss.Kind.MISSING, Math.max(end, pointer.startOffset()), pointer.endOffset());
+    long localStart = local == null ? Long.MAX_VALUE : local.startOffset;
+    if (commonEnd <= localStart && mayBeAbandoned(newest)) {
+      add(
+          losses,
+          Loss.Kind.UNVERIFIED,
+          Math.max(start, pointer.startOffset()),
+          Math.min(end, localStart));
+    }
     if (!conflicts) {
       return new Decision(Adoption.NEWEST, 0, losses);
     }
@@ -141,6 +153,13 @@ public record PartitionTakeOver(
     if (from < to) {
       losses.add(new Loss(kind, from, to));
     }
+  }
+
+  /// Whether the pointer's manifest may not build on an earlier one, to which the store was put
+  /// back. Only a local batch that the store has too can rule that out.
+  private boolean mayBeAbandoned(RemoteLog earlier) {
+    return RecoveredImage.isRecoveryBetween(
+        earlier.name().leaderEpoch(), pointer.manifest().leaderEpoch());
   }
 
   /// The pointer's manifest; null if it has no records, or is gone.
