@@ -1,5 +1,6 @@
 package barnabas.tables.writer;
 
+import barnabas.client.FormerIds;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.files.PinnedTable;
 import java.util.function.BooleanSupplier;
@@ -17,6 +18,7 @@ record ForeignCommits(
     PinnedTable.ForeignChange change = table.foreignChange();
     if (change == PinnedTable.ForeignChange.UNKNOWN) {
       position = afterRows(position);
+      requireComparable(position, losses);
     }
     if (change == PinnedTable.ForeignChange.UNKNOWN || change == PinnedTable.ForeignChange.ROWS) {
       requireEqualRows(position, losses, hasTime);
@@ -35,6 +37,31 @@ record ForeignCommits(
           }
         });
     return last.atMost(ends);
+  }
+
+  /// After a restore to an earlier point, two records have had the same offset. Only a comparison
+  /// tells which of them a row is of, and retention may have deleted the records for that.
+  private void requireComparable(Position position, Losses losses) {
+    if (!position.rewound()) {
+      return;
+    }
+    FormerIds copies = FormerIds.parse(config.formerIds());
+    TopicBounds.read(context.log().admin(), config.topic())
+        .starts()
+        .forEach(
+            (partition, start) -> {
+              int index = partition.partition();
+              long end =
+                  index < position.offsets().size()
+                      ? Math.min(start, position.offsets().get(index))
+                      : 0;
+              if (copies.copiedEnd(index) < end) {
+                losses.blockUnlessAccepted(
+                    "restore",
+                    "the table may have been rolled back to before the topic was restored to an earlier point, and the offsets %d to %d of %s are deleted; resuming keeps their rows, which may be of the records that the restore took away"
+                        .formatted(copies.copiedEnd(index), end - 1, partition));
+              }
+            });
   }
 
   private void requireEqualRows(Position position, Losses losses, BooleanSupplier hasTime) {

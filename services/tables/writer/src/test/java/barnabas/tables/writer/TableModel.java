@@ -62,6 +62,9 @@ final class TableModel {
   /// Whether a row has got two keys by the operator's decision. The model ends there.
   private boolean isSplit;
 
+  /// Whether a restore has taken records away that the table had read.
+  private boolean wasRewound;
+
   /// A part of the reason of a blocked table.
   private enum Loss {
     RETENTION("were deleted before"),
@@ -271,6 +274,7 @@ final class TableModel {
     }
     assertThat(named).as("the named losses").containsAll(certain);
     isSplit = named.contains(Loss.KEYS);
+    wasRewound |= named.contains(Loss.RESTORE);
     if (isSplit) {
       return;
     }
@@ -368,6 +372,9 @@ final class TableModel {
       }
       if (topic.start(i) > next) {
         possible.add(Loss.RETENTION);
+      }
+      if (wasRewound && topic.start(i) > 0) {
+        possible.add(Loss.RESTORE);
       }
     }
     // The row of a record that an earlier restore has lost counts as read again.

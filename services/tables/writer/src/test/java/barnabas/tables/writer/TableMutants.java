@@ -34,6 +34,7 @@ class TableMutants {
     "writer.ChangeKeys, isOtherSource, 4",
     "writer.ForeignCommits, afterRows, 10",
     "writer.ForeignCommits, requireEqualRows, 0",
+    "writer.ForeignCommits, requireComparable, 412049",
     "writer.ErrorTable, skipKnown, 0",
     "writer.Reading, storeIn, 48",
     "writer.Verdicts, differ, 3",
