@@ -49,7 +49,7 @@ final class SegmentTarget implements Target {
     DirectoryFormat.check(folder);
     return switch (new DirectoryRecovery(folder, SmallBroker.JOURNAL, 1).run()) {
       case DirectoryRecovery.Recovered all -> !all.logs().isEmpty();
-      case DirectoryRecovery.Paused paused -> !paused.resume(true).logs().isEmpty();
+      case DirectoryRecovery.Paused paused -> !paused.resume(_ -> true).logs().isEmpty();
     };
   }
 
