@@ -58,8 +58,8 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
     return lag < 0 || exceeds(lag, localRetention(unit)) ? localRetention(unit) : lag;
   }
 
-  /// How long obsolete objects stay. Kafka's keys count if they are set, but their default of a
-  /// minute would leave nobody the time to notice a mistake.
+  /// The time for which obsolete objects stay. Kafka's keys count if they are set, but their
+  /// default of a minute would leave nobody the time to notice a mistake.
   public long deleteDelayMs() {
     return own.containsKey("file.delete.delay.ms")
             || configs.inForce(image).containsKey("log.segment.delete.delay.ms")

@@ -100,7 +100,7 @@ public final class IoBudget {
     return applies() ? pieceBytes(PRIORITY.get()) : 1 << 30;
   }
 
-  /// How much the calling thread reads from the device at least. A read that takes turns with the
+  /// The least size of the calling thread's reads from the device. A read that takes turns with the
   /// flushes must be as large as those, or it gets a small share of the bandwidth.
   int readAheadBytes() {
     return PRIORITY.get() == Disk.Priority.FLUSH ? pieceBytes() : 0;
