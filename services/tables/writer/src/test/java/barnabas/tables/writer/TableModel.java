@@ -307,9 +307,19 @@ final class TableModel {
   }
 
   private void checkVerification(Predicate<Sent> isPresent) {
-    assertThat(table.verify().differences() == 0)
+    TableStatus.Verification verdict = table.verify();
+    // The row of a record that a restore took away can't be checked once compaction has removed
+    // the record that now has its offset.
+    List<List<Sent>> history = topic.history();
+    List<Sent> known =
+        state.rows.stream().filter(row -> history.get(row.partition()).contains(row)).toList();
+    boolean areUnchecked =
+        !hasKeys
+            && verdict.differences() == 0
+            && verdict.unchecked() >= state.rows.size() - known.size();
+    assertThat(verdict.differences() == 0)
         .as("the verdict %s", table.writer.status())
-        .isEqualTo(equalsTopic(isPresent));
+        .isEqualTo(equalsTopic(isPresent, areUnchecked ? known : state.rows));
   }
 
   /// The records of a partition from the first that the table has not read, up to the end.
@@ -348,7 +358,7 @@ final class TableModel {
     if (state.lacking.stream().anyMatch(isPresent.and(each -> isNewest(each, state.read)))) {
       (isCut ? possible : certain).add(Loss.ENGINE);
     }
-    if ((isChanged || isCut) && !equalsTopic(isPresent)) {
+    if ((isChanged || isCut) && !equalsTopic(isPresent, state.rows)) {
       possible.add(Loss.ENGINE);
     }
   }
@@ -428,14 +438,14 @@ final class TableModel {
   }
 
   /// Whether the rows are those of the read records, as far as the topic still has these.
-  private boolean equalsTopic(Predicate<Sent> isPresent) {
+  private boolean equalsTopic(Predicate<Sent> isPresent, List<Sent> rows) {
     Map<Object, Sent> newest = new HashMap<>();
     state.read.stream()
         .flatMap(List::stream)
         .filter(isPresent)
         .forEach(each -> newest.put(hasKeys ? each.identity() : each, each));
     List<List<Sent>> history = topic.history();
-    for (Sent row : state.rows) {
+    for (Sent row : rows) {
       Sent record = newest.get(hasKeys ? row.identity() : row);
       int offset = history.get(row.partition()).indexOf(row);
       if (record == null
