@@ -32,6 +32,16 @@ class OperatorSeedsTest {
     assertThat(OperatorRun.play(830_488, "")).containsKey("lost UNVERIFIED");
   }
 
+  @Test
+  void consumersSkipAnObjectThatIsLostWhileTieringEnds() {
+    assertThat(OperatorRun.play(940_813, "")).containsKey("lost MISSING");
+  }
+
+  @Test
+  void anUncommittedManifestDoesNotHideALostObject() {
+    assertThat(OperatorRun.play(940_243, "")).containsKey("lost MISSING");
+  }
+
   @AfterAll
   static void manySeedsReachEveryKindOfLoss() {
     if (SEEDS >= 200) {

@@ -217,8 +217,11 @@ final class Site {
   }
 
   /// The first offset that any replica has on its disk.
-  long leastLocalOffset() {
+  ///
+  /// @param exceptId a node that does not count, or -1
+  long leastLocalOffset(int exceptId) {
     return state().replicas().stream()
+        .filter(id -> id != exceptId)
         .mapToLong(id -> nodes.poll(id, "t", 0, each -> each.log().startOffset()))
         .min()
         .orElseThrow();
@@ -235,7 +238,8 @@ final class Site {
             pointer.number() == 0 ? List.of() : Predecessors.of(nodes.image()));
     boolean awaitsAdoption = isTiered() && pointer.awaitsAdoption(state().leaderEpoch());
     if (!claim().isRefused()
-        && !PartitionTakeOver.isNeededByOwner(sites.store, pointer, newest, awaitsAdoption)) {
+        && !PartitionTakeOver.isNeededByOwner(
+            sites.store, prefix, pointer, newest, awaitsAdoption)) {
       return List.of();
     }
     var local =

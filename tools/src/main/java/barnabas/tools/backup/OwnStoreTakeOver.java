@@ -322,7 +322,7 @@ final class OwnStoreTakeOver {
         NewestManifest.find(store, prefix, pointer.number() == 0 ? List.of() : predecessors());
     if (state.tiers().isRefused()
         || PartitionTakeOver.isNeededByOwner(
-            store, pointer, newest, awaitsAdoption(topic, id.index()))) {
+            store, prefix, pointer, newest, awaitsAdoption(topic, id.index()))) {
       record(
           partition,
           id,

@@ -73,13 +73,20 @@ public record PartitionTakeOver(
   ///
   /// @param awaitsAdoption see `RemotePointer.awaitsAdoption`
   public static boolean isNeededByOwner(
-      ObjectStore store, RemotePointer pointer, @Nullable RemoteLog newest, boolean awaitsAdoption)
+      ObjectStore store,
+      RemotePrefix prefix,
+      RemotePointer pointer,
+      @Nullable RemoteLog newest,
+      boolean awaitsAdoption)
       throws IOException {
-    return awaitsAdoption
-        || isBehind(pointer, newest)
-        || (newest != null
-            && newest.missing(store).stream()
-                .anyMatch(each -> each.endOffset() > pointer.startOffset()));
+    if (awaitsAdoption || isBehind(pointer, newest)) {
+      return true;
+    }
+    // The newest manifest may be one whose commit has failed.
+    RemoteLog own = new PartitionTakeOver(store, prefix, pointer, newest, null).ownLog();
+    return own == null
+        ? pointer.hasRecords()
+        : own.missing(store).stream().anyMatch(each -> each.endOffset() > pointer.startOffset());
   }
 
   /// Whether the store lacks the pointer's manifest and any successor.
@@ -99,7 +106,11 @@ public record PartitionTakeOver(
           Math.max(pointer.startOffset(), each.baseOffset()),
           each.endOffset());
     }
-    return new Decision(choice.adoption, choice.replacedEndOffset, losses);
+    // Only a tiered topic stores placeholders, and adopting the newest manifest makes it tiered.
+    boolean needsTiering =
+        choice.adoption == Adoption.OWN && losses.size() > choice.losses.size() && isOwnNewest();
+    return new Decision(
+        needsTiering ? Adoption.NEWEST : choice.adoption, choice.replacedEndOffset, losses);
   }
 
   private Decision choose(boolean prefersOwn) throws IOException {
@@ -110,7 +121,7 @@ public record PartitionTakeOver(
     if (newest == null) {
       add(losses, Loss.Kind.MISSING, pointer.startOffset(), pointer.endOffset());
       return new Decision(hasOwn ? Adoption.OWN : Adoption.NEWEST, 0, losses);
-    } else if (newest.name().equals(ObjectName.of(pointer.manifest()))) {
+    } else if (isOwnNewest()) {
       // A rehearsal's pointer names a manifest in its predecessor's folder.
       return new Decision(hasOwn ? Adoption.OWN : Adoption.NEWEST, 0, losses);
     }
@@ -147,6 +158,10 @@ public record PartitionTakeOver(
     }
     add(losses, Loss.Kind.REPLACED, Math.max(start, commonEnd), localEnd);
     return new Decision(Adoption.NEWEST_WITHOUT_LOGS, localEnd, losses);
+  }
+
+  private boolean isOwnNewest() {
+    return newest != null && newest.name().equals(ObjectName.of(pointer.manifest()));
   }
 
   private static void add(List<Loss> losses, Loss.Kind kind, long from, long to) {
