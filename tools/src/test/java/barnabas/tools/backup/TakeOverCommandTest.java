@@ -88,12 +88,13 @@ class TakeOverCommandTest extends TieredClusters {
     cluster.copyFolders();
     cluster.produce("t", "a:1");
     awaitUpload(cluster, "t", 1);
-    String mistyped = "cluster take-over " + folder.resolve("stroe") + " --execute --force";
+    String mistyped = "cluster take-over " + folder.resolve("stroe");
     assertThat(cluster.run(mistyped).refused()).contains("is not this cluster's store");
     cluster.rollBack();
     awaitRefusal(cluster);
 
-    assertThat(cluster.run(mistyped).refused()).contains("is not this cluster's store");
+    assertThat(cluster.run(mistyped + " --execute --force").refused())
+        .contains("is not this cluster's store");
 
     cluster.run("cluster take-over --execute").done();
     assertThat(cluster.records("t")).containsExactly("a:1");
@@ -112,8 +113,9 @@ class TakeOverCommandTest extends TieredClusters {
     old.restart(() -> takeOver(copy, " --execute").done());
 
     old.await("the warning", () -> old.run("cluster").out().contains("cluster new was rebuilt"));
-    assertThat(takeOver(old, " --execute --force").refused())
-        .contains("cluster new has taken over");
+    for (String options : List.of("", " --execute --force")) {
+      assertThat(takeOver(old, options).refused()).contains("cluster new has taken over");
+    }
     assertThat(copy.records("t")).containsExactly("a:1");
   }
 
