@@ -274,7 +274,6 @@ final class TableModel {
     }
     assertThat(named).as("the named losses").containsAll(certain);
     isSplit = named.contains(Loss.KEYS);
-    wasRewound |= named.contains(Loss.RESTORE);
     if (isSplit) {
       return;
     }
@@ -402,6 +401,7 @@ final class TableModel {
     for (int count = 0; ; count++) {
       TableStatus status = table.run(table.writer);
       if (status.state() == TableStatus.State.RUNNING) {
+        wasRewound |= named.contains(Loss.RESTORE);
         return named;
       }
       steps.add(status.state() + ": " + status.reason());
