@@ -25,7 +25,13 @@ public final class OwnedStorage implements RemoteStorage {
   private final int brokerId;
   private final long silenceNanos;
   private @Nullable IOException renewalFailure;
+
+  /// The store has received the last confirmed token at this time or later. The time of the
+  /// confirmation would be too late: the process may have been paused between the two.
   private long confirmedNanos;
+
+  /// The same bound for the next token.
+  private long nextNanos;
 
   /// @param intervalMs the time between two renewals
   public OwnedStorage(RemoteStorage storage, Shard shard, int brokerId, long intervalMs) {
@@ -84,9 +90,19 @@ public final class OwnedStorage implements RemoteStorage {
   }
 
   private void follow(ClusterDelta delta) {
-    if (claim().token().isAfter(delta.before().remoteLogs().tiers().token())) {
-      confirmedNanos = shard.loop().nanos();
+    Ownership before = delta.before().remoteLogs().tiers();
+    if (claim().token().isAfter(before.token())) {
+      confirmedNanos = isBounded() ? nextNanos : shard.loop().nanos();
+      nextNanos = shard.loop().nanos();
+    } else if (before.attempts().isEmpty() && !claim().attempts().isEmpty()) {
+      // A broker announces each token in the metadata before it stores the token.
+      nextNanos = shard.loop().nanos();
     }
+  }
+
+  /// False for the first change that a starting broker sees.
+  private boolean isBounded() {
+    return nextNanos != 0;
   }
 
   private Ownership claim() {
