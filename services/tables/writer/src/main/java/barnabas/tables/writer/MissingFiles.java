@@ -60,7 +60,7 @@ final class MissingFiles {
         if (!version.equals(context.catalog().version(name))) {
           throw new CommitFailedException("%s has changed during the check of its files", name);
         }
-        writeAgain(config, bounds, version, missing);
+        writeAgain(config, bounds, name, version, missing);
       }
     }
     checkedConfig = config;
@@ -82,7 +82,8 @@ final class MissingFiles {
   }
 
   /// The token names the metadata file, so it accepts no later loss of files.
-  private void writeAgain(TableConfig config, TopicBounds bounds, String version, String missing) {
+  private void writeAgain(
+      TableConfig config, TopicBounds bounds, String broken, String version, String missing) {
     String rows = context.names().rows(config.topic());
     String errors = context.names().errors(config.topic());
     long deleted = bounds.starts().values().stream().mapToLong(each -> each).sum();
@@ -101,7 +102,8 @@ final class MissingFiles {
               .formatted(missing, loss),
           token);
     }
-    context.log().removeTable(errors);
-    context.log().removeTable(rows);
+    // The broken table goes last, so that a writer that crashes between the two finds it again.
+    context.log().removeTable(broken.equals(rows) ? errors : rows);
+    context.log().removeTable(broken);
   }
 }

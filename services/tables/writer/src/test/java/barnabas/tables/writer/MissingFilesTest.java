@@ -74,6 +74,23 @@ class MissingFilesTest {
     assertThat(topic.rows()).hasSize(3);
   }
 
+  @Test
+  void aResumeThatCrashedAfterItsFirstRemovalStillWritesTheErrorTableAgain() throws IOException {
+    var topic = rig.topic("iceberg.mode=upsert");
+    topic.send(null, "without a key");
+    topic.send("a", "1");
+    assertThat(topic.write().errors()).hasSize(1);
+    var errors = rig.context.catalog().load("kafka_errors." + topic.name, topic.name);
+    Files.delete(path(TableRig.filesWithoutDeletes(errors.table()).getFirst().location()));
+    topic.configs.put("iceberg.verify", "now");
+    topic.configs.put("iceberg.resume", topic.run(topic.writer).resumeToken());
+
+    rig.context.log().removeTable("kafka." + topic.name);
+
+    assertThat(topic.write().errors()).hasSize(1);
+    assertThat(topic.rows()).containsExactly("1");
+  }
+
   private static Path dataFile(TableRig.Topic topic) {
     return path(TableRig.filesWithoutDeletes(topic.table().table()).getFirst().location());
   }
