@@ -48,11 +48,13 @@ final class OperatorMutants {
 
   @ParameterizedTest
   @CsvSource({
+    "replica.tier.TieringEnd, isTrimmed, recordsThatLoseTheirLastDiskWhileTieringEndsStayInTheStore",
     "replica.tier.TierJobs, needsObjects, theObjectsStayWhileNoReplicaCanLeaveTheIsr",
     "replica.common.Tiers, completesLog, aNewReplicaThatLeadsWhenTieringIsSwitchedOffLosesNoRecord",
     "replica.leader.TailCopy, lacksStart, aNewReplicaThatIsDownWhenTieringIsSwitchedOffCopiesAllRecordsLater",
     "metadata.image.RecoveredImage, isTakingOver, aRecoveryDuringATakeOverNeedsANewConfirmation",
     "broker.shard.OwnedStorage, mayHaveBeenReplaced, anOwnerThatWasPausedChangesNothingAfterACloneHasTakenOver",
+    "broker.shard.OwnedStorage, isBounded, aRenewalThatIsCommittedAfterAPauseAllowsNoChange",
     "replica.tier.Sweeper, awaitsRenewal, nothingIsDeletedUntilTheOwnershipIsRenewed",
     "replica.model.TierSettings, disowned, aClusterWhoseStoreWasPutBackKeepsItsLocalRecords"
   })

@@ -202,7 +202,7 @@ public final class OperatorRun {
     if (!production.isTiered()) {
       production.configure(TierConfigs.ENABLE, "true");
     } else if (production.configure(TierConfigs.ENABLE, "false")) {
-      expected.lose(0, production.leastLocalOffset(-1));
+      expected.lose(0, production.leastLocalOffset());
       if (ends && random.nextBoolean()) {
         production.await("the objects are dropped", () -> !production.pointer().hasRecords());
       }
@@ -218,10 +218,6 @@ public final class OperatorRun {
     if (count > 1) {
       int id = 1 + random.nextInt(count);
       production.awaitInSync();
-      if (!production.isTiered() && production.pointer().hasRecords()) {
-        // The operator has confirmed that only the records on the disks stay.
-        expected.lose(0, production.leastLocalOffset(id));
-      }
       production.nodes.kill(id);
       production.quorum.disk(id).become(Image.EMPTY);
       production.start().awaitInSync();

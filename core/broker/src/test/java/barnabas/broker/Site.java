@@ -217,14 +217,17 @@ final class Site {
   }
 
   /// The first offset that any replica has on its disk.
-  ///
-  /// @param exceptId a node that does not count, or -1
-  long leastLocalOffset(int exceptId) {
+  long leastLocalOffset() {
     return state().replicas().stream()
-        .filter(id -> id != exceptId)
         .mapToLong(id -> nodes.poll(id, "t", 0, each -> each.log().startOffset()))
         .min()
         .orElseThrow();
+  }
+
+  String tierProblem() {
+    int leader = state().leader();
+    var partitions = nodes.node(leader).shards().getFirst().owner(id().topicId(), 0).partitions();
+    return String.valueOf(nodes.poll(leader, "t", 0, partitions::tierStatus).problem());
   }
 
   /// Does what `cluster take-over --force --execute` does, and returns the losses that it names.

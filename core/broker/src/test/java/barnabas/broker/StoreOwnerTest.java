@@ -8,7 +8,11 @@ import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.image.Ownership;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.TierConfigs;
+import barnabas.replica.remote.NewestManifest;
+import barnabas.replica.remote.PartitionTakeOver;
+import barnabas.replica.remote.PartitionTakeOver.BatchId;
 import barnabas.replica.remote.PartitionTakeOver.Loss;
+import barnabas.replica.remote.RemotePrefix;
 import barnabas.sim.ports.SimMedium.Image;
 import barnabas.sim.ports.SimObjectStore;
 import java.io.IOException;
@@ -80,6 +84,38 @@ class StoreOwnerTest {
     assertThat(site.read()).isEqualTo(written);
     site.configure("min.insync.replicas", "2");
     assertAllReplicasBecomeWhole(site);
+  }
+
+  @Test
+  void recordsThatLoseTheirLastDiskWhileTieringEndsStayInTheStore() {
+    Site site = withNewReplica();
+    site.configure("min.insync.replicas", "3");
+    site.configure(TierConfigs.ENABLE, "false");
+    site.runFor(5_000);
+
+    replaceDisk(site, 1);
+    replaceDisk(site, 3);
+    site.configure("min.insync.replicas", "2");
+    site.runFor(20_000);
+
+    assertThat(site.read()).isEqualTo(written);
+    assertThat(site.tierProblem()).contains("no replica has offsets 0 to 99", "--to-offset 100");
+    site.trim(100);
+    site.await("the objects are deleted", () -> data().isEmpty());
+  }
+
+  @Test
+  void retentionDeletesRemoteRecordsWhileTieringEnds() {
+    settings.put("log.retention.check.interval.ms", "500");
+    Site site = withNewReplica();
+    site.configure("min.insync.replicas", "3");
+    site.configure(TierConfigs.ENABLE, "false");
+    site.runFor(5_000);
+    assertThat(site.pointer().trimmedToReplicas()).isTrue();
+
+    site.configure("retention.ms", "1000");
+
+    site.await("the objects are deleted", () -> data().isEmpty());
   }
 
   @ParameterizedTest
@@ -198,6 +234,68 @@ class StoreOwnerTest {
   }
 
   @Test
+  void aDamagedOverlapDoesNotShowThatAnEarlierStoreHasTheSameRecords() throws IOException {
+    settings.remove("log.segment.delete.delay.ms");
+    Site site = uploaded(1, "500");
+    uploadTwoObjects(site);
+    String last = site.changes.stream().filter(name -> name.endsWith(".data")).toList().getLast();
+    var earlier = new TreeMap<>(sites.store.objects());
+    displace(site);
+    site.takeOver(true);
+    sites.store.objects().clear();
+    sites.store.objects().putAll(earlier);
+    Arrays.fill(earlier.get(last), (byte) 0);
+    var prefix = new RemotePrefix("c", site.id());
+    var local = new PartitionTakeOver.LocalLog(150, 200, at -> new BatchId(at, 0, 0));
+
+    var newest = NewestManifest.find(sites.store, prefix);
+    var takeOver = new PartitionTakeOver(sites.store, prefix, site.pointer(), newest, local);
+
+    assertThat(takeOver.decide(false).losses()).contains(new Loss(Loss.Kind.UNVERIFIED, 0, 150));
+  }
+
+  @Test
+  void aTakeOverLetsConsumersPassAnObjectThatWasLostWhileTieringEnded() throws IOException {
+    Site site = withNewReplica();
+    site.configure("min.insync.replicas", "3");
+    site.configure(TierConfigs.ENABLE, "false");
+    site.runFor(5_000);
+    replaceDisk(site, 1);
+    replaceDisk(site, 3);
+    data().forEach(sites.store.objects()::remove);
+
+    assertThat(site.takeOver(false)).anyMatch(loss -> loss.kind() == Loss.Kind.MISSING);
+
+    assertThat(site.read()).isEqualTo(written.tailMap(100L));
+  }
+
+  @Test
+  void aRenewalThatIsCommittedAfterAPauseAllowsNoChange() throws IOException {
+    // The next copy of the state becomes due during the pause.
+    settings.put("remote.log.state.interval.ms", "30000");
+    Site original = uploaded(1, "500");
+    Site clone = sites.add("c", 1).with(original.disks());
+    original.runFor(3_000);
+    assertThat(clone.start().awaitVerdict()).isFalse();
+    original.write(1);
+    original.configure("retention.ms", "99999999");
+    // The pause begins when the store has answered a renewal, whose result is not committed yet.
+    long requests = original.nodes.store.renewalRequests();
+    while (original.nodes.store.renewalRequests() == requests) {
+      original.runFor(1);
+    }
+
+    original.nodes.machine(1).pause(30_000);
+    clone.runFor(15_000);
+    clone.takeOver(true);
+    original.changes.clear();
+    clone.runFor(30_000);
+
+    assertThat(original.claim().isRefused()).isTrue();
+    assertThat(original.changes).isEmpty();
+  }
+
+  @Test
   void anOwnerThatWasPausedChangesNothingAfterACloneHasTakenOver() throws IOException {
     settings.put("remote.log.state.interval.ms", "500");
     Site original = uploaded(1, "500");
@@ -309,13 +407,17 @@ class StoreOwnerTest {
   /// upload.
   private Site withNewReplica() {
     Site site = uploaded(3, "-2");
-    site.nodes.kill(2);
-    site.quorum.disk(2).become(Image.EMPTY);
-    site.start().awaitInSync();
-    site.quorum.awaitVoters(2, 1, 2, 3);
+    replaceDisk(site, 2);
     written.putAll(site.write(1));
     assertThat(localStart(site, 2)).isPositive();
     return site;
+  }
+
+  private static void replaceDisk(Site site, int id) {
+    site.nodes.kill(id);
+    site.quorum.disk(id).become(Image.EMPTY);
+    site.start().awaitInSync();
+    site.quorum.awaitVoters(id, 1, 2, 3);
   }
 
   private static void uploadTwoObjects(Site site) {

@@ -16,6 +16,7 @@ import barnabas.wire.Uuid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `cluster recover` with a tiered topic.
@@ -74,8 +75,9 @@ class TieredRecoveryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 20})
-  void forgottenObjectsDoNotReplaceTheRecordsThatFollowedARecovery(int laterRecords) {
+  @CsvSource({"0, false", "20, false", "5, true", "20, true"})
+  void forgottenObjectsDoNotReplaceTheRecordsThatFollowedARecovery(
+      int laterRecords, boolean leaderChanges) {
     topic.configure("remote.log.delete.on.disable", "true");
     topic.configure("remote.storage.enable", "false");
     topic.write(10);
@@ -90,7 +92,16 @@ class TieredRecoveryTest {
     topic.end = 10;
     topic.write(laterRecords);
 
+    topic.store.faults(leaderChanges ? SimObjectStore.Faults.OUTAGE : SimObjectStore.Faults.NONE);
     topic.configure("remote.storage.enable", "true");
+    if (leaderChanges) {
+      int leader = topic.leader();
+      cluster.end(leader);
+      nodes.world.runFor(15_000);
+      nodes.start(leader);
+      topic.store.faults(SimObjectStore.Faults.NONE);
+      cluster.awaitInSync("t", 3);
+    }
     upload(0);
 
     topic.assertReadsFrom(0);

@@ -93,7 +93,8 @@ final class RequestCodec {
           SetLastGroups.class,
           SetOwnership.class,
           TakeOverStores.class,
-          ResignFromIsr.InFavourOf.class);
+          ResignFromIsr.InFavourOf.class,
+          AlterRemoteLogs.TrimToReplicas.class);
 
   private RequestCodec() {}
 

@@ -350,7 +350,7 @@ final class OwnStoreTakeOver {
           && manifest.unmarked().stream().anyMatch(Manifest.Transaction::committed)) {
         losses.add(partition + ": the last transactions in the store, whose end was not uploaded");
       }
-      if (decision.adoption() != RemotePointer.Adoption.OWN
+      if (!decision.adoption().keepsOwnManifest()
           && manifest.startOffset() < manifest.endOffset()) {
         terminal.println(
             "%s adopts offsets %d to %d from the store"

@@ -109,12 +109,41 @@ public record AlterRemoteLogs(List<Change> changes) implements Command<List<Erro
         || RecoveredImage.isRecoveryBetween(sweep.leaderEpoch(), manifest.leaderEpoch())) {
       sweep = RemotePointer.Sweep.of(manifest, image.remoteLogs().tiers().ownedMs());
     }
+    boolean sameManifest = manifest.equals(before.manifest());
     return new RemotePointer(
         manifest,
         Math.max(before.startOffset(), Math.max(change.startOffset, manifest.startOffset())),
         sweptNumber,
         sweep,
-        manifest.equals(before.manifest()) ? before.takeOver() : before.takeOver().after(manifest));
+        sameManifest ? before.takeOver() : before.takeOver().after(manifest),
+        sameManifest && before.trimmedToReplicas());
+  }
+
+  /// Raises the log start offset of a partition whose tiering is switched off, and sets
+  /// [RemotePointer#trimmedToReplicas] in the same event.
+  public record TrimToReplicas(PartitionId id, int leaderEpoch, long startOffset)
+      implements Command.WithVerdict {
+    @Override
+    public Decision<Verdict> decide(Situation situation) {
+      ClusterImage image = situation.image();
+      RemotePointer before = image.remoteLogs().pointer(id);
+      var change = new Change(id, leaderEpoch, null, 0, startOffset, 0);
+      if (check(image, before, change) != ErrorCode.NONE
+          || !(image.topic(id.topicId()) instanceof Topic topic)
+          || TierConfigs.isEnabled(image, topic.name())
+          || !before.hasRecords()) {
+        return Decision.nothing(
+            Verdict.of(ErrorCode.INVALID_UPDATE_VERSION, "The partition has changed meanwhile."));
+      }
+      Event trimmed = apply(image, before, change).event(id).withTrimmedToReplicas(true);
+      return new Decision<>(List.of(trimmed), Verdict.NONE);
+    }
+
+    /// A full disk is freed only after this command.
+    @Override
+    public boolean urgent() {
+      return true;
+    }
   }
 
   /// Reports that a deleted topic has no objects left.

@@ -162,8 +162,8 @@ public record ClaimStore(long brokerEpoch, String storeId) implements Command.Wi
   public record TakeOverStores(
       int generation, int leaderEpoch, long nextProducerId, List<Partition> partitions)
       implements Command.WithVerdict {
-    /// A partition with objects in the store. If it adopts the newest manifest, its topic becomes
-    /// tiered.
+    /// A partition with objects in the store. Unless its own manifest stays unchanged, its topic
+    /// becomes tiered.
     ///
     /// @param replacedEndOffset see [RemotePointer.TakeOver]
     public record Partition(
@@ -248,8 +248,7 @@ public record ClaimStore(long brokerEpoch, String storeId) implements Command.Wi
 
     private static RemotePointerSet confirmed(RemotePointer pointer, Partition partition) {
       // After a recovery, the records that are given up may be this cluster's own later uploads.
-      long givenUpEnd =
-          partition.adoption == RemotePointer.Adoption.OWN ? partition.replacedEndOffset : 0;
+      long givenUpEnd = partition.adoption.keepsOwnManifest() ? partition.replacedEndOffset : 0;
       long formerEnd =
           Math.max(pointer.takeOver().formerEndOffset(), pointer.manifest().endOffset());
       return pointer

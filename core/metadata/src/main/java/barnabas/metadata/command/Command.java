@@ -57,6 +57,7 @@ public sealed interface Command<A> extends ControllerRequest<A>
   sealed interface WithVerdict extends Command<Verdict>
       permits AdoptTopic,
           AlterRemoteLogs.Purged,
+          AlterRemoteLogs.TrimToReplicas,
           BeginCluster,
           ChangeBrokerState,
           ClaimStore,

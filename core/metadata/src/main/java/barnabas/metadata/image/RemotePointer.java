@@ -11,18 +11,21 @@ import org.jspecify.annotations.Nullable;
 /// @param sweptNumber the objects that the manifest with this number does not name are deleted
 /// @param sweep the manifest by which the next sweep deletes. Null if nothing waits for one, and
 ///   before the store has an owner
+/// @param trimmedToReplicas whether tiering is switched off, and the records that no replica had
+///   then are deleted. The next manifest resets it
 public record RemotePointer(
     Summary manifest,
     long startOffset,
     long sweptNumber,
     @Nullable Sweep sweep,
-    TakeOver takeOver) {
+    TakeOver takeOver,
+    boolean trimmedToReplicas) {
   /// Of a partition that has never been tiered.
   public static final RemotePointer NONE =
       new RemotePointer(new Summary(0, 0, 0, 0, -1, 0, -1, 0, 0, 0, -1, 0, Compaction.NONE), 0, 0);
 
   public RemotePointer(Summary manifest, long startOffset, long sweptNumber) {
-    this(manifest, startOffset, sweptNumber, null, TakeOver.NONE);
+    this(manifest, startOffset, sweptNumber, null, TakeOver.NONE, false);
   }
 
   /// A committed manifest, and the [Ownership#ownedMs] from which the delay of its sweep counts.
@@ -60,12 +63,19 @@ public record RemotePointer(
     /// From the newest manifest. The replicas' logs don't continue it, and begin again at its end.
     NEWEST_WITHOUT_LOGS(2),
     /// From the pointer's manifest. The newer ones are given up.
-    OWN(3);
+    OWN(3),
+    /// Like [#OWN], but the store lacks some of that manifest's objects. The topic becomes tiered,
+    /// since only a tiered topic can store the placeholders that let consumers pass the gaps.
+    OWN_WITH_GAPS(4);
 
     private final byte code;
 
     Adoption(int code) {
       this.code = (byte) code;
+    }
+
+    public boolean keepsOwnManifest() {
+      return this == OWN || this == OWN_WITH_GAPS;
     }
 
     public byte code() {
@@ -197,7 +207,8 @@ public record RemotePointer(
                 sweep.number, sweep.leaderEpoch, sweep.nonce, sweep.sinceMs),
         takeOver.adoption.code,
         takeOver.formerEndOffset,
-        takeOver.replacedEndOffset);
+        takeOver.replacedEndOffset,
+        trimmedToReplicas);
   }
 
   static RemotePointer of(RemotePointerSet set) {
@@ -221,6 +232,7 @@ public record RemotePointer(
         set.sweep() instanceof RemotePointerSet.Sweep next
             ? new Sweep(next.number(), next.leaderEpoch(), next.nonce(), next.sinceMs())
             : null,
-        new TakeOver(Adoption.of(set.adoption()), set.replacedEndOffset(), set.formerEndOffset()));
+        new TakeOver(Adoption.of(set.adoption()), set.replacedEndOffset(), set.formerEndOffset()),
+        set.trimmedToReplicas());
   }
 }

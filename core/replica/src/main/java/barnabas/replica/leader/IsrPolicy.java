@@ -177,9 +177,11 @@ final class IsrPolicy implements IsrRequests.Proposer {
     long least = log.startOffset();
     long completeMax = least;
     int earliest = -1;
+    boolean allKnown = true;
     for (FollowerState follower : followers) {
       long start = follower.startOffset();
-      if (start < least) {
+      allKnown &= start >= 0;
+      if (start >= 0 && start < least) {
         least = start;
         earliest = follower.brokerId();
       }
@@ -188,7 +190,8 @@ final class IsrPolicy implements IsrRequests.Proposer {
       }
     }
     review();
-    return new ReplicaStarts(least, completeMax, least >= 0 && canSpareOne() ? earliest : -1);
+    return new ReplicaStarts(
+        least, allKnown, completeMax, allKnown && canSpareOne() ? earliest : -1);
   }
 
   /// Whether a member must leave, to copy the records that the store is about to lose. One replica

@@ -96,8 +96,9 @@ public record PartitionTakeOver(
 
   /// @param prefersOwn whether this cluster's records stay where the store has others
   public Decision decide(boolean prefersOwn) throws IOException {
-    Decision choice = choose(prefersOwn);
-    RemoteLog chosen = choice.adoption == Adoption.OWN ? ownLog() : newest;
+    RemoteLog own = ownLog();
+    Decision choice = choose(own, prefersOwn);
+    RemoteLog chosen = choice.adoption == Adoption.OWN ? own : newest;
     List<Loss> losses = new ArrayList<>(choice.losses);
     for (Manifest.Entry each : chosen == null ? List.<Manifest.Entry>of() : chosen.missing(store)) {
       add(
@@ -106,16 +107,13 @@ public record PartitionTakeOver(
           Math.max(pointer.startOffset(), each.baseOffset()),
           each.endOffset());
     }
-    // Only a tiered topic stores placeholders, and adopting the newest manifest makes it tiered.
-    boolean needsTiering =
-        choice.adoption == Adoption.OWN && losses.size() > choice.losses.size() && isOwnNewest();
+    boolean hasGaps = choice.adoption == Adoption.OWN && losses.size() > choice.losses.size();
     return new Decision(
-        needsTiering ? Adoption.NEWEST : choice.adoption, choice.replacedEndOffset, losses);
+        hasGaps ? Adoption.OWN_WITH_GAPS : choice.adoption, choice.replacedEndOffset, losses);
   }
 
-  private Decision choose(boolean prefersOwn) throws IOException {
+  private Decision choose(@Nullable RemoteLog own, boolean prefersOwn) throws IOException {
     List<Loss> losses = new ArrayList<>();
-    RemoteLog own = ownLog();
     // A sweep deletes a manifest before the objects that it names.
     boolean hasOwn = own != null || !pointer.hasRecords();
     if (newest == null) {
@@ -146,7 +144,7 @@ public record PartitionTakeOver(
     add(losses, Loss.Kind.DELETED, readableStart, Math.min(start, localEnd));
     add(losses, Loss.Kind.MISSING, Math.max(end, pointer.startOffset()), pointer.endOffset());
     long localStart = local == null ? Long.MAX_VALUE : local.startOffset;
-    if (commonEnd <= localStart && mayBeAbandoned(newest)) {
+    if (mayBeAbandoned(newest) && !sharesBatch(newest, commonEnd)) {
       add(
           losses,
           Loss.Kind.UNVERIFIED,
@@ -175,6 +173,16 @@ public record PartitionTakeOver(
   private boolean mayBeAbandoned(RemoteLog earlier) {
     return RecoveredImage.isRecoveryBetween(
         earlier.name().leaderEpoch(), pointer.manifest().leaderEpoch());
+  }
+
+  /// Whether the leader's disk and the store were both seen to have a batch before an offset. An
+  /// overlap that is damaged or compacted shows nothing.
+  private boolean sharesBatch(RemoteLog stored, long endOffset) throws IOException {
+    if (local == null) {
+      return false;
+    }
+    long start = Math.max(local.startOffset, stored.manifest().startOffset());
+    return compare(stored, local.batchAt::apply, start, endOffset - 1) == Comparison.SAME;
   }
 
   /// The pointer's manifest; null if it has no records, or is gone.
@@ -208,12 +216,12 @@ public record PartitionTakeOver(
       throws IOException {
     long start = Math.max(ownStart, stored.manifest().startOffset());
     long from = start;
-    if (from >= to || isSame(stored, own, start, to - 1)) {
+    if (from >= to || compare(stored, own, start, to - 1) != Comparison.DIFFERENT) {
       return to;
     }
     for (to--; from < to; ) {
       long middle = from + (to - from) / 2;
-      if (isSame(stored, own, start, middle)) {
+      if (compare(stored, own, start, middle) != Comparison.DIFFERENT) {
         from = middle + 1;
       } else {
         to = middle;
@@ -222,25 +230,26 @@ public record PartitionTakeOver(
     return from;
   }
 
-  /// A batch that is missing, or that compaction may have changed, counts as the same only if this
-  /// cluster has uploaded it. For a missing one, the last readable batch before it must agree too.
+  /// Compares the batches at an offset. A stored batch that is unreadable, or that compaction may
+  /// have changed, counts as different unless this cluster has uploaded that offset. Then the last
+  /// readable batch before it decides.
   ///
   /// @param startOffset the first offset that both have
-  private boolean isSame(RemoteLog stored, Batches own, long startOffset, long offset)
+  private Comparison compare(RemoteLog stored, Batches own, long startOffset, long offset)
       throws IOException {
     long rewritten =
         Math.min(stored.manifest().compaction().rewrittenOffset(), pointer.endOffset());
     for (long at = offset; at >= Math.max(startOffset, rewritten); ) {
       try {
-        return batchAt(stored, at).equals(own.at(at));
+        return batchAt(stored, at).equals(own.at(at)) ? Comparison.SAME : Comparison.DIFFERENT;
       } catch (DamagedObject damage) {
         if (at >= pointer.endOffset()) {
-          return false;
+          return Comparison.DIFFERENT;
         }
         at = Math.min(at, damage.fromOffset()) - 1;
       }
     }
-    return true;
+    return Comparison.UNKNOWN;
   }
 
   private BatchId batchAt(RemoteLog log, long offset) throws IOException {
@@ -262,6 +271,13 @@ public record PartitionTakeOver(
         && local.startOffset >= stored.manifest().endOffset()
         && local.startOffset < local.endOffset
         && local.batchAt.apply(local.startOffset).leaderEpoch < stored.epochs().latest();
+  }
+
+  private enum Comparison {
+    SAME,
+    DIFFERENT,
+    /// No batch could be read from both sides.
+    UNKNOWN
   }
 
   private interface Batches {

@@ -4,6 +4,7 @@ import barnabas.log.PartitionLog;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Predecessors;
+import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.RemotePointer.Adoption;
 import barnabas.replica.remote.NewestManifest;
@@ -41,7 +42,7 @@ record Continuation(
     List<String> predecessors = pointer.number() == 0 ? List.of() : Predecessors.of(image);
     return store -> {
       RemoteLog log =
-          pointer.adoption() == Adoption.OWN
+          pointer.adoption().keepsOwnManifest()
               ? (pointer.hasRecords() ? RemoteLog.read(store, prefix, pointer) : null)
               : NewestManifest.find(store, prefix, predecessors);
       long number = log == null ? 0 : log.name().number();
@@ -69,7 +70,7 @@ record Continuation(
       throw new IOException(
           prefix.path(newest.name())
               + " is from an earlier cluster with this cluster.id; rebuild into a cluster with a new id");
-    } else if ((leading && !continues(newest.summary()))
+    } else if ((hasGoneOnWithout(newest) && !continues(newest.summary()))
         || (lacksTombstonesOf(newest.manifest())
             && start <= Math.max(pointer().startOffset(), newest.manifest().startOffset()))) {
       LOG.warn(
@@ -155,6 +156,17 @@ record Continuation(
         && !origin.isEmpty()
         && !origin.equals(image.remoteLogs().tiers().origin())
         && !image.remoteLogs().tiers().origin().isEmpty();
+  }
+
+  /// Whether the partition has served clients since the recovery, as it does while tiering is off.
+  /// A replica that was elected after tiering was switched on again sees that in its log's epochs.
+  private boolean hasGoneOnWithout(RemoteLog found) {
+    return leading || hasLaterRecords(found);
+  }
+
+  private boolean hasLaterRecords(RemoteLog found) {
+    return !isInherited(found)
+        && RecoveredImage.isRecoveryBetween(found.name().leaderEpoch(), log().epochs().latest());
   }
 
   /// Whether a log that was not tiered for a while continues a manifest.

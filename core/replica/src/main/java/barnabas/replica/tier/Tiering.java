@@ -4,8 +4,6 @@ import barnabas.log.PartitionLog;
 import barnabas.log.TierAccess;
 import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.command.AlterRemoteLogs;
-import barnabas.metadata.command.ResignFromIsr;
-import barnabas.metadata.image.Features;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.replica.common.LocalReplica;
@@ -49,6 +47,7 @@ public final class Tiering {
   private final Table table;
   private final TierJobs jobs;
   private final Sweeper sweeper;
+  private final TieringEnd ending;
   private final DownloadMemory memory;
   private final MemoryQueue searches = new MemoryQueue(SEARCHES_MAX);
   private final Map<LocalReplica, RemoteReader> readers = new LinkedHashMap<>();
@@ -88,6 +87,7 @@ public final class Tiering {
     this.table = table;
     this.jobs = new TierJobs(context, brokerId);
     this.sweeper = new Sweeper(context);
+    this.ending = new TieringEnd(context);
     this.memory = new DownloadMemory(loop, host);
     this.intervalMs = host.setting("remote.log.manager.task.interval.ms");
     this.msUntilPeriodic = intervalMs;
@@ -116,6 +116,7 @@ public final class Tiering {
     closeReader(replica);
     sweeper.forget(replica);
     jobs.forget(replica);
+    ending.forget(replica);
   }
 
   /// @param notify wakes the fetches that wait at the partition
@@ -189,7 +190,8 @@ public final class Tiering {
 
   public TierStatus status(LocalReplica replica, PartitionLog log) {
     Tiers tiers = Tiers.of(replica, log);
-    String problem = jobs.problem(replica);
+    String problem =
+        jobs.problem(replica) instanceof String failure ? failure : ending.problem(replica, tiers);
     return new TierStatus(
         tiers.pointer().manifest().bytes(),
         tiers.pendingOffset(),
@@ -244,34 +246,12 @@ public final class Tiering {
   private void check(LocalReplica replica, boolean periodic) {
     if (replica.isTiered() && replica.log() instanceof PartitionLog log) {
       jobs.check(replica, periodic);
-      endTiering(replica, Tiers.of(replica, log));
+      ending.check(replica, Tiers.of(replica, log));
       trimLocal(replica, Tiers.of(replica, log));
       if (periodic) {
         sweeper.check(replica);
         expireBacklog(replica, Tiers.of(replica, log));
       }
-    }
-  }
-
-  /// After tiering is switched off, deletes the records that no replica has. A leader that lacks
-  /// some of the others hands over, so that it can copy them as a follower. The objects are dropped
-  /// once every replica that may be elected is whole.
-  private void endTiering(LocalReplica replica, Tiers tiers) {
-    if (!replica.isLeading()
-        || !tiers.isEnding()
-        || !(table.reviewStarts(replica) instanceof ReplicaStarts starts)) {
-      return;
-    }
-    if (starts.leastOffset() > tiers.startOffset() && trimming.add(replica)) {
-      deleteBefore(replica, starts.leastOffset(), _ -> trimming.remove(replica));
-    } else if (starts.successorId() >= 0
-        && !tiers.isWhole()
-        && Features.reached(context.host().image(), Features.OWNERSHIP_LEVEL)
-        && trimming.add(replica)) {
-      var handOver =
-          new ResignFromIsr.InFavourOf(
-              replica.id(), replica.leadership().leaderEpoch(), starts.successorId());
-      context.host().submit(handOver, PointerRequests.TIMEOUT_MS, _ -> trimming.remove(replica));
     }
   }
 
