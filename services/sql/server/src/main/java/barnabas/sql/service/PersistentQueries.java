@@ -113,7 +113,7 @@ final class PersistentQueries implements AutoCloseable {
       if (wanted == null
           || !wanted.job().equals(watch.entry.job())
           || (watch.started != null
-              && !watch.started.upstream().containsAll(graph.upstream(wanted, engine.isParallel())))
+              && graph.hasOutdatedWaits(watch.started, wanted, engine.isParallel()))
           || wanted.paused() != watch.entry.paused()
           || isDenied(wanted) != watch.denied) {
         watches.remove(watch.entry.job().id());

@@ -56,11 +56,23 @@ record QueryGraph(List<QueryEntry> queries) {
         upstream.add(words(writer));
       }
     }
-    // A single source's former writer may since have become its reader, and wait for it.
+    // A join also waits for the last results of terminated writers. A former writer that still runs
+    // may since have become the join's reader, and wait for the join.
     if (sources.size() > 1) {
-      upstream.addAll(stored.upstream());
+      stored.upstream().stream().filter(wait -> !isForQuery(wait)).forEach(upstream::add);
     }
     return List.copyOf(upstream);
+  }
+
+  /// Whether a running job lacks a wait, or waits for a query that no longer writes its input.
+  boolean hasOutdatedWaits(Job started, QueryEntry query, boolean parallel) {
+    List<String> needed = upstream(query, parallel);
+    return !started.upstream().containsAll(needed)
+        || started.upstream().stream().anyMatch(wait -> isForQuery(wait) && !needed.contains(wait));
+  }
+
+  private boolean isForQuery(String wait) {
+    return queries.stream().anyMatch(each -> words(each).equals(wait));
   }
 
   /// The queries for which others wait.

@@ -101,6 +101,25 @@ class QueryGraphTest {
     assertThat(upstream("CSAS_J")).containsExactly("CSAS_C C", "LATER C", "CTAS_T T");
   }
 
+  @Test
+  void aJoinDoesNotWaitForAFormerWriterThatNowReadsItsResults() {
+    for (String name : List.of("a", "b", "d")) {
+      sql.run(
+          "CREATE STREAM %s (k INT KEY, v INT) WITH (KAFKA_TOPIC='%1$s', FORMAT='JSON', PARTITIONS=2)"
+              .formatted(name));
+    }
+    String join = "SELECT %s.k AS k, %1$s.v AS v FROM %1$s JOIN s WITHIN 1 HOUR ON %1$s.k = s.k";
+    sql.run("INSERT INTO b WITH (QUERY_ID='FIRST') " + join.formatted("a"));
+    sql.run("INSERT INTO d WITH (QUERY_ID='LINK') SELECT * FROM b");
+    sql.run("CREATE STREAM second AS " + join.formatted("d"));
+
+    sql.run("TERMINATE LINK");
+    sql.run("INSERT INTO a SELECT * FROM second");
+
+    assertThat(upstream("FIRST")).contains("CSAS_SECOND SECOND");
+    assertThat(upstream("CSAS_SECOND")).doesNotContain("FIRST b");
+  }
+
   /// Without the numbers that end generated ids.
   private List<String> upstream(String name) {
     var jobs = sql.engine().jobs;
