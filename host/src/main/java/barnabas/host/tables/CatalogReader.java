@@ -76,7 +76,7 @@ public final class CatalogReader {
                 ? status.in(TableStatus.State.STOPPED, "")
                 : user.permissions().allow(Operation.READ, Resource.topic(topic))
                     ? status
-                    : status.in(status.state(), "");
+                    : status.withoutRecords();
         long lag =
             ends.get(topic) instanceof Long end
                     && status.contents().committedMs() >= 0

@@ -109,6 +109,17 @@ public record TableStatus(
         topic, other, why, "", node, configHash, contents, null, null, recoveries);
   }
 
+  /// What a user without READ on the topic may see. The comparison keeps its token, so that a
+  /// command that waits for it ends.
+  public TableStatus withoutRecords() {
+    Verification hidden =
+        verification == null
+            ? null
+            : Verification.failed(verification.token, "its result needs READ on the topic");
+    return new TableStatus(
+        topic, state, "", "", node, configHash, contents, null, hidden, recoveries);
+  }
+
   /// A report from before a recovery or a take-over says nothing about the table after it.
   ///
   /// @param configs those that the writer gets

@@ -37,6 +37,8 @@ class MissingFilesTest {
     assertThat(status.verification().failure())
         .contains(file.getFileName().toString())
         .doesNotContain("Exception", "MissingObject");
+    assertThat(status.withoutRecords().verification())
+        .isEqualTo(TableStatus.Verification.failed("now", "its result needs READ on the topic"));
     topic.resume(file.getFileName().toString());
     topic.send("a", "2");
     assertThat(topic.write().rows()).containsExactly("2");
