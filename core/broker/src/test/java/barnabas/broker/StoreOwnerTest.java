@@ -99,19 +99,25 @@ class StoreOwnerTest {
     site.runFor(20_000);
 
     assertThat(site.read()).isEqualTo(written);
-    assertThat(site.tierProblem()).contains("no replica has offsets 0 to 99", "--to-offset 100");
+    assertThat(site.tierProblem())
+        .contains("no replica has offsets 0 to 99", "trim t --partition 0 --to-offset 100");
     site.trim(100);
     site.await("the objects are deleted", () -> data().isEmpty());
   }
 
-  @Test
-  void retentionDeletesRemoteRecordsWhileTieringEnds() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void retentionDeletesRemoteRecordsWhileTieringEnds(boolean onlyInTheStore) {
     settings.put("log.retention.check.interval.ms", "500");
     Site site = withNewReplica();
     site.configure("min.insync.replicas", "3");
     site.configure(TierConfigs.ENABLE, "false");
     site.runFor(5_000);
     assertThat(site.pointer().trimmedToReplicas()).isTrue();
+    if (onlyInTheStore) {
+      replaceDisk(site, 1);
+      replaceDisk(site, 3);
+    }
 
     site.configure("retention.ms", "1000");
 
@@ -251,7 +257,7 @@ class StoreOwnerTest {
     var newest = NewestManifest.find(sites.store, prefix);
     var takeOver = new PartitionTakeOver(sites.store, prefix, site.pointer(), newest, local);
 
-    assertThat(takeOver.decide(false).losses()).contains(new Loss(Loss.Kind.UNVERIFIED, 0, 150));
+    assertThat(takeOver.decide(false).losses()).contains(new Loss(Loss.Kind.UNVERIFIED, 0, 200));
   }
 
   @Test

@@ -350,6 +350,9 @@ final class OwnStoreTakeOver {
           && manifest.unmarked().stream().anyMatch(Manifest.Transaction::committed)) {
         losses.add(partition + ": the last transactions in the store, whose end was not uploaded");
       }
+      if (decision.adoption() == RemotePointer.Adoption.OWN_WITH_GAPS) {
+        terminal.println(partition + " skips its lost objects, for which its topic is tiered");
+      }
       if (!decision.adoption().keepsOwnManifest()
           && manifest.startOffset() < manifest.endOffset()) {
         terminal.println(

@@ -70,7 +70,10 @@ public final class OwnedStorage implements RemoteStorage {
     } else if (renewalFailure != null) {
       failed.accept(renewalFailure);
     } else if (shard.loop().nanos() - sinceNanos > WAIT_NANOS) {
-      failed.accept(new IOException("no broker has confirmed the ownership of the remote store"));
+      failed.accept(
+          new IOException(
+              "no broker has confirmed the ownership of the remote store; a renewal must end within %d s, so the store may be too slow"
+                  .formatted(silenceNanos / 1_000_000_000)));
     } else {
       shard.loop().after(CHECK_MS, () -> whenOwned(generation, sinceNanos, start, failed));
     }

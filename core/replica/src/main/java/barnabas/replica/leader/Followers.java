@@ -355,10 +355,15 @@ public final class Followers implements FollowerView, StreamAcceptor {
     }
     isr.tick();
     commits.advance();
-    if (!log.damages().isEmpty()) {
+    if (!log.damages().isEmpty() && !isTieringEnding()) {
       long start = all.stream().mapToLong(FollowerState::startOffset).min().orElse(0);
       new LeaderDamage(log).trimDeleted(Math.min(start, commits.highWatermark()), replica);
     }
+  }
+
+  /// The followers may then lack records that they have not deleted: the store has those for them.
+  private boolean isTieringEnding() {
+    return replica.isTiered() && Tiers.of(replica, log).isEnding();
   }
 
   void stop() {

@@ -143,13 +143,8 @@ public record PartitionTakeOver(
         local == null || pointer.hasRecords() ? pointer.startOffset() : local.startOffset;
     add(losses, Loss.Kind.DELETED, readableStart, Math.min(start, localEnd));
     add(losses, Loss.Kind.MISSING, Math.max(end, pointer.startOffset()), pointer.endOffset());
-    long localStart = local == null ? Long.MAX_VALUE : local.startOffset;
     if (mayBeAbandoned(newest) && !sharesBatch(newest, commonEnd)) {
-      add(
-          losses,
-          Loss.Kind.UNVERIFIED,
-          Math.max(start, pointer.startOffset()),
-          Math.min(end, localStart));
+      add(losses, Loss.Kind.UNVERIFIED, Math.max(start, pointer.startOffset()), end);
     }
     if (!conflicts) {
       return new Decision(Adoption.NEWEST, 0, losses);

@@ -80,6 +80,14 @@ record TierPolicy(Tiers tiers, long nowMs) {
     return offset > tiers.pendingOffset() ? offset : -1;
   }
 
+  /// The remote end if all objects have passed the total retention; else 0.
+  long expiredRemoteEnd() {
+    RemotePointer.Summary manifest = tiers.pointer().manifest();
+    long end = tiers.pointer().endOffset();
+    long newestMs = Math.max(manifest.maxTimestamp(), manifest.uploadedMs());
+    return retention(end).deletes(newestMs, 0) ? end : 0;
+  }
+
   /// The records before it are committed, and their transactions have ended.
   long stableOffset() {
     return tiers.log().lastStableOffset(tiers.log().committedHint());

@@ -60,13 +60,18 @@ final class TieringEnd {
     } else if (!mayRequest()) {
       return "tiering is switched off, but its objects stay until './barnabas cluster finalize'";
     }
-    return isTrimmed(tiers) && leader.expiredEnd(tiers) <= tiers.startOffset()
-        ? "tiering is switched off, but no replica has offsets %d to %d any more, so their objects stay and are readable; when they are no longer needed, delete them with './barnabas topics trim --to-offset %d'"
-            .formatted(tiers.startOffset(), starts.leastOffset() - 1, starts.leastOffset())
+    return isTrimmed(tiers) && expiredEnd(tiers, leader) <= tiers.startOffset()
+        ? "tiering is switched off, but no replica has offsets %d to %d any more, so their objects stay and are readable; when they are no longer needed, delete them with './barnabas topics trim %s --partition %d --to-offset %d'"
+            .formatted(
+                tiers.startOffset(),
+                starts.leastOffset() - 1,
+                replica.topic(),
+                replica.id().index(),
+                starts.leastOffset())
         : null;
   }
 
-  private static Command.@Nullable WithVerdict next(
+  private Command.@Nullable WithVerdict next(
       LocalReplica replica, Tiers tiers, Leader leader, ReplicaStarts starts) {
     long offset = deletableEnd(tiers, leader, starts);
     int epoch = replica.leadership().leaderEpoch();
@@ -81,13 +86,22 @@ final class TieringEnd {
 
   /// The offset before which records may be deleted; -1 while a replica that is down may have
   /// earlier records than all others.
-  private static long deletableEnd(Tiers tiers, Leader leader, ReplicaStarts starts) {
+  private long deletableEnd(Tiers tiers, Leader leader, ReplicaStarts starts) {
     if (isTrimmed(tiers)) {
-      return Math.min(starts.leastOffset(), leader.expiredEnd(tiers));
+      return Math.min(starts.leastOffset(), expiredEnd(tiers, leader));
     }
     return starts.allKnown() || starts.leastOffset() <= tiers.startOffset()
         ? starts.leastOffset()
         : -1;
+  }
+
+  /// The end of the records that are known to have passed the topic's retention; else 0. That is
+  /// the start of the leader's log once it moves, which only retention does here, or the remote end
+  /// once the newest object has expired.
+  private long expiredEnd(Tiers tiers, Leader leader) {
+    long start = tiers.log().startOffset();
+    long remoteEnd = new TierPolicy(tiers, context.nowMs()).expiredRemoteEnd();
+    return Math.max(start > leader.firstStartOffset ? start : 0, remoteEnd);
   }
 
   private static boolean isTrimmed(Tiers tiers) {
@@ -107,13 +121,6 @@ final class TieringEnd {
 
     Leader(long firstStartOffset) {
       this.firstStartOffset = firstStartOffset;
-    }
-
-    /// The end of the records that have passed the topic's retention; 0 if none is known. A
-    /// leader's log never restarts, so only retention can have moved its start.
-    long expiredEnd(Tiers tiers) {
-      long start = tiers.log().startOffset();
-      return start > firstStartOffset ? start : 0;
     }
   }
 }

@@ -142,6 +142,35 @@ class SqlFlinkClusterTest {
     }
   }
 
+  /// Each click must meet the table's row that the click itself has written.
+  @Test
+  void aJoinFindsEveryRowOfATableThatRegroupsAnotherQuerysResults() throws Exception {
+    writeTaskManagersFile();
+    try (var flink = new FlinkCluster(flinkFolder);
+        Broker broker = startBroker(flink);
+        var user = new SqlUser(broker.address(), "http://127.0.0.1:" + sqlPort, "sql", PASSWORD)) {
+      user.eventually(() -> assertThat(Ports.listens(sqlPort)).isTrue());
+      user.run(SOURCE);
+      produceBulk(user);
+      String copies =
+          user.start("CREATE STREAM copies WITH (VALUE_FORMAT='JSON') AS SELECT * FROM clicks;");
+
+      user.run(
+          """
+          CREATE TABLE by_id WITH (FORMAT='JSON') AS
+            SELECT id, COUNT(*) AS n FROM copies GROUP BY id;
+          CREATE STREAM joined WITH (FORMAT='JSON') AS
+            SELECT c.id AS id, n FROM clicks c JOIN by_id t ON c.id = t.id;
+          """);
+      produceBulk(user);
+
+      user.awaitRows(
+          "SELECT COUNT(*), SUM(n) FROM joined;",
+          "[%d,%d]".formatted(2 * BULK_RECORDS, 3 * BULK_RECORDS));
+      assertThat(flink.taskManagersOf(copies)).hasSize(1);
+    }
+  }
+
   private static void produceBulk(SqlUser user) {
     user.produce(
         IntStream.range(0, BULK_RECORDS)
