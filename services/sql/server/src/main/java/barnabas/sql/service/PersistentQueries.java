@@ -112,8 +112,7 @@ final class PersistentQueries implements AutoCloseable {
       QueryEntry wanted = catalog.query(watch.entry.job().id());
       if (wanted == null
           || !wanted.job().equals(watch.entry.job())
-          || (watch.started != null
-              && graph.hasOutdatedWaits(watch.started, wanted, engine.isParallel()))
+          || (watch.started != null && graph.isOutdated(watch.started, wanted, engine.isParallel()))
           || wanted.paused() != watch.entry.paused()
           || isDenied(wanted) != watch.denied) {
         watches.remove(watch.entry.job().id());

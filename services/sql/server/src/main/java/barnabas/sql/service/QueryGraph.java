@@ -64,10 +64,12 @@ record QueryGraph(List<QueryEntry> queries) {
     return List.copyOf(upstream);
   }
 
-  /// Whether a running job lacks a wait, or waits for a query that no longer writes its input.
-  boolean hasOutdatedWaits(Job started, QueryEntry query, boolean parallel) {
+  /// Whether a running job must restart: it lacks a wait, waits for a query that no longer writes
+  /// its input, or has subtasks although a new join needs its results in order.
+  boolean isOutdated(Job started, QueryEntry query, boolean parallel) {
     List<String> needed = upstream(query, parallel);
-    return !started.upstream().containsAll(needed)
+    return (parallel && !started.serial() && serial().contains(query))
+        || !started.upstream().containsAll(needed)
         || started.upstream().stream().anyMatch(wait -> isForQuery(wait) && !needed.contains(wait));
   }
 

@@ -83,6 +83,19 @@ class QueryGraphTest {
   }
 
   @Test
+  void aRunningParallelWriterBecomesSerialWhenAJoinNeedsItsOrder() {
+    sql.runInParallel();
+    sql.restart();
+    sql.run("CREATE STREAM d AS SELECT * FROM s");
+    sql.run("CREATE TABLE u AS SELECT v, SUM(k) AS n FROM d GROUP BY v");
+
+    sql.run("CREATE STREAM l AS SELECT s.k AS k, n FROM s JOIN u ON s.k = u.v");
+
+    assertThat(sql.engine().jobs.values())
+        .anyMatch(job -> job.id().startsWith("CSAS_D") && job.serial());
+  }
+
+  @Test
   void aQueryIsRefusedThatLeadsReorderedRowsToAJoinsTable() {
     sql.runInParallel();
     sql.restart();
