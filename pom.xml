@@ -21,6 +21,7 @@
     <module>workshop/generator</module>
     <module>workshop/prelink</module>
     <module>workshop/lint</module>
+    <module>workshop/queue</module>
     <module>core/wire</module>
     <module>core/record</module>
     <module>core/world</module>

@@ -12,14 +12,10 @@ compiled=(-Dmaven.main.skip -Dmaven.resources.skip -Dexec.skip)
 
 # These modules' tests start the built broker, or use its jars.
 needs_build='^workshop/(compat|chaos)$'
-# These modules' tests only compute, like the simulator's: a slow machine cannot make them fail.
-computes_only='^(core/.*|workshop/(generator|prelink|lint|sim/ports|rules|fuzz))$'
-# The tests that only `./barnabas test --all` runs, and the exceptions among them.
-slow_tests='^barnabas/(compat|chaos|lint|sim/mutant)/|^barnabas/sim/(Sim|[A-Za-z]*Scene)Test'
-slow_tests+='|/(DamagedNode|[A-Za-z]*Safeguards|Differential|BackupModel|TableModel|IncrementalBackup|OlderRelease)Test'
-slow_tests+='|/(Crash|Compaction|Storm|CoreStorm|HostileBytes|Amplification|[A-Za-z]*GroupSimulation)Test'
-client_tests='^barnabas/compat/StockClientsTest'
-first_seeds='barnabas/sim/SimTest.java#queuesKeepEveryPromiseOnSingleNodesAndInClusters'
+# JUnit tags choose the run of a test: none for `./barnabas test`, "slow" for --rest, "long" for --long.
+first_tags='!slow & !long'
+rest_tags='slow & !long'
+all_tags='any() | none()'
 # The tests of `broker` that exercise `replica`.
 replication_tests='/(Replica[A-Za-z]*|Isr|LeaderEpoch|CutOffLeader|PlannedLeaderChange|Repair|Throttles|NearReads|Reassignment|Idempotence|CompactedDivergence)Test'
 
@@ -37,11 +33,11 @@ folder_of() {
 # Prints the modules that match a regular expression; with -v, the others.
 modules_like() { printf '%s\n' "${modules[@]}" | grep -E "$@"; }
 
-# Prints the test classes of modules, as Surefire's include patterns.
+# Prints the source files of the modules' test classes.
 tests_of() {
   local module
   for module; do
-    [ ! -d "$module/src/test/java" ] || find "$module/src/test/java" -name '*Test.java' | sed 's|.*/src/test/java/||'
+    [ ! -d "$module/src/test/java" ] || find "$module/src/test/java" -name '*Test.java'
   done
 }
 
@@ -65,30 +61,14 @@ tests_for() {
 tests_named_after() {
   local file class
   { git grep --untracked -E '^import barnabas\.' -- '*Test.java' || true; } |
-    sed -nE 's|^.*/src/test/java/(.*/([A-Za-z]+)Test\.java):import (.*\.\2);|\1 \3|p' | while read -r file class; do
+    sed -nE 's|^(.*/([A-Za-z]+)Test\.java):import (.*\.\2);|\1 \3|p' | while read -r file class; do
     [ ! -e "$1/src/main/java/${class//.//}.java" ] || echo "$file"
   done
 }
 
-# Prints the modules of the tests that standard input lists.
-modules_of_tests() {
-  local file module
-  while read -r file; do
-    for module in "${modules[@]}"; do
-      [ ! -e "$module/src/test/java/${file%%#*}" ] || echo "$module"
-    done
-  done | sort -u
-}
-
-# Print the tests of modules that `./barnabas test` runs, and the others.
-first_tests_of() { tests_of "$@" | awk -v slow="$slow_tests" -v clients="$client_tests" '$0 !~ slow || $0 ~ clients'; }
-other_tests_of() { tests_of "$@" | grep -vxFf <(first_tests_of "$@"); }
-
 # Forgets the reports of earlier runs, and prints the time report when the script ends.
 begin() {
-  local module
-  rm -rf "$logs"
-  for module in "${modules[@]}" examples/*/; do rm -rf "$module/target/surefire-reports"; done
+  rm -rf "$logs" examples/*/target/surefire-reports
   mkdir -p "$logs"
   : >"$logs/steps"
   trap 'report $?' EXIT
@@ -137,12 +117,22 @@ is_all_built() {
     -newer "$built_all" \( -path '*/src/*' -o -name pom.xml \) -print -quit)" ]
 }
 
+# Has Maven write each compiled module's class path to target/class-path, unless those files are current.
+class_paths() {
+  local done=target/class-paths-listed module
+  for module in "${modules[@]}"; do
+    if [ ! -e "$module/target/class-path" ] || [ "$module/pom.xml" -nt $done ] || [ pom.xml -nt $done ]; then
+      maven -q "${compiled[@]}" -Dmaven.test.skip test-compile dependency:build-classpath \
+        -Dmdep.outputFile=target/class-path && touch $done
+      return
+    fi
+  done
+}
+
 # Runs Error Prone and NullAway on compiled modules.
 #   lint NICENESS MODULE...
 lint() {
-  local projects="workshop/lint ${*:2}"
-  nice -n "$1" mvn -B -ntp -q "${compiled[@]}" -Dmaven.test.skip -pl "${projects// /,}" -am test-compile \
-    dependency:build-classpath -Dmdep.outputFile=target/class-path || return
+  class_paths || return
   nice -n "$1" "$JAVA_HOME/bin/java" @.mvn/jvm.config -XX:TieredStopAtLevel=4 -XX:FreqInlineSize=100 \
     -XX:InlineSmallCode=1000 -Xmn512m -Xmx2g -cp "workshop/lint/target/classes:$(cat workshop/lint/target/class-path)" \
     barnabas.lint.Lint "${@:2}"
@@ -150,51 +140,28 @@ lint() {
 
 # Installs the jars that build_all made. Inside a parallel build, install-file would disturb the other modules.
 install_artifacts() {
-  local module
-  for module in application testkit testkit-schemas; do
-    mvn -B -ntp -q -pl ":$module" install:install-file@artifact{,-as-snapshot,-as-0.3.0,-as-0.4.0} || return
-  done
+  mvn -B -ntp -q -pl :application,:testkit,:testkit-schemas install:install-file@artifact{,-as-snapshot,-as-0.3.0,-as-0.4.0}
 }
 
-# Runs the compiled tests that standard input lists.
-#   run_tests NAME NICENESS [MAVEN OPTION...]
+# Runs the compiled tests that standard input lists and that match a JUnit tag expression; see workshop/queue.
 run_tests() {
-  cat >"$logs/$1.tests"
-  step "$1" surefire "$@" </dev/null | without_progress
+  class_paths </dev/null || return
+  step tests "$JAVA_HOME/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx128m \
+    -cp "$PWD/workshop/queue/target/classes:$(cat workshop/queue/target/class-path)" \
+    barnabas.queue.Main "$logs" "$1" ${SEEDS:+-Dbarnabas.seeds="$SEEDS"}
 }
 
-# With --fail-never, a failed test does not skip the modules that depend on its own, but Maven's exit code is then 0.
-surefire() {
-  nice -n "$2" mvn -B -ntp -T2 --fail-never -Dstyle.color=never "${compiled[@]}" \
-    -Dsurefire.includesFile="$logs/$1.tests" ${SEEDS:+-Dbarnabas.seeds="$SEEDS"} "${@:3}" compile surefire:test |
-    { passed=1
-      while IFS= read -r line; do
-        printf '%s\n' "$line"
-        [ "$line" != '[INFO] BUILD SUCCESS' ] || passed=0
-      done
-      exit "$passed"; }
-}
-
-# Drops Maven's lines about steps that did nothing.
-without_progress() {
-  grep --line-buffered -vE '\[INFO\] *($|-|Building |[Ss]kip|Scanning |Reactor |Regist|Recompiling |Nothing |Copying |Results:|Finished |Not compiling|No tests|Using |T E S T S|Running |.* SUCCESS \[|.*\[(jar|pom)\]$)' || true
-}
-
-# Compiles modules and their dependencies, and runs the tests that standard input lists.
-#   test_modules MODULES [MAVEN OPTION...]
-test_modules() {
-  local projects phase=test tests
+# Compiles what the tests on standard input need, and runs those that match a tag expression.
+build_and_test() {
+  local tests projects
   tests=$(cat)
-  projects=$({ echo "$1"; modules_of_tests <<<"$tests"; } | paste -sd ' ')
-  if tr ' ' '\n' <<<"$projects" | grep -qE "$needs_build"; then
-    step build ./barnabas build -DskipTests "${@:2}" verify </dev/null && run_tests tests 0 <<<"$tests"
-    return
+  projects=$(sed 's|/src/test/java/.*||' <<<"$tests" | sort -u)
+  if grep -qE "$needs_build" <<<"$projects"; then
+    is_all_built || build_all || return
+  else
+    step compile maven -q -pl "workshop/queue,$(paste -sd , <<<"$projects")" -am process-test-classes || return
   fi
-  # The launcher compiles against jars. Maven would recompile everything if the class path changed to folders.
-  if ! tr ' ' '\n' <<<"$projects" | grep -qv '^core/'; then phase=package; fi
-  echo "$tests" >"$logs/tests.tests"
-  step tests maven -pl "${projects// /,}" -am -Dsurefire.includesFile="$logs/tests.tests" \
-    ${SEEDS:+-Dbarnabas.seeds="$SEEDS"} "${@:2}" "$phase" </dev/null | without_progress
+  run_tests "$1" <<<"$tests"
 }
 
 check_module() {
@@ -210,41 +177,61 @@ check_module() {
   [ -n "$tests" ] || { echo "$module has no tests of its own" >&2; exit 2; }
   [[ $module != core/* ]] || : "${SEEDS:=$few_seeds}"
   begin
-  test_modules "$module" <<<"$tests"
-  # Surefire passes if a method name matches nothing.
-  grep -q 'Tests run: [1-9]' "$logs/tests.log" || { echo "no test has run" >&2; exit 2; }
+  build_and_test "$all_tags" <<<"$tests"
 }
 
-# Prints the modules with files that differ from a commit. `rules` checks pages and code, and `compat` the scripts.
-changed_modules() {
-  local file
-  { git diff --name-only --no-renames "$1" -- && git ls-files --others --exclude-standard; } | while read -r file; do
+# Prints the files that differ from a commit.
+changed_files() { git diff --name-only --no-renames "$1" -- && git ls-files --others --exclude-standard; }
+
+# Prints the module that contains a file, if one does.
+module_of() {
+  local folder=$1
+  while [[ $folder = */* ]]; do
+    folder=${folder%/*}
+    if modules_like -x "$folder"; then return; fi
+  done
+}
+
+# Prints a module, and the modules that have it on their class path or start a broker that contains it.
+dependents_of() {
+  echo "$1"
+  { grep -lF "$PWD/$1/target/" "${modules[@]/%//target/class-path}" || true; } | sed 's|/target/class-path||'
+  [[ $1 = workshop/* ]] || modules_like "$needs_build"
+}
+
+# Prints the modules whose tests can see a change of the files on standard input. Beside their class paths, the tests
+# of `rules` read all pages and sources, and those of `compat` run the scripts.
+affected_modules() {
+  local file module
+  while read -r file; do
+    module=$(module_of "$file")
     case $file in
-      pom.xml | .mvn/*) modules_like -v "$needs_build" ;;
+      pom.xml | .mvn/* | workshop/generator/src/main/* | workshop/prelink/src/main/*) modules_like . ;;
       barnabas | packaging/* | Dockerfile) echo workshop/compat ;;
-      *.md | *.java | *.sh | *.py) echo workshop/rules ;;
+      */src/test/*) echo "$module" ;;
+      docs/*) git grep -l '[/"]docs[/"]' -- '*/src/test/*.java' | while read -r file; do module_of "$file"; done ;;
+      *) [ -z "$module" ] || dependents_of "$module" ;;
     esac
-    while [[ $file = */* ]]; do
-      file=${file%/*}
-      if modules_like -x "$file"; then break; fi
-    done
-  done | sort -u
+    case $file in *.md | *.java | *.sh | *.py) echo workshop/rules ;; esac
+  done | sort -u | grep . || true
 }
 
 check_changed() {
-  changed=$(changed_modules "$1" | paste -sd ' ')
-  [ -n "$changed" ] || { echo "no module differs from $1"; return; }
-  echo "testing $changed"
+  local files affected changed status=0
+  files=$(changed_files "$1")
+  [ -n "$files" ] || { echo "no file differs from $1"; return; }
   begin
-  both check_format changed_tests
-  step compile maven -q -pl :lint compile
+  both check_format compile_all
+  class_paths
+  affected=$(affected_modules <<<"$files" | paste -sd ' ')
+  changed=$(while read -r file; do module_of "$file"; done <<<"$files" | sort -u | paste -sd ' ')
+  echo "testing ${affected:-no module}"
   # shellcheck disable=SC2086
-  step lint lint 0 $changed
+  [ -z "$changed" ] || step lint lint 0 $changed || status=1
+  # shellcheck disable=SC2086
+  [ -z "$affected" ] || tests_of $affected | build_and_test '!long' || status=1
+  return "$status"
 }
-
-# The last pattern matches no test: Surefire would take an empty list for all tests.
-# shellcheck disable=SC2086
-changed_tests() { { tests_for $changed; echo none.java; } | test_modules "$changed"; }
 
 check_lint() {
   begin
@@ -263,7 +250,7 @@ check_quick() {
   longer_checks="other projects' clients, the browser, the examples and the chaos tests; ./barnabas test --all runs them"
   check_lint
   # shellcheck disable=SC2046
-  tests_of $(modules_like -v "$needs_build") | run_tests tests 0 -DexcludedGroups=simulator
+  tests_of $(modules_like -v "$needs_build") | run_tests '!simulator & !long'
 }
 
 check_test() {
@@ -271,80 +258,78 @@ check_test() {
     '') check_first ;;
     --rest) check_rest ;;
     --all) ./check test && exec ./check test --rest ;;
+    --long | '--long '*) check_long "${1#--long}" ;;
     -h | --help) usage | grep 'check test' ;;
-    *) echo "test has the options --all and --rest, not '$1'" >&2 && exit 2 ;;
+    *) echo "test has the options --all, --rest and --long, not '$1'" >&2 && exit 2 ;;
   esac
 }
 
 check_first() {
   longer_checks='lint and the slow tests, which ./barnabas test --rest runs'
-  selected=first_tests_of
   workshop/needs tests
   begin
   build_all
-  both background_tests waiting_tests
+  tests_of "${modules[@]}" | run_tests "$first_tags"
 }
 
 check_rest() {
-  longer_checks='the long suites of ./check clients, and the other longer checks of ./check --help'
-  selected=other_tests_of
+  longer_checks='the long tests of ./barnabas test --long, and the other longer checks of ./check --help'
   workshop/needs tests browser
   begin
   is_all_built || build_all
-  both background_checks waiting_checks
+  class_paths
+  both slow_tests other_checks
 }
 
-# The tests that only compute run at a low priority, on the CPU time that the others leave while they wait. The
-# simulator has the lowest, so it ends last. It uses all cores, which leaves none idle.
-background_tests() { both simulator_tests computing_tests; }
-
-background_checks() { both background_tests static_checks; }
-
-static_checks() { both check_java_format lint_all; }
-
-lint_all() { step lint lint 8 "${modules[@]}"; }
-
-simulator_tests() {
-  { "$selected" workshop/sim; [ "$selected" != first_tests_of ] || echo "$first_seeds"; } |
-    run_tests simulator 19 -pl workshop/sim -am
+# Runs the long tests of the modules that match a regular expression.
+check_long() {
+  workshop/needs tests
+  begin
+  is_all_built || build_all
+  # shellcheck disable=SC2046,SC2086
+  tests_of $(modules_like ${1:-.}) | run_tests long
 }
 
-# shellcheck disable=SC2046
-computing_tests() { "$selected" $(modules_like "$computes_only") | run_tests computing 8 -DforkCount=1; }
+slow_tests() { tests_of "${modules[@]}" | run_tests "$rest_tags"; }
 
-# shellcheck disable=SC2046
-waiting_tests() { "$selected" $(modules_like -v "$computes_only|^workshop/sim$") | run_tests waiting 0 -DforkCount=1; }
-
-waiting_checks() {
+# The checks that are not JUnit tests of a module. A failure of one does not skip the others.
+other_checks() {
   local example status=0
-  check_other_languages || status=1
-  # The examples are separate projects, which find the client and the testkit in the local Maven repository.
-  step install install_artifacts || return
-  for example in examples/*/; do
-    step "$(basename "$example")" maven -f "$example" verify | without_progress || status=1
-  done
+  check_format || status=1
   browser_tests || status=1
-  waiting_tests && return "$status"
+  # The examples are separate projects, which find the client and the testkit in the local Maven repository.
+  step install install_artifacts || status=1
+  for example in examples/*/; do
+    step "$(basename "$example")" maven -q -f "$example" verify || status=1
+  done
+  step lint lint 8 "${modules[@]}" && return "$status"
+}
+
+# Stores the durations of the last run's long classes, by which the queue orders the next runs.
+store_times() {
+  local file=workshop/queue/seconds.txt
+  touch "$file"
+  # A class that only computes runs at a low priority, so its CPU time says more than its elapsed time.
+  awk 'FILENAME == ARGV[1] { seconds[$1] = $2; next }
+    { time = $5 ~ /^(core|workshop\/sim)/ ? $2 : $1; delete seconds[$4] } time >= 3 { seconds[$4] = int(time) }
+    END { for (class in seconds) print class, seconds[class] }' "$file" "$logs/classes" | sort -o "$file"
 }
 
 # Prints the seconds per step, per module and for the slowest test classes, then what was skipped, and the verdict.
 report() {
-  local module status=$1
+  local status=$1
   printf '\n%-44s %7s %7s\n' step seconds CPU
   awk '{ printf "  %-42s %7.0f %7.0f\n", $1, $2, $3 + $4 }' "$logs/steps"
-  for module in "${modules[@]}"; do
-    [ ! -d "$module/target/surefire-reports" ] || find "$module/target/surefire-reports" -name 'TEST-*.xml' \
-      -exec sed -n "s|.*<testsuite .* name=\"\([^\"]*\)\" time=\"\([0-9.]*\)\" tests=\"\([0-9]*\)\".*|\2 \3 \1 $module|p" {} +
-  done | sort -rn >"$logs/classes"
+  [ ! -e "$logs/classes" ] || sort -rn -o "$logs/classes" "$logs/classes"
   if [ -s "$logs/classes" ]; then
-    printf '%-44s %7s %7s\n' 'module (sum of its classes, which overlap)' seconds tests
-    awk '{ seconds[$4] += $1; tests[$4] += $2 }
-      END { for (module in tests) printf "  %-42s %7.0f %7d\n", module, seconds[module], tests[module] }' "$logs/classes" |
+    printf '%-44s %7s %7s %7s\n' 'module (sum of its classes, which overlap)' seconds CPU tests
+    awk '{ seconds[$5] += $1; cpu[$5] += $2; tests[$5] += $3 }
+      END { for (m in tests) printf "  %-42s %7.0f %7.0f %7d\n", m, seconds[m], cpu[m], tests[m] }' "$logs/classes" |
       sort -k2,2rn
-    printf '%-44s %7s %7s\n' 'slowest test classes' seconds tests
-    awk 'NR <= 20 { sub(/^barnabas\./, "", $3); printf "  %-42s %7.1f %7d\n", $3, $1, $2 }' "$logs/classes"
+    printf '%-44s %7s %7s %7s\n' 'slowest test classes' seconds CPU tests
+    awk 'NR <= 20 { sub(/^barnabas\./, "", $4); printf "  %-42s %7.1f %7.1f %7d\n", $4, $1, $2, $3 }' "$logs/classes"
   fi
-  if ! workshop/skipped "$logs" "${modules[@]}" examples/*/; then
+  if ! workshop/skipped "$logs" examples/*/; then
     echo skipped >>"$logs/failed"
     status=1
   fi
@@ -352,7 +337,7 @@ report() {
   if [ "$status" -eq 0 ]; then
     echo "PASSED in $SECONDS s"
   else
-    cat "$logs"/*.log | grep -E '^\[ERROR\]   [A-Z]|\.java:[0-9]+: error: ' || true
+    cat "$logs"/*.log | grep -E '^FAILED |^\[ERROR\]   [A-Z]|\.java:[0-9]+: error: ' || true
     echo "FAILED after $SECONDS s: $([ ! -e "$logs/failed" ] || paste -sd ' ' "$logs/failed"); see ${logs#"$PWD"/}"
   fi
   exit "$status"

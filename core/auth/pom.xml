@@ -11,6 +11,9 @@
   </parent>
   <artifactId>auth</artifactId>
   <description>Principals, and SASL authentication for clients and servers</description>
+  <properties>
+    <test.computesOnly>true</test.computesOnly>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

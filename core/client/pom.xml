@@ -13,6 +13,7 @@
   <description>Producer, consumer and admin as state machines</description>
   <properties>
     <forkCount>2</forkCount>
+    <test.computesOnly>true</test.computesOnly>
   </properties>
 
   <dependencies>

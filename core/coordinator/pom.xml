@@ -15,6 +15,7 @@
     <forkCount>2</forkCount>
     <schema.phase>generate-sources</schema.phase>
     <schema.package>barnabas.coordinator.schema</schema.package>
+    <test.computesOnly>true</test.computesOnly>
   </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>generator</artifactId><scope>provided</scope></dependency>

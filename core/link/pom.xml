@@ -14,6 +14,7 @@
   <properties>
     <schema.phase>generate-sources</schema.phase>
     <schema.package>barnabas.link</schema.package>
+    <test.computesOnly>true</test.computesOnly>
   </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>

@@ -13,6 +13,7 @@
   <description>Partition logs, the write-ahead journal, recovery and compaction</description>
   <properties>
     <forkCount>2</forkCount>
+    <test.computesOnly>true</test.computesOnly>
   </properties>
 
   <dependencies>

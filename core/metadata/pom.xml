@@ -14,6 +14,7 @@
   <properties>
     <schema.phase>generate-sources</schema.phase>
     <schema.package>barnabas.metadata.schema</schema.package>
+    <test.computesOnly>true</test.computesOnly>
   </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>auth</artifactId></dependency>

@@ -15,6 +15,7 @@
     <forkCount>2</forkCount>
     <schema.phase>generate-sources</schema.phase>
     <schema.package>barnabas.quorum.raft</schema.package>
+    <test.computesOnly>true</test.computesOnly>
   </properties>
 
   <dependencies>

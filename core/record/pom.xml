@@ -11,6 +11,9 @@
   </parent>
   <artifactId>record</artifactId>
   <description>Record batch v2: views, builder, checks, compression</description>
+  <properties>
+    <test.computesOnly>true</test.computesOnly>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>

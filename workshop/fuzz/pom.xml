@@ -11,6 +11,9 @@
   </parent>
   <artifactId>fuzz</artifactId>
   <description>Coverage-guided fuzzing of what Barnabas parses</description>
+  <properties>
+    <test.computesOnly>true</test.computesOnly>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId></dependency>

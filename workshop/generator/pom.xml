@@ -11,6 +11,9 @@
   </parent>
   <artifactId>generator</artifactId>
   <description>Generates Java classes from the message schemas</description>
+  <properties>
+    <test.computesOnly>true</test.computesOnly>
+  </properties>
   <dependencies>
   </dependencies>
 </project>

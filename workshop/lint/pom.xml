@@ -14,6 +14,7 @@
 
   <properties>
     <test.argLine>@${maven.multiModuleProjectDirectory}/.mvn/jvm.config</test.argLine>
+    <test.computesOnly>true</test.computesOnly>
   </properties>
 
   <dependencies>

@@ -11,4 +11,7 @@
   </parent>
   <artifactId>prelink</artifactId>
   <description>Links lambdas and records' methods of a jar when it is built</description>
+  <properties>
+    <test.computesOnly>true</test.computesOnly>
+  </properties>
 </project>

@@ -11,6 +11,9 @@
   </parent>
   <artifactId>rules</artifactId>
   <description>Architecture tests: package order, determinism of the core, size limits, documentation</description>
+  <properties>
+    <test.computesOnly>true</test.computesOnly>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId><scope>test</scope></dependency>

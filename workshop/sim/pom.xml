@@ -15,6 +15,7 @@
   <properties>
     <!-- These tests compute for minutes, so the optimizing compiler and a large young generation pay off. -->
     <test.argLine>${test.options} -Xms1g -Xmx1g -Xmn512m -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000</test.argLine>
+    <test.computesOnly>true</test.computesOnly>
   </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>

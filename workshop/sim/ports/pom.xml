@@ -11,6 +11,9 @@
   </parent>
   <artifactId>sim-ports</artifactId>
   <description>Simulated event loops, disks and network, driven by one seed</description>
+  <properties>
+    <test.computesOnly>true</test.computesOnly>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>

@@ -3,12 +3,14 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.Mutant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Mutation tests of the safeguards against damage: without one, a case must fail that passes with
 /// it.
+@Tag("slow")
 final class DamageSafeguardsTest {
   private static final int SEEDS_MAX = 30;
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Runs [DamagedNode] with each damage of each kind of file that the nodes have written, after a
 /// stop and after a kill. `-Dbarnabas.damage=N` runs N seeds of every order, also with power cuts
 /// and two log directories.
+@Tag("slow")
 final class DamagedNodeTest {
   private static final int SEEDS = Integer.getInteger("barnabas.damage", 0);
 

@@ -3,10 +3,12 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.Mutant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Mutation tests of the heap budget: without a safeguard, its test must fail.
+@Tag("slow")
 final class HeapSafeguardsTest {
   @ParameterizedTest
   @CsvSource({

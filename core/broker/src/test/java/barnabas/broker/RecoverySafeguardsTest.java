@@ -3,11 +3,13 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.sim.ports.Mutant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Mutation tests of quorum recovery: [LostQuorum#play] must fail, with the matching assertion, in
 /// a product that lacks one safeguard.
+@Tag("slow")
 final class RecoverySafeguardsTest {
 
   @ParameterizedTest

@@ -2,11 +2,13 @@ package barnabas.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs [ClassicGroupSimulation] over many seeds: live state equals replay, no stale generation
 /// takes effect, acknowledged offsets persist, and every request is answered. `-Dbarnabas.seeds=`
 /// and `-Dcrowd.first=` choose the seeds.
+@Tag("slow")
 class ClassicGroupSimulationTest {
   private static final int STEPS = 400;
 

@@ -2,11 +2,13 @@ package barnabas.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs [MixedGroupSimulation] over many seeds: with the consumer protocol, no partition ever has
 /// two readers, and all members converge to their assignments. `-Dbarnabas.seeds=` and
 /// `-Dtown.first=` choose the seeds.
+@Tag("slow")
 class MixedGroupSimulationTest {
   private static final int STEPS = 400;
   private final long first = Long.getLong("town.first", 1);

@@ -10,10 +10,12 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs a streams group through random joins, leaves, lost responses, new coordinators and changes
 /// of its topics and settings.
+@Tag("slow")
 class StreamsGroupSimulationTest {
 
   @Test

@@ -8,12 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that three voters never disagree and always recover. Entries are proposed at the current
 /// leader while nodes are killed, lose power during a write or are isolated, and links are reset,
 /// half-closed and delayed, with snapshots every few entries. After the faults, all three must soon
 /// have the same entries, including every acknowledged one. Each seed is a different run.
+@Tag("slow")
 class StormTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 120);
   private static final long FIRST_SEED = Long.getLong("quorum.storm", 1);

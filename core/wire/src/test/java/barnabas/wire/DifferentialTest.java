@@ -6,12 +6,14 @@ import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /// Proves that our codecs and those of kafka-clients are the same: for every API and version,
 /// random messages filled by kafka-clients' schemas become the same bytes on both sides, and each
 /// side reads from them what the other wrote, field by field and by name.
+@Tag("slow")
 class DifferentialTest {
   private static final int MESSAGES = 200;
 

@@ -8,12 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
 import org.apache.kafka.common.message.ApiMessageType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Proves that bytes of any kind are either a message or refused with the one declared exception,
 /// and that reading them allocates no more than a small multiple of their number, whatever counts
 /// and lengths they claim.
+@Tag("slow")
 class HostileBytesTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final int TRIES = 300;

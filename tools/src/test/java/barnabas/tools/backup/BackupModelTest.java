@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// `-Dbarnabas.seeds=` and `-Dbarnabas.firstSeed=` select the seeds, which decide the changes but
 /// not the threads' timing.
+@Tag("slow")
 class BackupModelTest {
   private static final int ROUNDS = 3;
   private static final int CHANGES_PER_ROUND = 2;

@@ -21,11 +21,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Backups of a cluster whose past changes, or that changes meanwhile.
+@Tag("slow")
 class IncrementalBackupTest extends BackupFixture {
   @Test
   void otherRecordsAtTheStoredOffsetsAreRefused() throws Exception {

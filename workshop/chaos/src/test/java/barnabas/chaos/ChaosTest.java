@@ -12,9 +12,11 @@ import barnabas.chaos.process.Plan;
 import barnabas.chaos.process.Statistics;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs short versions of the scenarios of `./check chaos` against the real process.
+@Tag("slow")
 class ChaosTest {
   private static final Path HOME = Path.of(System.getProperty("barnabas.home", "../.."));
   private static final Path TARGET = Path.of(System.getProperty("chaos.target", "target"));

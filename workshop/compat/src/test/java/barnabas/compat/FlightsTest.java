@@ -18,10 +18,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The flights go through three real nodes, a damaged disk, a backup and a restore.
+@Tag("slow")
 class FlightsTest {
   private static final String TOPIC = "flights";
   private static final int PARTITIONS = 4;

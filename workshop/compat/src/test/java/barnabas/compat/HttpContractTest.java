@@ -23,12 +23,14 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The rules that hold on all five HTTP endpoints of a broker with TLS, passwords and ACLs.
+@Tag("slow")
 class HttpContractTest {
   private static final String CLOSE = "Connection: close";
   private static final Map<String, Integer> PORTS =

@@ -7,9 +7,11 @@ import barnabas.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The messages of a single broker process that has lost records.
+@Tag("slow")
 final class LostOffsetsTest {
 
   @Test

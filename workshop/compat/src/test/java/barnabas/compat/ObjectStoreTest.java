@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The contract of [ObjectStore], on all adapters. `./check stores` runs it on the servers.
+@Tag("slow")
 final class ObjectStoreTest {
 
   @Nested

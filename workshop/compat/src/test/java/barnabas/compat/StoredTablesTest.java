@@ -18,12 +18,14 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs a broker and its table writer on the folders that `workshop/releases/store-tables` has
 /// made.
+@Tag("slow")
 final class StoredTablesTest {
   private static final Path ARCHIVES = Path.of("../releases/src/test/resources/tables");
 

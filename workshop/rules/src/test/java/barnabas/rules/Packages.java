@@ -201,6 +201,7 @@ final class Packages {
           "barnabas.generator",
           "barnabas.prelink",
           "barnabas.lint",
+          "barnabas.queue",
           "barnabas.fuzz",
           "barnabas.harness",
           "barnabas.compat.harness",

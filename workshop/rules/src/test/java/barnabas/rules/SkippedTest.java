@@ -37,16 +37,13 @@ class SkippedTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', did not run, 1", "@Tag(\"sql\"), part of a longer check, 0"})
-  void aSelectedClassNeedsAReportOrATag(String tag, String reason, int code) throws Exception {
-    write("selected.tests", "p/ATest.java");
-    write("src/test/java/p/ATest.java", tag + "\nclass ATest {}");
-
-    assertListed("p.ATest: " + reason, code);
-
-    report("");
-
+  @CsvSource({"kcat is missing, 1", "this machine cannot mount, 0"})
+  void theQueuesSkippedTestsFollowTheSameRule(String reason, int code) throws Exception {
     assertListed("skipped: nothing", 0);
+
+    write("skipped", "p.ATest#works: " + reason);
+
+    assertListed("p.ATest#works: " + reason, code);
   }
 
   @Test

@@ -10,9 +10,11 @@ import barnabas.sim.scenario.Event;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Scripted tests of what a broker keeps when it is killed or loses power at a chosen step.
+@Tag("slow")
 class CrashSceneTest {
   private static final Predicate<Operation> JOURNAL =
       op -> op.kind() == Kind.DURABLE_WRITE && op.path().equals("journal.ring");

@@ -14,10 +14,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Scripted tests of what a broker keeps and serves when its disk loses power, fails, fills up,
 /// hangs or is replaced.
+@Tag("slow")
 class DiskSceneTest {
   private static final Set<Kind> SYNCS =
       EnumSet.of(Kind.SYNC, Kind.DURABLE_WRITE, Kind.FOLDER_SYNC);

@@ -8,9 +8,11 @@ import barnabas.sim.scenario.Event;
 import barnabas.wire.ErrorCode;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Scripted tests of how a broker handles bits that flipped at rest.
+@Tag("slow")
 class RotSceneTest {
   private final Scene scene = onePartition();
   private final SimMedium medium = scene.media().getFirst();

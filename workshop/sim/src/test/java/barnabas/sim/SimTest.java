@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests over many seeds that the product's guarantees hold through crashes, power cuts, broken,
 /// full and slow disks and network faults, and that a run depends only on its seed.
+@Tag("slow")
 @Tag("simulator")
 final class SimTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 200);

@@ -8,10 +8,12 @@ import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimMedium.Image;
 import barnabas.sim.scenario.Event;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Scripted tests of how a broker handles a replaced disk: an empty one, or an older copy of its
 /// own.
+@Tag("slow")
 class SwapSceneTest {
   private final Scene scene = twoDirectories();
 

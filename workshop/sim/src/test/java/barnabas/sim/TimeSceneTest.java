@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.check.ClusterSnapshot;
 import barnabas.sim.scenario.Event;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Scripted tests of how a broker handles clock jumps and process pauses.
+@Tag("slow")
 class TimeSceneTest {
   private static final long HOUR_MS = 3_600_000;
   private static final long YEAR_MS = 365 * 24 * HOUR_MS;

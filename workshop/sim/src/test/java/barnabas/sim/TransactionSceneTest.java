@@ -7,11 +7,13 @@ import barnabas.sim.scenario.CoveragePoint;
 import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Scenario;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scripted tests that transactions of both protocols survive a broker crash.
+@Tag("slow")
 final class TransactionSceneTest {
   private static final List<TopicPartition> BOTH =
       List.of(new TopicPartition(Scene.TOPIC, 0), new TopicPartition(Scene.TOPIC, 1));

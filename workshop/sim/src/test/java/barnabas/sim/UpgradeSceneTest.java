@@ -31,10 +31,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that an earlier release's folder stays intact wherever this release's first start is
 /// interrupted. f18e3c6 wrote the folder before it was killed.
+@Tag("slow")
 class UpgradeSceneTest {
   private static final Path FOLDER = Path.of("../releases/src/test/resources/f18e3c6-killed.zip");
 

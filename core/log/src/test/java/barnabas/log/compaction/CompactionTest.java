@@ -7,6 +7,7 @@ import barnabas.log.file.LogFiles;
 import barnabas.sim.ports.SimTuning;
 import java.io.IOException;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Tests that compaction keeps the latest record of each key at its offset, retains and restores
 /// nothing that it should not, and forgets no producer, wherever the process crashes. It runs many
 /// seeds against a simple map.
+@Tag("slow")
 final class CompactionTest {
 
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 100);

@@ -7,6 +7,7 @@ import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimRandomness;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// which is logged.
 ///
 /// [CrashSeeds] runs more seeds and traces a single one.
+@Tag("slow")
 final class CrashTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 200);
   private static final int MUTANT_SEEDS = 40;

@@ -9,12 +9,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Proves that the [Invariants] hold after every step of one to five voters and some observers, and
 /// that they agree again afterwards. Messages are lost, doubled, held back and reordered; syncs are
 /// late; nodes crash, resign and have full disks. In even seeds voters are added and removed, in
 /// odd ones disks are emptied or put back from older copies, one at a time.
+@Tag("slow")
 class CoreStormTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 150);
   private static final long FIRST_SEED = Long.getLong("quorum.coreStorm", 1);

@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests that the transaction check accepts correct histories and names each kind of violation.
+@Tag("slow")
 class TransactionHistoryTest {
   private static final TopicPartition IN = new TopicPartition("in", 0);
   private static final TopicPartition OUT = new TopicPartition("out", 0);

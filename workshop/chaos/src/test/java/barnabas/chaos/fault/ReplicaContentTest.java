@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests that the replica comparison accepts equal replicas and rejects differing ones. A record is
 /// written as its offset, key and value; three offsets are committed.
+@Tag("slow")
 class ReplicaContentTest {
   private static final String LEADER = "0ax 1a 2bx";
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Proves that Barnabas answers as Apache Kafka does, wherever [ReasonTable] and
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Apache Kafka's responses are recorded. `./check clients answers` asks a running Apache Kafka
 /// instead and records them again, which is needed after a change of the scripts or of the served
 /// versions.
+@Tag("slow")
 class SameAnswersTest {
   /// The recordings do not have the text of error messages.
   private static final boolean COMPARES_TEXT = Boolean.getBoolean("answers.words");

@@ -18,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Kafka Connect as the built broker runs it, with Kafka's file connectors. It is one story, since
 /// each start of a worker takes seconds.
+@Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 public class ConnectFilesTest {
   public static final String PLUGIN = "org.apache.kafka:connect-file:4.3.1";

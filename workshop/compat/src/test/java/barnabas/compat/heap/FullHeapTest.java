@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Fills the limits of a broker process's heap together (ADR 34).
+@Tag("slow")
 class FullHeapTest {
   @ParameterizedTest
   @ValueSource(ints = {128, 512})

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A site's activity by user, on three real nodes with kafka-clients: three applications read it at
 /// their own pace while one is slowed, one is reset to yesterday and the controller is killed.
 /// Prints the rate that was reached. `-Dactivity.records` sets the records of each of five phases.
+@Tag("slow")
 class ActivityTest {
   private static final int RECORDS = Integer.getInteger("activity.records", 100_000);
   private static final int OLD_RECORDS = 5_000;

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The client and the testkit as applications have them, one jar each: they go together on a class
 /// path, whichever is first, and with any version of Kafka's client.
+@Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ArtifactsTest {
   private static final String LETTERS =

@@ -17,11 +17,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Proves that the launcher starts as in a container: with nothing but the variables of a Kafka
 /// tutorial's compose file, and that the image's health check tells what is.
+@Tag("slow")
 class ContainerTest {
 
   private static final long TIMEOUT_S = 60;

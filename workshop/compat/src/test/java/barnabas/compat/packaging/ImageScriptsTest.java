@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Runs the broker-only image's stand-ins for Kafka's scripts as health checks and `docker exec`
 /// call them.
+@Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ImageScriptsTest {
 

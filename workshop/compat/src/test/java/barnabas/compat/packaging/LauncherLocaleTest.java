@@ -7,11 +7,13 @@ import barnabas.harness.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The broker recognizes a full disk by the C library's English message.
+@Tag("slow")
 final class LauncherLocaleTest {
 
   @TempDir Path folder;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the real launcher under locales that people have. The commands stand in a script of UTF-8,
 /// so that the locale of the tests themselves does not matter.
+@Tag("slow")
 class LauncherTest {
 
   private static final String ROUND_TRIP =

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Makes the archive as a user does, and runs what is in it on a machine that has nothing else:
 /// without a variable, from a folder with a space and a letter beyond ASCII.
+@Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class PackageTest {
 

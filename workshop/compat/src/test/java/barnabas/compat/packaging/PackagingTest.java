@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The systemd unit and the build's scripts after failures. No JVM is started.
+@Tag("slow")
 class PackagingTest {
   private static final String MISSING = "barnabas:   going on without the start-up cache ";
 

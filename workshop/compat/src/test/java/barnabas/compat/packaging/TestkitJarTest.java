@@ -26,11 +26,13 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.UnsupportedCompressionTypeException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
 /// The testkit as an application gets it: one small jar that meets nothing of the application's.
 /// The packaged file is looked at.
+@Tag("slow")
 public class TestkitJarTest {
 
   /// What docs/develop/testkit.md says, rounded up.

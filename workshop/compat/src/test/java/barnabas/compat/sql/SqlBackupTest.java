@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that persistent queries go on after `backup` and `restore`, with real processes.
+@Tag("slow")
 @Timeout(600)
 class SqlBackupTest {
   @TempDir Path folder;

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// psql and PostgreSQL's JDBC driver read streams and tables. No query here needs Flink.
+@Tag("slow")
 final class SqlPostgresTest {
   private static final String SHOP =
       """

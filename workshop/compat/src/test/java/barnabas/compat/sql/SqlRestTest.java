@@ -26,11 +26,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// ksqlDB's REST API and `barnabas sql` at a real broker, with statements that need no Flink.
+@Tag("slow")
 @Timeout(120)
 class SqlRestTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();

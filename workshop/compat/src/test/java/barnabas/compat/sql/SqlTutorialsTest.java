@@ -18,10 +18,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// The statements of ksqlDB's quick start and tutorials, at a real broker with Flink. Where a
 /// tutorial has Avro, this has JSON.
+@Tag("slow")
 class SqlTutorialsTest {
   private static final long PATIENCE_S = 150;
 

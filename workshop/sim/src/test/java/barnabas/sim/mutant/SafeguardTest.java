@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the checkers: a product with one safeguard removed must be detected within a few seeds.
 /// The test command runs the mutants that need few seeds; `./check mutants` runs all, from several
 /// starting seeds.
+@Tag("slow")
 @Tag("simulator")
 final class SafeguardTest {
   private static final int FEW = 10;

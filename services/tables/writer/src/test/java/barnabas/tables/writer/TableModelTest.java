@@ -4,12 +4,14 @@ import barnabas.testkit.Barnabas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A running table equals its topic. Otherwise it is blocked, and names what would be lost.
 /// `./check table-model N` runs more seeds.
+@Tag("slow")
 class TableModelTest {
   @TempDir Path folder;
 

@@ -1,0 +1,9 @@
+package barnabas.queue;
+
+import java.util.List;
+
+/// The tests that a worker runs at a time: normally one class.
+///
+/// @param selectors each is `CLASS` or `CLASS#METHOD`, with the class's full name
+/// @param seconds the expected duration
+record Job(TestModule module, List<String> selectors, double seconds) {}

@@ -1,0 +1,82 @@
+package barnabas.queue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// A running [Worker]. Owned by one lane.
+final class WorkerProcess implements AutoCloseable {
+  /// Tests that only compute get the CPU time that the others leave while they wait. Those others
+  /// have timeouts, which a starved process would miss.
+  private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "15");
+
+  private static final int EXIT_SECONDS_MAX = 30;
+
+  private final TestModule module;
+  private final Process process;
+  private final PrintStream jobs;
+  private final BufferedReader output;
+
+  /// @param tags a JUnit tag expression
+  /// @param options for the JVM
+  WorkerProcess(TestModule module, String tags, List<String> options) throws IOException {
+    List<String> classPath = new ArrayList<>(module.classPath());
+    classPath.add(System.getProperty("java.class.path"));
+    var expression = new StringBuilder("(" + tags + ")");
+    module.excludedTags().forEach(tag -> expression.append(" & !").append(tag));
+    List<String> command = new ArrayList<>(module.computesOnly() ? LOW_PRIORITY : List.of());
+    command.addAll(module.command());
+    command.addAll(options);
+    command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath)));
+    command.addAll(List.of(Worker.class.getName(), expression.toString()));
+    var builder = new ProcessBuilder(command).directory(module.folder().toFile());
+    builder.environment().putAll(module.environment());
+    this.module = module;
+    this.process = builder.redirectErrorStream(true).start();
+    this.jobs = new PrintStream(process.getOutputStream(), true, UTF_8);
+    this.output = process.inputReader(UTF_8);
+  }
+
+  TestModule module() {
+    return module;
+  }
+
+  /// Runs a job to its end. Returns false if the JVM has ended before, which fails the job.
+  boolean run(Job job, Results results) throws IOException {
+    jobs.println(String.join(" ", job.selectors()));
+    for (String line = output.readLine(); line != null; line = output.readLine()) {
+      Event event = Event.parse(line);
+      if (event == null) {
+        results.output(module, line);
+      } else if (event.kind() == Event.Kind.JOB_ENDED) {
+        return true;
+      } else {
+        results.add(module, event);
+      }
+    }
+    String test = job.selectors().getFirst();
+    results.add(module, new Event(Event.Kind.FAILED, test, "its JVM has ended"));
+    return false;
+  }
+
+  /// The worker exits at the end of its input. One whose shutdown hooks hang is killed.
+  @Override
+  public void close() throws IOException {
+    jobs.close();
+    output.close();
+    try {
+      if (!process.waitFor(EXIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+        process.destroyForcibly();
+      }
+    } catch (InterruptedException _) {
+      process.destroyForcibly();
+      Thread.currentThread().interrupt();
+    }
+  }
+}

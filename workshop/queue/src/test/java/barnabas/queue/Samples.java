@@ -1,0 +1,51 @@
+package barnabas.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests with each outcome, for [TestRunTest]. No other run selects a class with this name.
+class Samples {
+  @ParameterizedTest
+  @ValueSource(strings = {"a line\n", "an unfinished line"})
+  void passes(String output) {
+    System.out.print(output);
+
+    assertThat(Path.of(System.getProperty("sample")).resolve("pom.xml"))
+        .hasSameTextualContentAs(Path.of("pom.xml"));
+  }
+
+  @Test
+  @Tag("slow")
+  void isSlow() {
+    throw new AssertionError("wrong");
+  }
+
+  @Test
+  @Tag("sql")
+  void isExcluded() {
+    throw new AssertionError("wrong");
+  }
+
+  @Test
+  void assumes() {
+    assumeTrue(false, "kcat is missing");
+  }
+
+  @Test
+  @Disabled("flaky")
+  void isDisabled() {
+    throw new AssertionError("wrong");
+  }
+
+  @Test
+  void exits() {
+    Runtime.getRuntime().halt(0);
+  }
+}
