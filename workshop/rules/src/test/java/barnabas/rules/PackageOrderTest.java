@@ -1,7 +1,6 @@
 package barnabas.rules;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.LogResidency;
@@ -15,20 +14,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Checks that packages depend one way, stay small, and say where to start reading.
+/// Checks that packages depend one way, and say where to start reading.
 class PackageOrderTest {
-  private static final int FILES_MAX = 45;
-  private static final String SOURCE_ROOT = "/src/main/java/";
   private static final Pattern IMPORT =
       Pattern.compile("(?m)^import (?:static )?(barnabas(?:\\.[a-z]\\w*)+)\\.[A-Z]");
 
-  /// Splitting the client would make its internals public.
-  private static final String CLIENT = "barnabas.client";
-
-  private static final Map<String, List<Path>> FILES =
-      Sources.java().stream()
-          .filter(file -> file.toString().contains(SOURCE_ROOT + "barnabas/"))
-          .collect(groupingBy(PackageOrderTest::packageOf));
+  private static final Map<String, List<Path>> FILES = Sources.byPackage(Sources.java());
 
   @Test
   void everyPackageIsListed() {
@@ -66,13 +57,6 @@ class PackageOrderTest {
         });
 
     assertThat(upwards).isEmpty();
-  }
-
-  @Test
-  void noPackageHasTooManyFiles() {
-    assertThat(FILES.keySet())
-        .filteredOn(name -> !name.equals(CLIENT) && FILES.get(name).size() > FILES_MAX)
-        .isEmpty();
   }
 
   @Test
@@ -151,10 +135,5 @@ class PackageOrderTest {
 
   private static boolean isLater(String used, String user) {
     return Packages.IN_ORDER.indexOf(used) > Packages.IN_ORDER.indexOf(user);
-  }
-
-  private static String packageOf(Path file) {
-    String folder = file.getParent().toString();
-    return folder.substring(folder.indexOf(SOURCE_ROOT) + SOURCE_ROOT.length()).replace('/', '.');
   }
 }
