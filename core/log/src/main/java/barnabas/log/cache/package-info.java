@@ -1,13 +1,30 @@
-/// The write cache: the newest bytes of each segment in memory, and the flushes that write them to
-/// the segment files in large pieces. Each loop has one cache per log directory.
+/// The write cache: the newest bytes of each segment in memory, and the flushes that write those
+/// bytes to the segment files. The journal already makes small batches durable, so a segment can be
+/// written late and in large pieces. Each loop has one cache per log directory. The cache knows
+/// files and positions, but neither batches nor the journal's format.
 ///
-/// Start with [barnabas.log.cache.SegmentTail], the cached end of one segment.
-/// [barnabas.log.cache.WriteCache] decides whether an append fits, and `Flusher` when a tail is
-/// written.
+/// Start with [SegmentTail], the cached newest bytes of one segment. [WriteCache] admits an append
+/// when there is memory and reserved disk space; other appends wait in arrival order. The bytes are
+/// copied into pages of the [PagePool]. `Flusher` turns the tails that are due into disk tasks. A
+/// reader gets a [PinnedRange] of the same pages, without a copy.
 ///
-/// The cache knows files and positions, but neither batches nor the journal.
+/// ```
+/// position  0            start             flushed            end
+///           | file only  | file and memory | memory only      |
+/// ```
 ///
-/// Invariants: a byte leaves the cache only after it was written to its file; the disk space for
-/// all unwritten bytes is reserved; a page is not reused while a reader or a flush holds it.
+/// Bytes after *flushed* are *dirty*. A tail is flushed when it has 1 MiB of dirty bytes (by
+/// default), when a caller asks for a flush or sync, or when dirty bytes take half of the cache and
+/// this tail has been dirty longest. So 1,000 appends of 1 KiB to a busy partition become about one
+/// write. Flushed bytes stay for readers until their memory is needed, or for a few seconds.
+///
+/// - A byte leaves the cache only after it was written to its file, so every appended byte is
+///   readable from one of the two.
+/// - A tail has at most one flush in progress, so a later write cannot overtake an earlier one and
+///   leave a hole in the file.
+/// - [SpaceReserve] holds disk space for all dirty bytes. Otherwise a full disk could leave no room
+///   for records that are already acknowledged.
+/// - A page is not reused while a reader or a flush holds the page. Otherwise a slow client could
+///   be sent another partition's bytes.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.cache;

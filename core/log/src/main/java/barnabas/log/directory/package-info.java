@@ -1,10 +1,33 @@
-/// Log directories: opening them, and work that spans many logs, such as checkpoints and the
-/// scheduling of compaction and scrubbing.
+/// Log directories, and the work that spans many logs. The logs of one directory share a disk and a
+/// journal, but belong to different loops, which share no mutable state.
 ///
-/// Start with [barnabas.log.directory.LogDirectory#open]. The directory is owned by its journal
-/// loop, which may block. Each loop that owns logs opens, creates and deletes them through its
-/// [barnabas.log.directory.LogRegistry].
+/// Start with [LogDirectory#open], which replays the journal and recovers the logs. The directory
+/// is owned by its journal loop, which may block. Each loop that owns logs opens, creates and
+/// deletes them through its own [LogRegistry]. The two sides exchange messages.
 ///
-/// Invariant: after a disk error, a directory is not used again until the next restart.
+/// A *checkpoint* stores each loaded log's recovery point, so that a restart scans only later
+/// bytes. By default one is written each minute if a log has changed, and earlier after many
+/// appends:
+///
+/// ```
+/// journal loop                      each loop with logs
+/// LogDirectory asks all loops  -->  RegistryCheckpoint syncs the changed logs
+/// LogTable takes the entries   <--  and reports their recovery points
+/// the file `checkpoint` is replaced
+/// ```
+///
+/// An idle log leaves memory (ADR 32). [LogUnloader] picks the log, [SummaryStore] writes its
+/// summary, and [LogLoader] loads the log again on demand. [DueLogs] loads the logs for which
+/// retention or compaction is due. [Compactor] schedules compaction, [Scrubber] rereads stored
+/// batches to find corruption early, and [LogMove] moves a log to another directory (KIP-113).
+///
+/// - Any disk error other than lack of space takes the whole directory offline until the next
+///   restart, because the content of its files is then unknown.
+/// - A summary is durably marked as outdated before its log's files change. Otherwise a restart
+///   would trust the summary, and miss the newer records.
+/// - [StaleCheckpointGuard] delays the creation of a log while the checkpoint names an earlier
+///   folder of that log. After a crash, the old recovery point would be applied to the new files.
+/// - While a moving log has its name in two directories, both folders are complete and nothing is
+///   appended, so recovery can keep either.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.directory;

@@ -1,13 +1,35 @@
-/// The write-ahead journal of a log directory: a ring file that makes small batches of all logs
-/// durable with a single write. The format is documented in `docs/format/journal.md`.
+/// The write-ahead journal of a log directory. Without a journal, one small batch for each of 1,000
+/// partitions would need 1,000 syncs. The journal makes them durable together, in a ring file, and
+/// the segment files are written later from the write cache. By default, batches above 256 KiB
+/// bypass the journal. `docs/format/journal.md` gives the bytes.
 ///
-/// Start with [barnabas.log.journal.JournalWriter], through which a loop submits its batches.
-/// [barnabas.log.journal.Journal] writes them on the directory's journal loop, and
-/// [barnabas.log.journal.JournalReplay] reads the ring at startup.
+/// Start with [JournalWriter], through which a loop submits a [JournalEntry]. The writer encodes
+/// each entry as a *frame*, and hands the frames of one loop iteration to the [Journal]. The
+/// journal gathers the frames of all loops into a *group*, which is one durable write of whole,
+/// aligned sectors of 4 KiB. The next group fills during that write, so no timer is needed. After a
+/// crash, [JournalReplay] reads the groups again. The journal knows logs only by id.
 ///
-/// The journal knows logs only by id.
+/// ```
+///             start                                    end
+///               v                                       v
+/// | ... free ...| group 83 | group 84 | ... | group 118 | ... free ... |
+/// ```
 ///
-/// Invariants: an entry completes only after its write is durable; no part of the ring is
-/// overwritten before its batches are synced in their segment files.
+/// The journal's *start* is the oldest position that a replay needs. A *reclaim* moves the start,
+/// and so frees space. For example, when 4 MiB of a ring of 8 MiB are in use, the journal notes its
+/// end, and has every writer flush and sync the segments that have frames in the ring. The noted
+/// end is then stored in the [JournalHeader] as the new start. Appends continue meanwhile, unless
+/// the ring is full. A ring that fills doubles, up to 256 MiB.
+///
+/// - An entry completes only after its group and all earlier groups are durable. Otherwise a replay
+///   could end before an acknowledged batch.
+/// - No group is overwritten before its batches are synced in their logs, because until then the
+///   ring may have the only durable copy.
+/// - A group names its run, number and position ([JournalFormat]), so bytes from an earlier lap of
+///   the ring are never replayed.
+/// - A failed write is never retried, since the file's content is then unknown. The directory goes
+///   offline.
+/// - [JournalEraser] overwrites old groups with zeros, so a deleted record does not stay in the
+///   ring.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.journal;
