@@ -1,11 +1,35 @@
-/// The partitions of this broker and their replication. Start with [Partition], the interface for
-/// request handlers, and [Replica], which switches between the leader and follower roles.
+/// The partitions of this broker and their replication. The metadata says which broker leads each
+/// partition; this package turns that into open logs and running leaders and followers.
 ///
-/// Each loop has one [Partitions] table. Results arrive by callback on the same loop. A replica's
-/// *safe offset* is the end of its durable records: synced, or written if `flush.messages` is above
-/// 1.
+/// Start with [Partition], the interface for request handlers and coordinators. Each loop has one
+/// [Partitions] table, which applies metadata changes. A partition's [Replica] holds the log and
+/// has one [Role]: leading, following, about to lead, waiting or offline. Every call is made on the
+/// partition's loop, and its result arrives there by callback.
 ///
-/// Replication (ADR 16) runs from `leader.Followers` through `sender` and a link to
-/// `follower.Fetcher` and `follower.Follower`.
+/// A replica's *safe offset* is the end of its synced records, or of its written records if
+/// `flush.messages` is above 1. The high watermark is the smallest safe offset in the ISR. A
+/// produce request with `acks=all` takes this route (ADR 16):
+///
+/// ```
+/// leader's broker                            follower's broker
+/// Partition.append
+/// leader.Appender appends to the log
+/// sender.ReplicationSender  -- Delivery -->  follower.Follower appends to its log
+/// (the leader's log syncs)                   (the follower's log syncs)
+/// leader.Followers          <---- Poll ----  follower.Fetcher reports the safe offset
+/// leader.CommitTracker raises the high watermark, and answers
+/// ```
+///
+/// The syncs overlap, so an acknowledgement takes one round trip and the time of one sync.
+/// [Replicator] holds a loop's replication services and drives their timer. `repair` replaces
+/// corrupt batches, and `tier` and `remote` keep older records in the object store.
+///
+/// - A leader or follower object lives for one leader epoch, and is stopped before the next is
+///   created. So a late callback from an old epoch changes nothing.
+/// - Requests to a replica that is about to lead wait in order, so a producer gets no error in the
+///   middle of its batches.
+/// - Time is counted in ticks that ran, so a paused broker does not blame its peers for the pause.
+/// - [ReplicaHealth] makes a replica with a hung disk resign from the ISR and the leadership, so
+///   that one disk does not stall the partition.
 @org.jspecify.annotations.NullMarked
 package barnabas.replica;

@@ -1,5 +1,33 @@
-/// The follower role: copies a leader's log, truncates on divergence, and serves nearby consumers.
+/// The follower role of a partition: copies the leader's log, truncates where the logs diverge, and
+/// serves nearby consumers (ADR 16).
 ///
-/// Start with [Follower].
+/// Start with [Follower], which lives for one leader epoch on the partition's loop. A loop has one
+/// [Fetcher] for each leader that it follows, with one *link* (connection). Each follower opens a
+/// *stream* on that link:
+///
+/// ```
+/// follower                                   leader
+/// opens a stream at its log's end      -->   compares the logs by leader epoch
+/// truncates or resets, opens again     <--   a correction, if the logs differ
+/// appends the batches                  <--   records, as soon as they are written
+/// reports its safe offset after a sync -->   raises the high watermark
+/// ```
+///
+/// For example, a follower that has received offsets up to 500 and synced up to 400 reports 400,
+/// while the leader already sends from 500 on. The reports of one loop iteration share one `Poll`.
+///
+/// - Only the safe offset counts as progress. Otherwise the leader could commit records that a
+///   power cut removes from this replica.
+/// - Every error has one remedy: the follower closes its stream and opens another from its log's
+///   end. The logs are then compared again, so no state of a failed stream has to be trusted.
+/// - A log is never truncated to the high watermark, which may lag behind committed records
+///   (KIP-101).
+/// - [ReceiveMemory] bounds the records that wait for a disk. If one log directory hangs, its
+///   replicas stop copying and the other directories get a reserve.
+/// - [FlowControl] and [CopyPacer] slow the copy of a new replica, so a producer's batch queues
+///   behind little of that copy.
+/// - [FollowerReads] serves consumers (KIP-392) only while this replica is in the ISR. A request
+///   that would make a consumer reset its position goes to the leader, since this log may only be
+///   behind.
 @org.jspecify.annotations.NullMarked
 package barnabas.replica.follower;
