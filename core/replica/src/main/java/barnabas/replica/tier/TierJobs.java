@@ -175,24 +175,37 @@ final class TierJobs {
           new UploadBase(replica.leadership().remote().number(), policy.pendingBytes(), late));
       pool = late ? RemoteStorage.Pool.LATE_COPIER : pool;
     }
-    var job = new TierJob(context, replica, policy, pool, failure -> ended(backlog, failure));
+    var setup =
+        new TierJob.Setup(context, replica, policy, pool, failure -> ended(backlog, failure));
     if (compactions.claim(replica, step) instanceof Compactions.Pass pass) {
-      job.run(pass);
-    } else if (step == TierPolicy.Step.UPLOAD
-        && (wholeUploads.containsKey(replica)
-            || WholeUpload.isNeeded(context, replica, policy.tiers()))) {
-      compactions.proceed();
-      job.run(
-          wholeUploads.computeIfAbsent(
-              replica,
-              _ ->
-                  new WholeUpload(
-                      replica,
-                      policy.tiers().log(),
-                      (int) context.host().randomness().nextLong())));
-    } else {
-      job.run(step);
+      new CompactionJob(setup, pass).run();
+      return;
     }
+    switch (step) {
+      case NONE -> ended(backlog, null);
+      case ADOPT -> new AdoptionJob(setup).run();
+      case RESTART -> new RestartJob(setup).run();
+      case UPLOAD -> upload(setup).run();
+      case CLEAR -> new ManifestJob(setup, ManifestJob.Kind.CLEAR).run();
+      case TRIM -> new ManifestJob(setup, ManifestJob.Kind.TRIM).run();
+      case FILL -> new ManifestJob(setup, ManifestJob.Kind.FILL).run();
+    }
+  }
+
+  private UploadJob upload(TierJob.Setup setup) {
+    LocalReplica replica = setup.replica();
+    Tiers tiers = setup.policy().tiers();
+    if (!wholeUploads.containsKey(replica) && !WholeUpload.isNeeded(context, replica, tiers)) {
+      return new UploadJob(setup);
+    }
+    compactions.proceed();
+    return new WholeUploadJob(
+        setup,
+        wholeUploads.computeIfAbsent(
+            replica,
+            _ ->
+                new WholeUpload(
+                    replica, tiers.log(), (int) context.host().randomness().nextLong())));
   }
 
   /// Uploads are late once the backlog has grown during one of them, until less than two objects

@@ -91,7 +91,8 @@ public final class FaultyCalls {
   /// Takes a commit without an answer for a failed one, and deletes its manifest.
   public static void deleteUpload(Object job, RemoteLog base, RemoteLog next)
       throws ReflectiveOperationException {
-    Object context = field(job, "context");
+    Class<?> type = job.getClass().getClassLoader().loadClass("barnabas.replica.tier.TierJob");
+    Object context = field(type, job, "context");
     RemoteStorage.Task<RemoteLog> deletion =
         store -> {
           store.delete(next.prefix().path(next.name()));
@@ -104,7 +105,7 @@ public final class FaultyCalls {
             RemoteStorage.Pool.COPIER,
             deletion,
             Outcome.of(_ -> {}, _ -> {}));
-    Method end = job.getClass().getDeclaredMethod("end", IOException.class);
+    Method end = type.getDeclaredMethod("end", IOException.class);
     end.setAccessible(true);
     end.invoke(job, new IOException("the commit has timed out"));
   }
@@ -120,7 +121,12 @@ public final class FaultyCalls {
   }
 
   private static Object field(Object owner, String name) throws ReflectiveOperationException {
-    Field field = owner.getClass().getDeclaredField(name);
+    return field(owner.getClass(), owner, name);
+  }
+
+  private static Object field(Class<?> declaring, Object owner, String name)
+      throws ReflectiveOperationException {
+    Field field = declaring.getDeclaredField(name);
     field.setAccessible(true);
     return field.get(owner);
   }
