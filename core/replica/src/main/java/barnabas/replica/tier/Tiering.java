@@ -15,16 +15,16 @@ import barnabas.replica.remote.RemoteLog;
 import barnabas.replica.remote.RemotePrefix;
 import barnabas.replica.remote.RemoteSearch;
 import barnabas.wire.ErrorCode;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import barnabas.world.MemoryQueue;
 import barnabas.world.Outcome;
 import barnabas.world.RemoteStorage;
 import barnabas.world.SlicedWork;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +51,10 @@ public final class Tiering {
   private final DownloadMemory memory;
   private final MemoryQueue searches = new MemoryQueue(SEARCHES_MAX);
   private final Map<LocalReplica, RemoteReader> readers = new LinkedHashMap<>();
-  private final Set<LocalReplica> trimming = new HashSet<>();
+
+  /// The operation that each replica waits for; a replica without one has no entry.
+  private final Map<LocalReplica, Operation> operations = new HashMap<>();
+
   private final long intervalMs;
   private long msUntilPeriodic;
 
@@ -266,12 +269,12 @@ public final class Tiering {
     }
     long start = tiers.startOffset();
     long end = new TierPolicy(tiers, context.nowMs()).expiredOffset();
-    if (end > start && trimming.add(replica)) {
+    if (end > start && tryBegin(replica, Operation.EXPIRING_BACKLOG)) {
       deleteBefore(
           replica,
           end,
           code -> {
-            trimming.remove(replica);
+            end(replica, Operation.EXPIRING_BACKLOG);
             if (code == ErrorCode.NONE) {
               LOG.info(
                   "{}: retention deletes offsets {} to {} before all are uploaded",
@@ -304,7 +307,7 @@ public final class Tiering {
     if (offset <= log.startOffset()
         || offset > log.committedHint()
         || !log.acceptsAppends()
-        || !trimming.add(replica)) {
+        || !tryBegin(replica, Operation.DELETING_LOCAL_RECORDS)) {
       return;
     }
     if (damaged) {
@@ -318,17 +321,17 @@ public final class Tiering {
         offset,
         Outcome.of(
             _ -> {
-              trimming.remove(replica);
+              end(replica, Operation.DELETING_LOCAL_RECORDS);
               replica.startMoved();
             },
             cause -> {
-              trimming.remove(replica);
+              end(replica, Operation.DELETING_LOCAL_RECORDS);
               LOG.debug("{}: local records are not deleted yet", replica.name(), cause);
             }));
   }
 
   private void restoreProducers(LocalReplica replica) {
-    if (!trimming.add(replica)) {
+    if (!tryBegin(replica, Operation.RESTORING_PRODUCERS)) {
       return;
     }
     RemotePrefix prefix = context.prefix(replica);
@@ -338,7 +341,7 @@ public final class Tiering {
         store -> RemoteLog.read(store, prefix, pointer).producers(),
         Outcome.of(
             producers -> {
-              trimming.remove(replica);
+              end(replica, Operation.RESTORING_PRODUCERS);
               if (replica.log() instanceof PartitionLog log
                   && Tiers.of(replica, log).lacksProducers()) {
                 log.producers()
@@ -346,14 +349,37 @@ public final class Tiering {
               }
             },
             cause -> {
-              context.loop().after(RESTORE_RETRY_MS, () -> trimming.remove(replica));
+              context
+                  .loop()
+                  .after(RESTORE_RETRY_MS, () -> end(replica, Operation.RESTORING_PRODUCERS));
               LOG.debug("{}: the producers are not restored yet", replica.name(), cause);
             }));
+  }
+
+  /// @return false if the replica has an operation already; a later check tries again
+  private boolean tryBegin(LocalReplica replica, Operation operation) {
+    return operations.putIfAbsent(replica, operation) == null;
+  }
+
+  private void end(LocalReplica replica, Operation operation) {
+    Operation running = operations.remove(replica);
+    Invariant.check(running == operation, "only the running operation can end", replica.id());
   }
 
   private void closeReader(LocalReplica replica) {
     if (readers.remove(replica) instanceof RemoteReader reader) {
       reader.close();
     }
+  }
+
+  /// Work that a check begins and that ends later. Each check would begin the same work again while
+  /// the result is missing, so a replica has at most one operation at a time.
+  private enum Operation {
+    /// Waits for the controller to raise the start offset past records that were never uploaded.
+    EXPIRING_BACKLOG,
+    /// Waits for the log to delete its first records.
+    DELETING_LOCAL_RECORDS,
+    /// Waits for the manifest's producers or, after a failed read, for the next attempt.
+    RESTORING_PRODUCERS
   }
 }
