@@ -67,7 +67,7 @@ record OwnershipEvidence(
   /// While the original is stopped, only the place tells a copy from it. Either part alone changes
   /// in ordinary use, with a new port or a larger disk.
   private boolean isElsewhere(Ownership claim, OwnerDetails owner) {
-    return claim.token().nonce() != 0
+    return claim.token().wasStored()
         && claim.nextBrokerEpoch()
             <= image.brokers().values().stream()
                 .filter(each -> !each.fenced())

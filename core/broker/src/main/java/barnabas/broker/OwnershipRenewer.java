@@ -185,7 +185,7 @@ final class OwnershipRenewer {
     }
     if (refuse(first, now)) {
       return;
-    } else if (now.tokens().isEmpty() && claim().token().nonce() != 0) {
+    } else if (now.tokens().isEmpty() && claim().token().wasStored()) {
       LOG.warn("the store in {} lacks this cluster's tokens; claiming it again", store.setting());
       submit(claim().superseding(false), this::attempt);
     } else if (now.tokens().isEmpty() || !mayStillRun() || msSince(firstNanos) >= now.silenceMs()) {
@@ -198,9 +198,9 @@ final class OwnershipRenewer {
   /// False after a take-over, and after a clean stop of the process that has stored the token.
   private boolean mayStillRun() {
     Ownership claim = claim();
-    return claim.token().nonce() == 0
-        ? claim.yields() || claim.token().generation() == 0
-        : cleanEpoch < 0 || claim.brokerEpoch() != cleanEpoch;
+    return claim.token().wasStored()
+        ? cleanEpoch < 0 || claim.brokerEpoch() != cleanEpoch
+        : claim.yields() || claim.token().generation() == 0;
   }
 
   private void attempt() {
@@ -353,6 +353,7 @@ final class OwnershipRenewer {
     return Ownership.mayChange(shard.image(), store, node.id());
   }
 
+  /// Odd, because 0 marks a token that was never stored.
   private int drawNonce() {
     return (int) randomness.nextLong() | 1;
   }

@@ -172,7 +172,7 @@ final class OwnStoreTakeOver {
     boolean brokersFindNone =
         claim.isRefused()
             ? claim.rivalGeneration() == Ownership.NO_TOKENS
-            : claim.token().nonce() == 0;
+            : !claim.token().wasStored();
     if (found.tokens().isEmpty() && !(brokersFindNone && location.equals(brokersLocation()))) {
       throw new ToolFailure(
           "%s is not this cluster's store, or can't be reached from this machine: it lacks %s. The brokers' %s is %s"

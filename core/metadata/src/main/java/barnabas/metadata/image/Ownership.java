@@ -13,8 +13,7 @@ import java.util.stream.Stream;
 ///
 /// @param version rises with each change, so that a change from an outdated state is rejected
 /// @param origin tells apart clusters that were formed with the same id; empty before any attempt
-/// @param token the last confirmed one. Its nonce is 0 if the store need not have it: before the
-///   first token, and after a take-over or a recovery
+/// @param token the last confirmed one. The store need not have it; see [Token#wasStored]
 /// @param attempts the nonces of this cluster's unconfirmed tokens, which have the next number
 /// @param brokerEpoch the registration of the broker that has stored the confirmed token
 /// @param nextBrokerEpoch the brokers with lower epochs were running when that token was begun
@@ -37,7 +36,7 @@ public record Ownership(
     String refusal,
     int rivalGeneration) {
   public static final Ownership NONE =
-      new Ownership(0, "", new Token(0, 0, 0), List.of(), -1, 0, 0, false, "", 0);
+      new Ownership(0, "", Token.unstored(0, 0), List.of(), -1, 0, 0, false, "", 0);
 
   /// A forgotten attempt can only cause a needless refusal.
   private static final int ATTEMPTS_MAX = 16;
@@ -68,8 +67,21 @@ public record Ownership(
   ///
   /// @param generation rises with each take-over and recovery
   /// @param number rises with each token
-  /// @param nonce random for each broker process
+  /// @param nonce random for each broker process, and never 0 in a token that a broker stores
   public record Token(int generation, long number, int nonce) {
+    private static final int NO_NONCE = 0;
+
+    /// A position in the order of tokens, for which no broker has stored a token.
+    static Token unstored(int generation, long number) {
+      return new Token(generation, number, NO_NONCE);
+    }
+
+    /// Whether a broker has stored this token, so that a store without it is not the cluster's
+    /// latest. False before the first token, and after a take-over or a recovery.
+    public boolean wasStored() {
+      return nonce != NO_NONCE;
+    }
+
     public boolean isAfter(Token other) {
       return generation == other.generation ? number > other.number : generation > other.generation;
     }
@@ -154,7 +166,7 @@ public record Ownership(
   /// Stops all changes, because the cluster is not the owner. A generation that yields is given up,
   /// so that the cluster does not take the store when the rival stops.
   public Ownership refused(String quorumOrigin, String reason, int storedGeneration) {
-    Token last = yields ? new Token(token.generation - 1, 0, 0) : token;
+    Token last = yields ? Token.unstored(token.generation - 1, 0) : token;
     return new Ownership(
         version + 1, quorumOrigin, last, attempts, -1, 0, ownedMs, false, reason, storedGeneration);
   }
@@ -172,7 +184,7 @@ public record Ownership(
     return new Ownership(
         version + 1,
         origin,
-        new Token(generation, token.number, 0),
+        Token.unstored(generation, token.number),
         List.of(),
         -1,
         0,

@@ -160,6 +160,12 @@ public record RemotePointer(
     return RecoveredImage.isRecoveryBetween(manifest.leaderEpoch, leaderEpoch);
   }
 
+  /// Whether the topic was adopted from the store, and no manifest has been committed since. Such a
+  /// pointer has a manifest's number without the nonce, and so names no object.
+  public boolean isOfAdoptedTopic() {
+    return number() > 0 && manifest.nonce == 0;
+  }
+
   public Adoption adoption() {
     return takeOver.adoption;
   }

@@ -87,7 +87,7 @@ public record OwnerTokens(String folder) {
     List<String> ranges = rangesWith(store, next);
     // If another cluster has emptied a range meanwhile, a confirmed token is missing. A new claim
     // has none.
-    List<Ownership.Token> tokens = claim.token().nonce() == 0 ? list(store) : list(store, ranges);
+    List<Ownership.Token> tokens = claim.token().wasStored() ? list(store, ranges) : list(store);
     if (!tokens.remove(next)) {
       throw new IOException("the store does not list the new object " + path(next));
     } else if (tokens.stream().anyMatch(claim::isRival) || isLost(claim, tokens)) {
@@ -116,7 +116,7 @@ public record OwnerTokens(String folder) {
 
   /// Whether the store lacks the token that the cluster has left there.
   public static boolean isLost(Ownership claim, List<Ownership.Token> tokens) {
-    return claim.token().nonce() != 0 && !tokens.contains(claim.token());
+    return claim.token().wasStored() && !tokens.contains(claim.token());
   }
 
   private void put(ObjectStore store, Ownership.Token token, OwnerDetails details)

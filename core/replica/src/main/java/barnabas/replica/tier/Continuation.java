@@ -90,7 +90,7 @@ record Continuation(
     return from(
         newest,
         found,
-        (isInherited(newest) || isAdoptedTopic())
+        (isInherited(newest) || pointer().isOfAdoptedTopic())
             && log().endOffset() < newest.manifest().endOffset());
   }
 
@@ -138,11 +138,6 @@ record Continuation(
     var last = new ObjectName(found.numberMax, 0, 0, ObjectName.Kind.MANIFEST);
     return new Change(
         RemoteLog.empty(prefix, last), NUMBER_SKIP, draft -> draft.deleteBefore(startOffset));
-  }
-
-  /// AdoptTopic gives a pointer only the number of a manifest.
-  private boolean isAdoptedTopic() {
-    return pointer().number() > 0 && pointer().manifest().nonce() == 0;
   }
 
   private static boolean isInherited(RemoteLog log) {
