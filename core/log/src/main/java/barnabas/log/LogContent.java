@@ -3,18 +3,29 @@ package barnabas.log;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.retention.SegmentRetentionInfo;
+import barnabas.wire.Refusal;
 import java.util.List;
 
 /// The in-memory part of a log, in one of three forms; [LogResidency] replaces one by another. The
 /// queries are described at [PartitionLog]. Owned by the log's loop.
 ///
-/// Only a [SegmentedLog] can have open transactions or known damage.
+/// A broker with many idle partitions can't keep the files and indexes of each in memory. So a log
+/// is an [UnloadedLog] with only a summary, a [SmallLog] with a few batches on the heap, or a
+/// [SegmentedLog] with open files.
+///
+/// Only a [SegmentedLog] can have open transactions, known damage or work on files. The methods
+/// with a body give the answer for the other two forms, so that a caller neither tests the form nor
+/// loads a log only to learn that there is nothing to do. An operation that differs in all three
+/// forms is a `switch` in its caller.
 abstract sealed class LogContent permits UnloadedLog, SmallLog, SegmentedLog {
   final LogOffsets offsets;
 
   LogContent(LogOffsets offsets) {
     this.offsets = offsets;
   }
+
+  /// Whether the log's batches are stored without a folder of their own.
+  abstract boolean isSmall();
 
   abstract long sizeBytes();
 
@@ -33,4 +44,32 @@ abstract sealed class LogContent permits UnloadedLog, SmallLog, SegmentedLog {
   List<Damage> damages() {
     return List.of();
   }
+
+  /// Whether the log has damaged batches, or lacks the producers of such batches.
+  boolean needsRepair() {
+    return false;
+  }
+
+  boolean isCompacting() {
+    return false;
+  }
+
+  boolean isSwitching() {
+    return false;
+  }
+
+  void settings(LogSettings changed) {}
+
+  void listener(LogListener changed) {}
+
+  void suspect(long offset, long writtenOffset) {}
+
+  void sweep(long highWatermark, long fullyReplicatedOffset) {}
+
+  void checkRetentionSoon() {}
+
+  void syncFiles() {}
+
+  /// Releases the log's files, or its place in the journal.
+  void close(Refusal refusal) {}
 }

@@ -110,9 +110,7 @@ public final class LogResidency {
 
   void settings(LogSettings changed) {
     settings = changed;
-    if (content instanceof SegmentedLog files) {
-      files.settings(changed);
-    }
+    content.settings(changed);
   }
 
   LogListener listener() {
@@ -121,9 +119,7 @@ public final class LogResidency {
 
   void listener(LogListener changed) {
     listener = changed;
-    if (content instanceof SegmentedLog files) {
-      files.state().listener(changed);
-    }
+    content.listener(changed);
   }
 
   @Nullable Refusal closed() {
@@ -140,9 +136,7 @@ public final class LogResidency {
 
   /// Whether the log has no folder, nor a part of one.
   public boolean isSmall() {
-    return !folderBegun
-        && (content instanceof SmallLog
-            || (content instanceof UnloadedLog unloaded && unloaded.summary.small()));
+    return !folderBegun && content.isSmall();
   }
 
   public boolean isLoading() {
@@ -188,19 +182,21 @@ public final class LogResidency {
   }
 
   boolean isReady(Need need) {
-    if (content instanceof SegmentedLog) {
-      return true;
-    }
-    return switch (need) {
-      case Need.Read _ -> content instanceof SmallLog;
-      case Need.Epoch(int epoch) ->
-          !(content instanceof UnloadedLog unloaded)
-              || epoch < 0
-              || epoch >= unloaded.summary.lastEpoch();
-      case Need.Append(ByteBuffer batches) ->
-          closed != null
-              || (waiting == null && content instanceof SmallLog small && small.fits(batches));
-      case Need.Files _ -> false;
+    return switch (content) {
+      case SegmentedLog _ -> true;
+      case SmallLog small ->
+          switch (need) {
+            case Need.Read _, Need.Epoch _ -> true;
+            case Need.Append(ByteBuffer batches) ->
+                closed != null || (waiting == null && small.fits(batches));
+            case Need.Files _ -> false;
+          };
+      case UnloadedLog unloaded ->
+          switch (need) {
+            case Need.Epoch(int epoch) -> epoch < 0 || epoch >= unloaded.summary.lastEpoch();
+            case Need.Append _ -> closed != null;
+            case Need.Read _, Need.Files _ -> false;
+          };
     };
   }
 
@@ -219,11 +215,13 @@ public final class LogResidency {
   /// Whether the log is ready for an append, apart from the age of a small log, since the clock may
   /// have advanced after the caller asked.
   boolean mayAppend(ByteBuffer batches) {
-    return content instanceof SegmentedLog
-        || closed != null
-        || (waiting == null
-            && content instanceof SmallLog
-            && SmallLog.fits(this, content.sizeBytes(), -1, batches));
+    return switch (content) {
+      case SegmentedLog _ -> true;
+      case SmallLog small ->
+          closed != null
+              || (waiting == null && SmallLog.fits(this, small.sizeBytes(), -1, batches));
+      case UnloadedLog _ -> closed != null;
+    };
   }
 
   private boolean needsFiles(Need need) {
@@ -337,8 +335,7 @@ public final class LogResidency {
     storage().loaded(id);
     listener.residencyChanged();
     // Before the waiters run, since they must not trust a log that will be repaired.
-    if (!next.damages().isEmpty()
-        || (next instanceof SegmentedLog files && files.state().producers().missed() != null)) {
+    if (next.needsRepair()) {
       listener.damaged();
     }
     takeWaiting().forEach(waiter -> load(waiter.withFiles, waiter.then));
@@ -404,10 +401,10 @@ public final class LogResidency {
         };
     // By a message, so that reads that have waited for the same sync end first.
     Runnable stored = () -> environment.loop().post(finish);
-    if (content instanceof SmallLog small) {
-      small.sync(stored);
-    } else if (content instanceof SegmentedLog files) {
-      files.unloading().prepare(stored);
+    switch (content) {
+      case SmallLog small -> small.sync(stored);
+      case SegmentedLog files -> files.unloading().prepare(stored);
+      case UnloadedLog _ -> {}
     }
   }
 
@@ -422,19 +419,26 @@ public final class LogResidency {
   }
 
   private void unloadIfStored(long compactionDueMs) {
-    if (content instanceof SmallLog small) {
-      if (small.isStored()) {
-        unloaded(small.summary());
+    switch (content) {
+      case SmallLog small -> {
+        if (small.isStored()) {
+          unloaded(small.summary());
+        }
       }
-    } else if (content instanceof SegmentedLog files
-        && files.unloading().isPrepared()
-        && compactionDueMs > 0) {
-      LogSummary next = files.unloading().summary(compactionDueMs);
-      if (!isDue(next)) {
-        activeSinceNanos = files.roller().activeSinceNanos();
-        files.close(UNLOADED);
-        unloaded(next);
+      case SegmentedLog files -> {
+        if (files.unloading().isPrepared() && compactionDueMs > 0) {
+          unloadFiles(files, files.unloading().summary(compactionDueMs));
+        }
       }
+      case UnloadedLog _ -> {}
+    }
+  }
+
+  private void unloadFiles(SegmentedLog files, LogSummary next) {
+    if (!isDue(next)) {
+      activeSinceNanos = files.roller().activeSinceNanos();
+      files.close(UNLOADED);
+      unloaded(next);
     }
   }
 
@@ -455,11 +459,7 @@ public final class LogResidency {
   void close(Refusal refusal) {
     if (closed == null) {
       closed = refusal;
-      if (content instanceof SegmentedLog files) {
-        files.close(refusal);
-      } else if (content instanceof SmallLog small) {
-        environment.journal().forget(small);
-      }
+      content.close(refusal);
       // By a message, so that the log's owner learns of the cause first.
       takeWaiting().forEach(waiter -> environment.loop().post(() -> waiter.then.accept(refusal)));
     }

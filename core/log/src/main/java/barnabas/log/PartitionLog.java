@@ -270,17 +270,26 @@ public final class PartitionLog {
       result.accept(new ReadResult.OutOfRange());
     } else if (offset >= wanted.limitOffset()) {
       result.accept(LogReader.nothingAt(offset));
-    } else if (residency.content() instanceof SegmentedLog files) {
-      residency.used();
-      files.reader().read(wanted, result);
-    } else if (residency.content() instanceof SmallLog small) {
-      residency.used();
-      result.accept(small.read(wanted));
     } else {
-      whenReady(
-          Need.READ,
-          () -> read(wanted.before(writtenOffset()), result),
-          refusal -> result.accept(new ReadResult.Refused(refusal)));
+      readContent(wanted, result);
+    }
+  }
+
+  private void readContent(ReadPlan.Request wanted, Consumer<ReadResult> result) {
+    switch (residency.content()) {
+      case SegmentedLog files -> {
+        residency.used();
+        files.reader().read(wanted, result);
+      }
+      case SmallLog small -> {
+        residency.used();
+        result.accept(small.read(wanted));
+      }
+      case UnloadedLog _ ->
+          whenReady(
+              Need.READ,
+              () -> read(wanted.before(writtenOffset()), result),
+              refusal -> result.accept(new ReadResult.Refused(refusal)));
     }
   }
 
@@ -292,16 +301,17 @@ public final class PartitionLog {
       int maxBytes,
       long highWatermark,
       BiConsumer<ReadResult, List<AbortedTransaction>> result) {
-    if (residency.content() instanceof SegmentedLog files) {
-      new StableRead(this, files.reader(), offset, maxBytes, false, result)
-          .run(lastStableOffset(highWatermark));
-    } else if (isReady(Need.READ)) {
-      read(offset, maxBytes, highWatermark, true, read -> result.accept(read, List.of()));
-    } else {
-      whenReady(
-          Need.READ,
-          () -> readStable(offset, maxBytes, highWatermark, result),
-          refusal -> result.accept(new ReadResult.Refused(refusal), List.of()));
+    switch (residency.content()) {
+      case SegmentedLog files ->
+          new StableRead(this, files.reader(), offset, maxBytes, false, result)
+              .run(lastStableOffset(highWatermark));
+      case SmallLog _ ->
+          read(offset, maxBytes, highWatermark, true, read -> result.accept(read, List.of()));
+      case UnloadedLog _ ->
+          whenReady(
+              Need.READ,
+              () -> readStable(offset, maxBytes, highWatermark, result),
+              refusal -> result.accept(new ReadResult.Refused(refusal), List.of()));
     }
   }
 
@@ -401,8 +411,8 @@ public final class PartitionLog {
   ///   markers are kept
   public void sweep(long highWatermark, long fullyReplicatedOffset) {
     requireLoop();
-    if (!isClosed() && residency.content() instanceof SegmentedLog files) {
-      files.maintenance().run(highWatermark, fullyReplicatedOffset);
+    if (!isClosed()) {
+      residency.content().sweep(highWatermark, fullyReplicatedOffset);
     }
   }
 
@@ -440,9 +450,7 @@ public final class PartitionLog {
   /// Verifies the batches from an offset on again before they are next served, because a reader
   /// received them corrupt.
   public void suspect(long offset) {
-    if (residency.content() instanceof SegmentedLog files) {
-      files.segments().holding(offset).markUnverified(offset, writtenOffset());
-    }
+    residency.content().suspect(offset, writtenOffset());
   }
 
   /// See [LogListener#isReplicated].
@@ -469,7 +477,7 @@ public final class PartitionLog {
 
   /// Whether appends are refused for the short time in which a move switches to its copy.
   public boolean isSwitching() {
-    return residency.content() instanceof SegmentedLog files && files.state().isSwitching();
+    return residency.content().isSwitching();
   }
 
   /// Changes before and after a repair replaces the log's prefix by another replica's.

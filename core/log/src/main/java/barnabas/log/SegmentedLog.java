@@ -143,6 +143,7 @@ public final class SegmentedLog extends LogContent {
     compacting = running;
   }
 
+  @Override
   boolean isCompacting() {
     return compacting;
   }
@@ -185,12 +186,54 @@ public final class SegmentedLog extends LogContent {
     return new LogUnloading(state, segments, queue, roller, snapshots, changes, sweep, environment);
   }
 
+  @Override
   void settings(LogSettings changed) {
     LogSettings before = state.settings();
     state.settings(changed);
     queue.settingsChanged(before);
   }
 
+  @Override
+  void listener(LogListener changed) {
+    state.listener(changed);
+  }
+
+  @Override
+  boolean isSmall() {
+    return false;
+  }
+
+  @Override
+  boolean needsRepair() {
+    return !damages().isEmpty() || state.producers().missed() != null;
+  }
+
+  @Override
+  boolean isSwitching() {
+    return state.isSwitching();
+  }
+
+  @Override
+  void suspect(long offset, long writtenOffset) {
+    segments.holding(offset).markUnverified(offset, writtenOffset);
+  }
+
+  @Override
+  void sweep(long highWatermark, long fullyReplicatedOffset) {
+    maintenance().run(highWatermark, fullyReplicatedOffset);
+  }
+
+  @Override
+  void checkRetentionSoon() {
+    maintenance().checkSoon();
+  }
+
+  @Override
+  void syncFiles() {
+    queue.syncFiles();
+  }
+
+  @Override
   void close(Refusal refusal) {
     state.close(refusal);
     queue.stop();

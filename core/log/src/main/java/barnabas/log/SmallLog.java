@@ -11,6 +11,7 @@ import barnabas.log.retention.SegmentRetentionInfo;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.wire.Payload;
+import barnabas.wire.Refusal;
 import barnabas.world.Invariant;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -89,6 +90,11 @@ final class SmallLog extends LogContent implements JournalEntry.Target {
 
   ByteBuffer batches() {
     return batches.duplicate();
+  }
+
+  @Override
+  boolean isSmall() {
+    return true;
   }
 
   @Override
@@ -179,6 +185,11 @@ final class SmallLog extends LogContent implements JournalEntry.Target {
       to = end;
     }
     return new ReadResult.Batches(Payload.of(batches.slice(from, to - from)), next, hasRecords);
+  }
+
+  @Override
+  void close(Refusal refusal) {
+    environment.journal().forget(this);
   }
 
   /// Whether all appends are in the journal, and no store is in progress.

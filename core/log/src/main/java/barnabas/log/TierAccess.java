@@ -60,16 +60,14 @@ public record TierAccess(PartitionLog log) {
 
   /// Syncs the records that a log with `flush.messages` above 1 has only written.
   public void sync() {
-    if (log.acceptsAppends() && log.residency().content() instanceof SegmentedLog files) {
-      files.queue().syncFiles();
+    if (log.acceptsAppends()) {
+      log.residency().content().syncFiles();
     }
   }
 
   /// Lets the next sweep apply local retention.
   public void checkRetentionSoon() {
-    if (log.residency().content() instanceof SegmentedLog files) {
-      files.maintenance().checkSoon();
-    }
+    log.residency().content().checkRetentionSoon();
   }
 
   /// Whether the disk is nearly full, and so many bytes are a notable part of its free space.
@@ -85,7 +83,7 @@ public record TierAccess(PartitionLog log) {
 
   /// Whether a compaction pass from before the log was tiered may still replace a segment.
   public boolean isCompacting() {
-    return log.residency().content() instanceof SegmentedLog files && files.isCompacting();
+    return log.residency().content().isCompacting();
   }
 
   /// A lower bound and an estimate.

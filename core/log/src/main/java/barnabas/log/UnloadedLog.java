@@ -14,6 +14,11 @@ final class UnloadedLog extends LogContent {
   }
 
   @Override
+  boolean isSmall() {
+    return summary.small();
+  }
+
+  @Override
   long sizeBytes() {
     return summary.sizeBytes();
   }
