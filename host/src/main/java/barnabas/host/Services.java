@@ -4,7 +4,6 @@ import barnabas.broker.shard.NodeProcess;
 import barnabas.host.child.RunningService;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.config.ServerSettings;
-import barnabas.host.config.Sizes;
 import barnabas.host.config.StartRefused;
 import barnabas.host.connect.RunningConnect;
 import barnabas.host.linux.DeviceMonitor;
@@ -18,6 +17,7 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;
 import barnabas.replica.model.SchemaValidator;
 import barnabas.security.options.Options;
+import barnabas.sockets.ProcessHeap;
 import barnabas.wire.DescribeActivityResponse.DeviceRow;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import barnabas.wire.DescribeNodeResponse.SchemaRegistry;
@@ -81,7 +81,7 @@ record Services(
 
   @Override
   public long heapBytesMax() {
-    return Sizes.HEAP_BYTES;
+    return ProcessHeap.BYTES;
   }
 
   /// The image's entry point sets the variable.

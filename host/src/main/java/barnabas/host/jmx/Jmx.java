@@ -6,6 +6,7 @@ import barnabas.broker.measure.ShardMetrics;
 import barnabas.host.config.ServerSettings;
 import barnabas.host.config.StartRefused;
 import barnabas.host.os.HostMeter;
+import barnabas.sockets.ProcessHeap;
 import barnabas.world.Network;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -126,7 +127,7 @@ public final class Jmx {
     node.accept(MetricsQuery.FIRST, reading::complete);
     try {
       NodeMetrics metrics = reading.orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
-      long listedMax = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_LISTED;
+      long listedMax = ProcessHeap.BYTES / HEAP_BYTES_PER_LISTED;
       var table = new KafkaBeans(metrics, listedMax);
       if (listedPartitions && !table.listsPartitions()) {
         LOG.warn(

@@ -1,7 +1,7 @@
 package barnabas.host.metrics;
 
 import barnabas.broker.shard.TelemetrySink;
-import barnabas.host.config.Sizes;
+import barnabas.sockets.ProcessHeap;
 import barnabas.wire.Uuid;
 import barnabas.world.HeapBudget.Share;
 import java.nio.ByteBuffer;
@@ -35,7 +35,7 @@ final class ClientMetrics implements TelemetrySink {
   private long sweptNanos;
 
   ClientMetrics() {
-    this(Math.min(BYTES_MAX, Share.CLIENT_METRICS.of(Sizes.HEAP_BYTES)), System::nanoTime);
+    this(Math.min(BYTES_MAX, ProcessHeap.bytes(Share.CLIENT_METRICS)), System::nanoTime);
   }
 
   ClientMetrics(long bytesMax, LongSupplier nanos) {

@@ -18,6 +18,7 @@ import barnabas.quorum.QuorumSettings;
 import barnabas.security.ClientSecurity;
 import barnabas.security.ServerSecurity;
 import barnabas.sockets.HostNetwork;
+import barnabas.sockets.ProcessHeap;
 import barnabas.world.HeapBudget;
 import barnabas.world.HeapBudget.Share;
 import barnabas.world.Meter;
@@ -104,7 +105,7 @@ public final class NodeConfiguration {
 
   /// As many as fit into a sixth of the heap, for one loop of one directory.
   private static int producers(ServerSettings settings, int loops) {
-    long all = Share.PRODUCERS.of(Sizes.HEAP_BYTES) / PRODUCER_BYTES;
+    long all = ProcessHeap.bytes(Share.PRODUCERS) / PRODUCER_BYTES;
     return (int) Math.min(all / loops / settings.directories().size(), Integer.MAX_VALUE);
   }
 

@@ -13,6 +13,7 @@ import barnabas.objects.StoreUrl;
 import barnabas.quorum.Identity;
 import barnabas.security.tls.TlsNetwork;
 import barnabas.sockets.ConnectionLimits;
+import barnabas.sockets.ProcessHeap;
 import barnabas.world.HeapBudget.Share;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ public record ServerSettings(
     firstStart.checkZooKeeper(nodeId);
     firstStart.checkPlugIns();
     boolean replicated = !membership.isAlone() && !membership.optional();
-    deriveLimits(fixed, catalogue, Sizes.HEAP_BYTES, replicated);
+    deriveLimits(fixed, catalogue, ProcessHeap.BYTES, replicated);
     recordListeners(membership.listeners(), fixed, defaultOf(catalogue, "listeners"));
     for (ListenerSetting listener : membership.listeners()) {
       listener.checkExposure(given, warnings);
@@ -103,7 +104,7 @@ public record ServerSettings(
     warnings.addAll(
         SecuritySettingsCheck.check(given, membership, allListeners(membership, metrics)));
     if (membership.hasTls()) {
-      limitTlsConnections(fixed, Sizes.HEAP_BYTES, warnings);
+      limitTlsConnections(fixed, ProcessHeap.BYTES, warnings);
     }
     ConnectionLimits limits = connectionLimits(fixed, OpenFiles.limit(), warnings);
     String usersFile = given.getOrDefault(InitialUsersFile.KEY, "").strip();

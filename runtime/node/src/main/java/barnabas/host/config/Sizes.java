@@ -2,6 +2,7 @@ package barnabas.host.config;
 
 import barnabas.host.os.MemoryLimit;
 import barnabas.log.journal.JournalSettings;
+import barnabas.sockets.ProcessHeap;
 import barnabas.world.Folder;
 import java.io.File;
 import java.nio.file.Path;
@@ -17,9 +18,6 @@ import java.util.Map;
 /// @param journalBytes the size up to which each directory's journal grows
 public record Sizes(
     long memoryBytes, long heapBytes, long requestBytes, long cacheBytes, long journalBytes) {
-
-  /// The heap of this process.
-  public static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
   /// The launcher's limit on direct memory, in MiB. Not set if the user chose the limit.
   private static final String DIRECT_PROPERTY = "barnabas.direct.mib";
@@ -42,7 +40,7 @@ public record Sizes(
         settings,
         new Machine(
             MemoryLimit.usableBytes(),
-            HEAP_BYTES,
+            ProcessHeap.BYTES,
             Long.getLong(DIRECT_PROPERTY, USUAL_DIRECT_BYTES >> 20) << 20,
             smallestDiskBytes(settings.directories())));
   }

@@ -1,5 +1,6 @@
 package barnabas.host.disk;
 
+import barnabas.sockets.ProcessHeap;
 import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import barnabas.world.Loop;
@@ -44,7 +45,7 @@ public final class MemoryDisk implements Disk {
 
   @Override
   public synchronized Space space() {
-    long total = Runtime.getRuntime().maxMemory();
+    long total = ProcessHeap.BYTES;
     return new Space(Math.max(0, total - folder.heldBytes()), total);
   }
 }

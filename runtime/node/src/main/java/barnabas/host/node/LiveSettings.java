@@ -4,7 +4,6 @@ import barnabas.broker.Node;
 import barnabas.host.config.AddressLimits;
 import barnabas.host.config.NodeConfiguration;
 import barnabas.host.config.ServerSettings;
-import barnabas.host.config.Sizes;
 import barnabas.host.config.StartRefused;
 import barnabas.host.os.OpenFiles;
 import barnabas.log.compaction.CompactorSettings;
@@ -14,6 +13,7 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.sockets.ConnectionLimits;
 import barnabas.sockets.HostNetwork;
+import barnabas.sockets.ProcessHeap;
 import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +127,7 @@ public final class LiveSettings {
   private @Nullable ConnectionLimits limits(SortedMap<String, String> asked) {
     List<String> warnings = new ArrayList<>();
     if (settings.membership().hasTls()) {
-      ServerSettings.limitTlsConnections(new TreeMap<>(asked), Sizes.HEAP_BYTES, warnings);
+      ServerSettings.limitTlsConnections(new TreeMap<>(asked), ProcessHeap.BYTES, warnings);
     }
     try {
       ConnectionLimits limits = ServerSettings.connectionLimits(asked, OpenFiles.limit(), warnings);

@@ -1,5 +1,6 @@
 package barnabas.security.tls;
 
+import barnabas.sockets.ProcessHeap;
 import barnabas.world.HeapBudget.Share;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,8 +12,7 @@ import java.util.SequencedMap;
 /// Above the limit, the connections that have made no progress for longest are closed. So peers
 /// that stall in the middle of a record cannot starve the others of memory.
 final class TlsBufferLimit {
-  static final TlsBufferLimit OF_PROCESS =
-      new TlsBufferLimit(Share.TLS_BUFFERS.of(Runtime.getRuntime().maxMemory()));
+  static final TlsBufferLimit OF_PROCESS = new TlsBufferLimit(ProcessHeap.bytes(Share.TLS_BUFFERS));
 
   private long bytesMax;
   private final SequencedMap<Holder, Integer> holders = new LinkedHashMap<>();

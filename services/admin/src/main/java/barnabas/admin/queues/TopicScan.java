@@ -9,6 +9,7 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
+import barnabas.sockets.ProcessHeap;
 import barnabas.world.HeapBudget;
 import java.util.SortedMap;
 
@@ -16,10 +17,8 @@ import java.util.SortedMap;
 record TopicScan(BlockingAdmin admin) {
   private static final int FETCH_BYTES = 1 << 20;
 
-  /// In the console, this is the broker's heap.
-  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-
-  private static final int RECORD_BYTES_MAX = Math.clamp(HEAP_BYTES / 16, 8 << 20, 16 << 20);
+  /// In the console, the heap is the broker's.
+  private static final int RECORD_BYTES_MAX = Math.clamp(ProcessHeap.BYTES / 16, 8 << 20, 16 << 20);
 
   /// Receives records, which are valid until it returns.
   interface Visitor {
@@ -45,7 +44,7 @@ record TopicScan(BlockingAdmin admin) {
   /// @return false if the visitor has stopped it
   boolean range(
       TopicPartition partition, long from, long until, long leaderEpochMax, Visitor visitor) {
-    var buffer = new FetchBuffer(HeapBudget.Share.LARGE_BATCH.of(HEAP_BYTES));
+    var buffer = new FetchBuffer(ProcessHeap.bytes(HeapBudget.Share.LARGE_BATCH));
     var cursor =
         new PartitionCursor(PartitionCursor.Source.of(admin, partition, true, buffer), from, until);
     while (cursor.hasNext()) {
