@@ -14,8 +14,7 @@ import java.util.UUID;
 /// @param persistent whether it writes to a topic, or else returns rows to its client
 /// @param starts the start positions if it has no checkpoint, in the form of
 ///   [QueryReader#positions]
-/// @param upstream the id and topic of each query that writes its inputs, in dependency order. With
-///   a topic alone, the job waits for the topic's open transactions, but not for the query
+/// @param upstream the waits for the queries that write its inputs, in dependency order
 /// @param serial whether it must run with the parallelism 1, since a join depends on the order of
 ///   its results
 public record Job(
@@ -23,7 +22,7 @@ public record Job(
     List<String> statements,
     boolean persistent,
     List<String> starts,
-    List<String> upstream,
+    List<Wait> upstream,
     boolean serial)
     implements Serializable {
   /// The folder in Flink's directory that has a checkpoint folder for each query.
@@ -46,7 +45,7 @@ public record Job(
       List<String> statements,
       boolean persistent,
       List<String> starts,
-      List<String> upstream) {
+      List<Wait> upstream) {
     this(id, statements, persistent, starts, upstream, false);
   }
 

@@ -55,7 +55,7 @@ public record Signal(Kind kind, long ticket, List<?> fields) {
         job.statements(),
         job.persistent(),
         job.starts(),
-        job.upstream(),
+        Wait.encode(job.upstream()),
         job.serial());
   }
 
@@ -89,7 +89,12 @@ public record Signal(Kind kind, long ticket, List<?> fields) {
   /// The job of a `START` signal.
   public Job job() {
     return new Job(
-        text(0), texts(1), (Boolean) fields.get(2), texts(3), texts(4), (Boolean) fields.get(5));
+        text(0),
+        texts(1),
+        (Boolean) fields.get(2),
+        texts(3),
+        Wait.decode(texts(4)),
+        (Boolean) fields.get(5));
   }
 
   public String text(int index) {

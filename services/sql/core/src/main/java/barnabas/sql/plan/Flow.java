@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toSet;
 import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.QueryReader;
 import barnabas.sql.engine.Stage;
+import barnabas.sql.engine.Wait;
 import barnabas.sql.expression.Records;
 import barnabas.sql.expression.Scope;
 import barnabas.sql.expression.Source;
@@ -201,7 +202,7 @@ final class Flow {
   }
 
   /// @param queries as in [Job#upstream]
-  void setUpstream(List<String> queries) {
+  void setUpstream(List<Wait> queries) {
     resultTopics = Upstream.of(queries).merged();
   }
 
@@ -223,7 +224,7 @@ final class Flow {
   /// @param queries as in [Job#upstream]
   /// @param planner plans the same query again, for another thread; null to use only one
   Dataflow on(
-      Topics given, List<String> queries, Runnable atClose, @Nullable Supplier<Flow> planner) {
+      Topics given, List<Wait> queries, Runnable atClose, @Nullable Supplier<Flow> planner) {
     // A table view belongs to the reader's thread.
     Supplier<List<Input>> copies =
         planner == null || !lookups.isEmpty() ? null : () -> planner.get().inputsOn(given, queries);
@@ -274,7 +275,7 @@ final class Flow {
 
   /// A query that keeps the partitions apart waits only for transactions. A join with views waits
   /// only for the tables that queries write.
-  private Upstream upstream(List<String> queries, Set<String> tables) {
+  private Upstream upstream(List<Wait> queries, Set<String> tables) {
     Upstream all = Upstream.of(queries);
     if (inputs.size() + lookups.size() == 1 && !mergesPartitions) {
       return new Upstream(List.of(), all.merged(), Set.of());
@@ -290,7 +291,7 @@ final class Flow {
             .collect(toSet()));
   }
 
-  private void connect(Topics given, List<String> queries) {
+  private void connect(Topics given, List<Wait> queries) {
     topics = given;
     setUpstream(queries);
   }
@@ -303,7 +304,7 @@ final class Flow {
     firstInputReads.set(position);
   }
 
-  private List<Input> inputsOn(Topics given, List<String> queries) {
+  private List<Input> inputsOn(Topics given, List<Wait> queries) {
     connect(given, queries);
     return inputs;
   }

@@ -5,6 +5,7 @@ import barnabas.record.Header;
 import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Result;
+import barnabas.sql.engine.Wait;
 import barnabas.sql.expression.Coercion;
 import barnabas.sql.expression.Compiler;
 import barnabas.sql.expression.RawTextCodec;
@@ -136,7 +137,7 @@ public final class Planner {
   /// Its rows go to a client.
   ///
   /// @param upstream as [Job#upstream] has it
-  public Dataflow toClient(Topics topics, List<String> upstream) {
+  public Dataflow toClient(Topics topics, List<Wait> upstream) {
     return toClient().on(topics, upstream, () -> {}, null);
   }
 

@@ -2,6 +2,7 @@ package barnabas.sql.topic;
 
 import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Wait;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,12 +39,15 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
       Map<TopicPartition, Long> readable,
       Map<TopicPartition, Long> written) {}
 
-  /// @param words as [Job#upstream] has them
-  public static Upstream of(List<String> words) {
-    List<List<String>> pairs = words.stream().map(each -> List.of(each.split(" ", -1))).toList();
+  /// @param waits as [Job#upstream] has them
+  public static Upstream of(List<Wait> waits) {
     return new Upstream(
-        pairs.stream().filter(each -> each.size() > 1).map(List::getFirst).toList(),
-        pairs.stream().map(List::getLast).collect(Collectors.toSet()),
+        waits.stream()
+            .flatMap(
+                each ->
+                    each instanceof Wait.ForQuery query ? Stream.of(query.id()) : Stream.empty())
+            .toList(),
+        waits.stream().map(Wait::topic).collect(Collectors.toSet()),
         Set.of());
   }
 

@@ -9,6 +9,7 @@ import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Result;
 import barnabas.sql.engine.Stage;
+import barnabas.sql.engine.Wait;
 import barnabas.sql.expression.RawTextCodec;
 import barnabas.sql.expression.Records;
 import barnabas.sql.expression.Source;
@@ -71,7 +72,7 @@ final class MemoryEngine {
 
   /// @param queries as in `Job.upstream`
   MemoryEngine after(String... queries) {
-    flow.setUpstream(List.of(queries));
+    flow.setUpstream(Wait.decode(List.of(queries)));
     return this;
   }
 

@@ -3,6 +3,7 @@ package barnabas.sql.service;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Wait;
 import barnabas.sql.format.Codec;
 import barnabas.sql.format.Codecs;
 import barnabas.sql.format.Format;
@@ -105,7 +106,7 @@ final class CatalogFormat {
             it.job().starts(),
             it.paused(),
             null,
-            it.job().upstream(),
+            Wait.encode(it.job().upstream()),
             it.host()
           };
     };
@@ -123,7 +124,7 @@ final class CatalogFormat {
               statements,
               true,
               texts(values[3]),
-              values[6] == null ? List.of() : texts(values[6]));
+              values[6] == null ? List.of() : Wait.decode(texts(values[6])));
       return new QueryEntry(
           job,
           Jobs.parse(job),

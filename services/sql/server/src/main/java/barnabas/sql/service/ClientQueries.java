@@ -6,6 +6,7 @@ import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.Engine;
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.QueryCounters;
+import barnabas.sql.engine.Wait;
 import barnabas.sql.expression.Source;
 import barnabas.sql.plan.Definitions;
 import barnabas.sql.plan.InferredSource;
@@ -103,7 +104,7 @@ final class ClientQueries {
     Select select = inAcceptingVersion(given, text, sources);
     var planner = new Planner(select, sources, false);
     List<String> starts = Settings.starts(topics, sources, session, false);
-    List<String> upstream = new QueryGraph(catalog).upstream(sources);
+    List<Wait> upstream = new QueryGraph(catalog).upstream(sources);
     String id = "transient_" + idPrefix + numbers.incrementAndGet();
     Cursor cursor =
         reading(

@@ -1,6 +1,7 @@
 package barnabas.sql.service;
 
 import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Wait;
 import barnabas.sql.expression.Source;
 import barnabas.sql.plan.Planner;
 import barnabas.sql.service.Catalog.QueryEntry;
@@ -20,12 +21,12 @@ record QueryGraph(List<QueryEntry> queries) {
   }
 
   /// The upstream queries of a new join. Empty for one source.
-  List<String> upstream(List<Source> sources) {
+  List<Wait> upstream(List<Source> sources) {
     return sources.size() > 1 ? allUpstream(sources) : List.of();
   }
 
-  List<String> allUpstream(List<Source> sources) {
-    return writers(sources).stream().map(QueryGraph::words).toList();
+  List<Wait> allUpstream(List<Source> sources) {
+    return writers(sources).stream().map(QueryGraph::waitFor).toList();
   }
 
   /// The job to run, with the writers that its inputs have now. In a cycle, a join waits only for
@@ -44,22 +45,22 @@ record QueryGraph(List<QueryEntry> queries) {
   }
 
   /// The [Job#upstream] that a query needs now.
-  List<String> upstream(QueryEntry query, boolean parallel) {
+  List<Wait> upstream(QueryEntry query, boolean parallel) {
     Job stored = query.job();
     List<Source> sources = query.parsed().sources();
-    Set<String> upstream = new LinkedHashSet<>();
+    Set<Wait> upstream = new LinkedHashSet<>();
     for (QueryEntry writer : writers(sources)) {
-      if (sources.size() == 1 && !parallel && !stored.upstream().contains(words(writer))) {
-        upstream.add(sources.getFirst().topic());
-      } else if (stored.upstream().contains(words(writer))
+      if (sources.size() == 1 && !parallel && !stored.upstream().contains(waitFor(writer))) {
+        upstream.add(new Wait.ForTransactions(sources.getFirst().topic()));
+      } else if (stored.upstream().contains(waitFor(writer))
           || !writers(writer.parsed().sources()).contains(query)) {
-        upstream.add(words(writer));
+        upstream.add(waitFor(writer));
       }
     }
     // A join also waits for the last results of terminated writers. A former writer that still runs
     // may since have become the join's reader, and wait for the join.
     if (sources.size() > 1) {
-      stored.upstream().stream().filter(wait -> !isForQuery(wait)).forEach(upstream::add);
+      stored.upstream().stream().filter(wait -> !isForExistingQuery(wait)).forEach(upstream::add);
     }
     return List.copyOf(upstream);
   }
@@ -67,21 +68,22 @@ record QueryGraph(List<QueryEntry> queries) {
   /// Whether a running job must restart: it lacks a wait, waits for a query that no longer writes
   /// its input, or has subtasks although a new join needs its results in order.
   boolean isOutdated(Job started, QueryEntry query, boolean parallel) {
-    List<String> needed = upstream(query, parallel);
+    List<Wait> needed = upstream(query, parallel);
     return (parallel && !started.serial() && serial().contains(query))
         || !started.upstream().containsAll(needed)
-        || started.upstream().stream().anyMatch(wait -> isForQuery(wait) && !needed.contains(wait));
+        || started.upstream().stream()
+            .anyMatch(wait -> isForExistingQuery(wait) && !needed.contains(wait));
   }
 
-  private boolean isForQuery(String wait) {
-    return queries.stream().anyMatch(each -> words(each).equals(wait));
+  private boolean isForExistingQuery(Wait wait) {
+    return queries.stream().anyMatch(each -> waitFor(each).equals(wait));
   }
 
   /// The queries for which others wait.
   List<QueryEntry> awaited(boolean parallel) {
-    Set<String> upstream = new HashSet<>();
+    Set<Wait> upstream = new HashSet<>();
     queries.forEach(query -> upstream.addAll(upstream(query, parallel)));
-    return queries.stream().filter(query -> upstream.contains(words(query))).toList();
+    return queries.stream().filter(query -> upstream.contains(waitFor(query))).toList();
   }
 
   /// The queries whose waits for parallel writers are not stored yet, with those waits. They must
@@ -90,7 +92,7 @@ record QueryGraph(List<QueryEntry> queries) {
     List<QueryEntry> changed = new ArrayList<>();
     for (QueryEntry query : queries) {
       Job stored = query.job();
-      List<String> upstream = upstream(query, true);
+      List<Wait> upstream = upstream(query, true);
       if (!stored.upstream().containsAll(upstream)
           && query.parsed().sources().size() == 1
           && query.parsed().planner().regroups()) {
@@ -171,7 +173,7 @@ record QueryGraph(List<QueryEntry> queries) {
     }
   }
 
-  private static String words(QueryEntry writer) {
-    return writer.job().id() + " " + writer.sink().topic();
+  private static Wait waitFor(QueryEntry writer) {
+    return new Wait.ForQuery(writer.job().id(), writer.sink().topic());
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Wait;
 import barnabas.testkit.Barnabas;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -138,7 +139,7 @@ class QueryGraphTest {
     var jobs = sql.engine().jobs;
     String id =
         jobs.keySet().stream().filter(each -> each.startsWith(name)).findAny().orElseThrow();
-    return requireNonNull(jobs.get(id)).upstream().stream()
+    return Wait.encode(requireNonNull(jobs.get(id)).upstream()).stream()
         .map(each -> each.replaceFirst("_\\d+ ", " "))
         .toList();
   }

@@ -14,6 +14,7 @@ import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.QueryReader;
+import barnabas.sql.engine.Wait;
 import barnabas.sql.plan.Jobs;
 import barnabas.sql.plan.Position;
 import barnabas.sql.type.Language;
@@ -441,7 +442,7 @@ class JoinOrderTest extends BrokerFixture {
   private Dataflow plan(List<String> upstream, String... statements) {
     var job =
         new Job("J", Stream.of(statements).map(Language.V4::stored).toList(), false, List.of());
-    return Jobs.parse(job).planner().toClient(topics, upstream);
+    return Jobs.parse(job).planner().toClient(topics, Wait.decode(upstream));
   }
 
   /// @return the positions afterwards
