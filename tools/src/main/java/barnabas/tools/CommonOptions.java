@@ -2,8 +2,9 @@ package barnabas.tools;
 
 import static barnabas.tools.connection.ChangeOptions.DRY_RUN;
 
-import barnabas.tools.connection.ChangeOptions;
+import barnabas.tools.connection.MarksOutput;
 import barnabas.tools.output.Terminal;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -50,9 +51,7 @@ final class CommonOptions {
       throw new ParameterException(command.commandLine(), "--dry-run, --execute: give one of them");
     }
     if (!json || !command.mixins().containsKey(JSON)) {
-      if (dryRun
-          && !json
-          && ChangeOptions.DRY_RUN_HELP.equals(command.findOption(DRY_RUN).description()[0])) {
+      if (dryRun && !json && marksOutput(command.findOption(DRY_RUN))) {
         terminal.out().markDryRun();
       }
       return new CommandLine.RunLast().execute(all);
@@ -67,6 +66,11 @@ final class CommonOptions {
     } finally {
       terminal.out().endJson(code == 0);
     }
+  }
+
+  static boolean marksOutput(OptionSpec dryRun) {
+    return dryRun.userObject() instanceof AnnotatedElement declaration
+        && declaration.getAnnotation(MarksOutput.class) != null;
   }
 
   /// Whether `--execute` is needed and missing. Preferred elections and feature levels need none.

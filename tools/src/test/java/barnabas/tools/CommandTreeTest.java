@@ -2,6 +2,7 @@ package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.output.Terminal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,14 @@ class CommandTreeTest {
   void everyChangeHasADryRun() {
     assertThat(lacking("--dry-run").filter(name -> !name.matches(READING)))
         .containsExactlyInAnyOrder("produce", "consume", "sql", "bench", "secure");
+  }
+
+  @Test
+  void aDryRunWithTheCommonHelpMarksItsOutput() {
+    assertThat(all(MAIN).flatMap(one -> one.options().stream()))
+        .filteredOn(one -> List.of(one.description()).contains(ChangeOptions.DRY_RUN_HELP))
+        .isNotEmpty()
+        .allMatch(CommonOptions::marksOutput);
   }
 
   @Test

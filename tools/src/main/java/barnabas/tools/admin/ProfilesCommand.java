@@ -5,6 +5,7 @@ import barnabas.client.ClientSettings;
 import barnabas.security.pki.KeyFiles;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.MarksOutput;
 import barnabas.tools.connection.Profiles;
 import barnabas.tools.connection.PropertiesFile;
 import barnabas.tools.output.Table;
@@ -76,7 +77,7 @@ public record ProfilesCommand(Terminal terminal) {
 
   @Command(description = "Removes a profile.", footer = "  ./barnabas profiles remove staging")
   void remove(
-      @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
+      @MarksOutput @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
           boolean dryRun,
       @Parameters(paramLabel = "NAME", description = "The profile's name.") String name)
       throws IOException {

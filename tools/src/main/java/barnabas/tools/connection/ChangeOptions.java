@@ -8,6 +8,7 @@ public final class ChangeOptions extends ConnectionOptions {
   public static final String DRY_RUN = "--dry-run";
   public static final String DRY_RUN_HELP = "Check and show the change, but do not make it.";
 
+  @MarksOutput
   @Option(names = DRY_RUN, description = DRY_RUN_HELP)
   public boolean dryRun;
 

@@ -8,6 +8,7 @@ import barnabas.security.pki.AuthorityFolder;
 import barnabas.security.pki.CertificateRequest;
 import barnabas.security.pki.Identity;
 import barnabas.tools.connection.ChangeOptions;
+import barnabas.tools.connection.MarksOutput;
 import barnabas.tools.connection.PropertiesFile;
 import barnabas.tools.connection.Units;
 import barnabas.tools.output.Table;
@@ -122,7 +123,7 @@ public final class SecureCommand implements Callable<Integer> {
               description = "All names and addresses by which it is reached.")
           List<String> hosts,
       @Option(names = "--json", description = "As a JSON list.") boolean json,
-      @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
+      @MarksOutput @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
           boolean dryRun)
       throws IOException {
     AuthorityFolder authority = authority();
@@ -148,7 +149,7 @@ public final class SecureCommand implements Callable<Integer> {
   void client(
       @Parameters(paramLabel = "NAME", description = "Its principal is User:CN=NAME.") String name,
       @Option(names = "--json", description = "As a JSON list.") boolean json,
-      @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
+      @MarksOutput @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
           boolean dryRun)
       throws IOException {
     Path file = valid(() -> authority().clientFile(name));
@@ -168,7 +169,7 @@ public final class SecureCommand implements Callable<Integer> {
       footer = "  ./barnabas secure renew")
   void renew(
       @Option(names = "--json", description = "As a JSON list.") boolean json,
-      @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
+      @MarksOutput @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
           boolean dryRun)
       throws IOException {
     AuthorityFolder authority = issuer();

@@ -8,6 +8,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.ChangeOptions;
+import barnabas.tools.connection.MarksOutput;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.ListGroupsResponse;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public final class FinishCommand implements Runnable {
       description = "Also if queues would get records again that they have finished.")
   boolean allowsRedelivery;
 
+  @MarksOutput
   @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
   boolean dryRun;
 
