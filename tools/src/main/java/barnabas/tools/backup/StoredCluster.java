@@ -39,15 +39,22 @@ record StoredCluster(String clusterId, String origin, StatePart metadata, Cluste
   /// @param wanted a cluster id or a [#name]; null if the store has only one cluster with topics
   static StoredCluster choose(ObjectStore store, @Nullable String wanted, Consumer<String> problems)
       throws IOException {
-    List<String> damaged = new ArrayList<>();
-    List<StoredCluster> all = all(store, wanted, problems.andThen(damaged::add));
+    List<Unreadable> damaged = new ArrayList<>();
+    List<StoredCluster> all =
+        readAll(
+            store,
+            wanted,
+            each -> {
+              problems.accept(each.problem());
+              damaged.add(each);
+            });
     if (all.stream().anyMatch(StoredCluster::isInUse)) {
       all.removeIf(each -> !each.isInUse());
     }
     if (!damaged.isEmpty() && all.stream().noneMatch(each -> wanted != null || each.isInUse())) {
       throw new ToolFailure(
           "the store has no readable metadata of a cluster with topics: %s; put one of these objects back"
-              .formatted(String.join(", ", damaged)));
+              .formatted(String.join(", ", damaged.stream().map(Unreadable::problem).toList())));
     } else if (all.isEmpty()) {
       throw new ToolFailure(
           "the store has no readable state of "
@@ -70,22 +77,27 @@ record StoredCluster(String clusterId, String origin, StatePart metadata, Cluste
     }
     StoredCluster only = all.getFirst();
     damaged.removeIf(
-        problem ->
-            problem.contains("/" + only.origin + "/") && problem.startsWith(only.clusterId + "/"));
+        each -> each.clusterId().equals(only.clusterId) && each.origin().equals(only.origin));
     if (!damaged.isEmpty()) {
       throw new ToolFailure(
           "the store has metadata of another cluster too: %s; put it back, or give --from %s"
-              .formatted(damaged.getFirst(), only.name()));
+              .formatted(damaged.getFirst().problem(), only.name()));
     }
     return only;
   }
 
   static List<StoredCluster> all(
       ObjectStore store, @Nullable String wanted, Consumer<String> problems) throws IOException {
+    return readAll(store, wanted, each -> problems.accept(each.problem()));
+  }
+
+  private static List<StoredCluster> readAll(
+      ObjectStore store, @Nullable String wanted, Consumer<Unreadable> damaged) throws IOException {
     List<StoredCluster> all = new ArrayList<>();
     for (String id :
         store.list("").keySet().stream().filter(name -> !name.startsWith("store.")).toList()) {
       for (String origin : StateFolder.origins(store, id)) {
+        Consumer<String> problems = problem -> damaged.accept(new Unreadable(id, origin, problem));
         if ((wanted == null || wanted.equals(id) || wanted.equals(id + "/" + origin))
             && read(store, new StateFolder(id, origin, StateFolder.METADATA), problems)
                 instanceof StatePart copy) {
@@ -217,4 +229,7 @@ record StoredCluster(String clusterId, String origin, StatePart metadata, Cluste
       ObjectStore store, StateFolder folder, Consumer<String> problems) throws IOException {
     return folder.read(store, path -> problems.accept(path + " is damaged or missing"));
   }
+
+  /// A damaged or missing object with the metadata of a cluster.
+  private record Unreadable(String clusterId, String origin, String problem) {}
 }
