@@ -4,6 +4,7 @@ import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.command.TopicSettings;
+import barnabas.tables.catalog.JsonColumns;
 import barnabas.tables.catalog.TableNames;
 import barnabas.tables.catalog.TablesReport;
 import barnabas.tables.catalog.TablesReport.TableRow;
@@ -100,7 +101,7 @@ public final class CreateTableCommand implements Runnable {
       TablesReport before = client.report();
       check(before);
       if (stream != null) {
-        changes.put(TablesClient.COLUMNS, StreamColumns.of(connecting, terminal, stream, topic));
+        changes.put(JsonColumns.CONFIG, StreamColumns.of(connecting, terminal, stream, topic));
       }
       boolean runs = client.change(admin, topic, changes, connecting.dryRun);
       if (connecting.dryRun) {
@@ -134,7 +135,7 @@ public final class CreateTableCommand implements Runnable {
     changes.put(
         "iceberg.inexact.records", keepsInexact == null ? null : keepsInexact ? "keep" : "reject");
     changes.put(
-        TablesClient.COLUMNS, columns == null && "bytes".equalsIgnoreCase(format) ? "" : columns);
+        JsonColumns.CONFIG, columns == null && "bytes".equalsIgnoreCase(format) ? "" : columns);
     changes.put("iceberg.json.timestamp.unit", unit == null ? null : unit.toLowerCase(Locale.ROOT));
     changes.values().removeIf(Objects::isNull);
     return changes;

@@ -8,6 +8,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.connect.PrintableText;
 import barnabas.host.node.CatalogProvider;
+import barnabas.tables.catalog.JsonColumns;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.TableStatus.State;
 import barnabas.tables.catalog.TablesReport;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Client for the status of tables, on the schema registry's port.
 public record TablesClient(RestEndpoint rest) {
-  static final String COLUMNS = "iceberg.json.columns";
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
   private static final int REQUEST_MS_MAX = 30_000;
@@ -154,7 +154,7 @@ public record TablesClient(RestEndpoint rest) {
     TableRow row = awaitRound(admin, topic, TableStatus.hashOf(configs));
     if (row == null || !isStuck(row)) {
       return row != null;
-    } else if (changes.containsKey(COLUMNS) && row.status().reason().startsWith(COLUMNS)) {
+    } else if (changes.containsKey(JsonColumns.CONFIG) && JsonColumns.areRefusedIn(row.status())) {
       admin.alterConfigs(resource, undo);
       throw new ToolFailure(
           PrintableText.line(row.status().reason()) + "; the topic keeps its earlier configs");

@@ -3,7 +3,6 @@ package barnabas.tables.columns;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.records.SchemaFraming;
-import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Bytes;
 import barnabas.record.Record;
 import barnabas.schemas.client.RegistryClient;
@@ -15,6 +14,7 @@ import barnabas.schemas.format.WireFormat;
 import barnabas.sql.format.Envelope;
 import barnabas.sql.format.SchemaCodec;
 import barnabas.sql.type.SqlRefusal;
+import barnabas.tables.catalog.JsonColumns;
 import java.nio.ByteBuffer;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
@@ -53,12 +53,11 @@ public final class RecordReader {
       columns = jsonColumns.isEmpty() ? null : JsonValues.columns(jsonColumns);
     } catch (SqlRefusal | DataException e) {
       // A syntax error refers to a statement that the user has not written.
-      throw new ToolFailure(
-          "iceberg.json.columns: "
-              + (e instanceof SqlRefusal refusal && refusal.kind() == SqlRefusal.Kind.SYNTAX
-                  ? "expected names and types such as 'page STRING, `from` INT', with backticks around reserved words, not '%s'"
-                      .formatted(jsonColumns)
-                  : e.getMessage()));
+      throw JsonColumns.refusal(
+          e instanceof SqlRefusal refusal && refusal.kind() == SqlRefusal.Kind.SYNTAX
+              ? "expected names and types such as 'page STRING, `from` INT', with backticks around reserved words, not '%s'"
+                  .formatted(jsonColumns)
+              : String.valueOf(e.getMessage()));
     }
   }
 

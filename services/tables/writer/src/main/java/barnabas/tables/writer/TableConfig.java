@@ -1,5 +1,6 @@
 package barnabas.tables.writer;
 
+import barnabas.tables.catalog.JsonColumns;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.WriterOptions;
 import java.time.temporal.ChronoUnit;
@@ -27,7 +28,7 @@ record TableConfig(String topic, Map<String, String> values, long erasureMsMin) 
   }
 
   String jsonColumns() {
-    return text("iceberg.json.columns", "");
+    return text(JsonColumns.CONFIG, "");
   }
 
   boolean isMaintained() {
