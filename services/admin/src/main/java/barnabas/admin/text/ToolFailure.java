@@ -53,4 +53,12 @@ public final class ToolFailure extends RuntimeException {
   public int exitCode() {
     return exitCode;
   }
+
+  /// The line alone. Summaries of causes, and the messages of exceptions that wrap this one, are
+  /// built from this text and shown to users, to whom the class's name says nothing.
+  @Override
+  @SuppressWarnings("OverrideThrowableToString")
+  public String toString() {
+    return String.valueOf(getMessage());
+  }
 }

@@ -191,11 +191,7 @@ final class TableWriter implements AutoCloseable {
       LOG.debug("a round of {} has failed", topic, e);
       missingFiles.observe(e);
       if (!isConflict(e) || ++conflicts > CONFLICTS_MAX) {
-        report(
-            config,
-            TableStatus.State.FAILED,
-            Causes.of(e).replace("barnabas.admin.text.ToolFailure: ", ""),
-            "");
+        report(config, TableStatus.State.FAILED, Causes.of(e), "");
       }
     }
     return backoff.nextMs();
