@@ -148,6 +148,7 @@ final class ChildRun implements Child.Listener {
     if (exitCode > SIGNAL_EXIT_CODE) {
       return "it was killed by signal " + (exitCode - SIGNAL_EXIT_CODE);
     }
+    // The child is another JVM, whose errors arrive only as text.
     if (problem.contains("OutOfMemoryError")) {
       return "it ran out of memory; raise -Xmx in " + role.optionsKey();
     }

@@ -32,7 +32,8 @@ final class ConnectRest {
       return body.at("message").text();
     }
 
-    /// Whether the error is transient and nothing was changed, so that a retry is safe.
+    /// Whether the error is transient and nothing was changed, so that a retry is safe. Connect
+    /// answers 409 for a rebalance and for a name that is taken; only the message tells them apart.
     boolean isRetriable(String method) {
       return status == HttpURLConnection.HTTP_UNAVAILABLE
           || (status == HttpURLConnection.HTTP_BAD_GATEWAY && method.equals("GET"))

@@ -88,6 +88,7 @@ final class KerberosClient implements ClientMechanism {
         : new DeniedException(what + ": " + reason);
   }
 
+  /// The JDK has no public type for a KDC that does not answer, so only the message shows that.
   private static boolean isOutage(Throwable cause) {
     return cause instanceof SocketException
         || cause instanceof SocketTimeoutException
