@@ -2,7 +2,7 @@ package barnabas.broker;
 
 import barnabas.auth.UserIdentity;
 import barnabas.broker.shard.ControllerClient;
-import barnabas.metadata.command.AlterUsers.SetLastGroups;
+import barnabas.metadata.command.SetLastGroups;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.wire.ErrorCode;
 import java.util.LinkedHashMap;

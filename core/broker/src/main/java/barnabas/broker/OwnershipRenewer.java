@@ -3,7 +3,7 @@ package barnabas.broker;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.command.ClaimStore.SetOwnership;
+import barnabas.metadata.command.SetOwnership;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Broker;

@@ -3,9 +3,9 @@ package barnabas.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.command.ClaimStore.TakeOverStores;
 import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.command.DeleteTopics;
+import barnabas.metadata.command.TakeOverStores;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Ownership;

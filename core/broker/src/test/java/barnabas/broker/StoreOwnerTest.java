@@ -2,9 +2,9 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.command.ClaimStore.TakeOverStores;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.command.MovePartitions;
+import barnabas.metadata.command.TakeOverStores;
 import barnabas.metadata.image.Ownership;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.TierConfigs;

@@ -2,8 +2,8 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.command.ClaimStore.TakeOverStores;
 import barnabas.metadata.command.MovePartitions;
+import barnabas.metadata.command.TakeOverStores;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;

@@ -9,7 +9,6 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
-import barnabas.metadata.command.AlterUsers.SetLastGroups;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.EventCodec;
