@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.command.ElectLeaders;
+import barnabas.metadata.command.Handover;
 import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.config.ConfigResource;
-import barnabas.metadata.image.Handover;
 import barnabas.metadata.image.PartitionId;
 import barnabas.replica.Partition;
 import barnabas.wire.ErrorCode;

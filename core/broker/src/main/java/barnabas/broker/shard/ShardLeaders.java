@@ -1,7 +1,7 @@
 package barnabas.broker.shard;
 
+import barnabas.metadata.command.Handover;
 import barnabas.metadata.controller.LocalLeaders;
-import barnabas.metadata.image.Handover;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
 import java.util.ArrayList;

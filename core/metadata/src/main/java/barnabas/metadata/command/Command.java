@@ -3,7 +3,6 @@ package barnabas.metadata.command;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
-import barnabas.metadata.image.Drained;
 import barnabas.metadata.image.Requester;
 import barnabas.metadata.schema.Event;
 import barnabas.quorum.Identity;

@@ -6,7 +6,6 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
-import barnabas.metadata.image.Drained;
 import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.LeaderCounts;
 import barnabas.metadata.image.MinIsr;

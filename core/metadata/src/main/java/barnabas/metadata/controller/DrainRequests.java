@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import barnabas.link.Link;
-import barnabas.metadata.image.Drained;
-import barnabas.metadata.image.Handover;
+import barnabas.metadata.command.Drained;
+import barnabas.metadata.command.Handover;
 import barnabas.metadata.image.ImageFollower;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.schema.DrainRequest;

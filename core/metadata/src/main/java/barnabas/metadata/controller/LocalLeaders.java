@@ -1,6 +1,6 @@
 package barnabas.metadata.controller;
 
-import barnabas.metadata.image.Handover;
+import barnabas.metadata.command.Handover;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,8 +1,8 @@
 package barnabas.replica.leader;
 
 import barnabas.log.PartitionLog;
+import barnabas.metadata.command.Handover;
 import barnabas.metadata.controller.LocalLeaders;
-import barnabas.metadata.image.Handover;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.world.Backoff;

@@ -1,7 +1,9 @@
-package barnabas.metadata.image;
+package barnabas.metadata.command;
 
 import static java.util.stream.Collectors.toMap;
 
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.IntPredicate;
