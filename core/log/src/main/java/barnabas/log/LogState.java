@@ -1,6 +1,5 @@
 package barnabas.log;
 
-import barnabas.log.cache.RecentReads;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogId;

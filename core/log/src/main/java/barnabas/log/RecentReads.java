@@ -1,8 +1,8 @@
-package barnabas.log.cache;
+package barnabas.log;
 
 /// Tracks whether a log has readers, and whether they lag behind the write cache. Owned by the
 /// log's loop.
-public final class RecentReads {
+final class RecentReads {
   private static final long RECENT_NANOS = 10_000_000_000L;
 
   private boolean wasRead;
@@ -11,7 +11,7 @@ public final class RecentReads {
   private long laggedNanos;
 
   /// @param fromFile whether the read needs the segment's file
-  public void record(long nowNanos, boolean fromFile) {
+  void record(long nowNanos, boolean fromFile) {
     wasRead = true;
     readNanos = nowNanos;
     if (fromFile) {
@@ -20,11 +20,11 @@ public final class RecentReads {
     }
   }
 
-  public boolean areRecent(long nowNanos) {
+  boolean areRecent(long nowNanos) {
     return wasRead && nowNanos - readNanos < RECENT_NANOS;
   }
 
-  public boolean areLagging(long nowNanos) {
+  boolean areLagging(long nowNanos) {
     return hasLagged && nowNanos - laggedNanos < RECENT_NANOS;
   }
 }
