@@ -217,16 +217,12 @@ public final class Followers implements FollowerView, StreamAcceptor {
     Match match = comparison().match(position);
     boolean hasOtherDonor =
         all.stream().anyMatch(each -> each != follower && isr.mayBeElected(each));
-    if (mayLead(follower, position) || !damage.hidesDivergence(match, hasOtherDonor)) {
+    if (isr.mayLead(follower, position.endOffset())
+        || !damage.hidesDivergence(match, hasOtherDonor)) {
       return false;
     }
     follower.match(!hasOtherDonor && damage.lacksEpochOf(match) ? match : Match.NONE);
     return true;
-  }
-
-  private boolean mayLead(FollowerState follower, Poll.Open position) {
-    return isComplete(follower)
-        || (isDoubtful(follower) && position.endOffset() >= commits.highWatermark());
   }
 
   /// Compaction of either log may rest on lost records. Leader epochs don't show that: a replica
@@ -270,11 +266,13 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   private Delivery.@Nullable Correction correction(FollowerState follower, Poll.Open position) {
-    Delivery.Correction byEpochs = comparison().correction(position, mayLead(follower, position));
+    Delivery.Correction byEpochs =
+        comparison().correction(position, isr.mayLead(follower, position.endOffset()));
     Delivery.Correction local =
         byEpochs == null && mustCopyAgain(follower, position) ? comparison().restart() : byEpochs;
     return new TailCopy(Tiers.of(replica, log))
-        .amend(local, position, mayLead(follower, position), follower.restartOffset());
+        .amend(
+            local, position, isr.mayLead(follower, position.endOffset()), follower.restartOffset());
   }
 
   private static boolean needsProducers(Delivery.@Nullable Correction correction) {
@@ -387,14 +385,6 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   private static boolean isOfRegisteredProcess(SenderStream stream, FollowerState follower) {
     return stream.followerEpoch() == follower.brokerEpoch();
-  }
-
-  private boolean isComplete(FollowerState follower) {
-    return follower.mayBeInSync() || commits.leadership().isComplete(follower.brokerId());
-  }
-
-  private boolean isDoubtful(FollowerState follower) {
-    return commits.leadership().doubtful().contains(follower.brokerId());
   }
 
   private long purgedOffset() {

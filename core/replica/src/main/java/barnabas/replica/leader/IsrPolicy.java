@@ -158,6 +158,14 @@ final class IsrPolicy implements IsrRequests.Proposer {
     return follower.mayBeInSync() || isEligible(follower);
   }
 
+  /// Like [#mayBeElected], but a doubtful follower counts only if its log reaches the high
+  /// watermark.
+  boolean mayLead(FollowerState follower, long endOffset) {
+    return follower.mayBeInSync()
+        || commits.leadership().isComplete(follower.brokerId())
+        || (isEligible(follower) && endOffset >= commits.highWatermark());
+  }
+
   private boolean isEligible(FollowerState follower) {
     return commits.leadership().isComplete(follower.brokerId())
         || commits.leadership().doubtful().contains(follower.brokerId());
