@@ -145,7 +145,28 @@ final class CommandTree {
               new SetCommand(terminal),
               new DeadCommand(terminal),
               new ResendCommand(terminal));
-      case "cluster" -> clusterParts(terminal);
+      case "cluster" ->
+          List.of(
+              new ClusterCommand(terminal),
+              new StatusCommand(terminal),
+              new ReplicateCommand(terminal),
+              new FillCommand(terminal),
+              new BalanceCommand(terminal),
+              new DrainCommand(terminal),
+              new ReplaceCommand(terminal),
+              new RemoveCommand(terminal),
+              new MovesCommand(terminal),
+              new MoveDirCommand(terminal),
+              new ReleasesCommand(terminal),
+              new WaitCommand(terminal),
+              new RestartCommand(terminal),
+              new UpgradeCommand(terminal),
+              new FinalizeCommand(terminal),
+              new ElectCommand(terminal),
+              new RecoverCommand(terminal),
+              new RejoinCommand(terminal),
+              new RebuildCommand(terminal),
+              new TakeOverCommand(terminal));
       case "schemas" ->
           List.of(
               new SchemasCommand(terminal),
@@ -186,30 +207,6 @@ final class CommandTree {
       case "start" -> List.of(new StartCommand());
       default -> throw new IllegalArgumentException("no such command: " + name);
     };
-  }
-
-  private static List<Object> clusterParts(Terminal terminal) {
-    return List.of(
-        new ClusterCommand(terminal),
-        new StatusCommand(terminal),
-        new ReplicateCommand(terminal),
-        new FillCommand(terminal),
-        new BalanceCommand(terminal),
-        new DrainCommand(terminal),
-        new ReplaceCommand(terminal),
-        new RemoveCommand(terminal),
-        new MovesCommand(terminal),
-        new MoveDirCommand(terminal),
-        new ReleasesCommand(terminal),
-        new WaitCommand(terminal),
-        new RestartCommand(terminal),
-        new UpgradeCommand(terminal),
-        new FinalizeCommand(terminal),
-        new ElectCommand(terminal),
-        new RecoverCommand(terminal),
-        new RejoinCommand(terminal),
-        new RebuildCommand(terminal),
-        new TakeOverCommand(terminal));
   }
 
   private CommandTree() {}
