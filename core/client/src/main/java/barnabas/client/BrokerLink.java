@@ -67,6 +67,11 @@ final class BrokerLink {
     return versions.apiVersions();
   }
 
+  /// Whether the broker, at the last connection, served an API only in earlier versions.
+  boolean predates(ApiKey api, int version) {
+    return versions.predates(api, version);
+  }
+
   /// Whether requests can be sent immediately.
   boolean ready() {
     return state == State.READY && !muted;

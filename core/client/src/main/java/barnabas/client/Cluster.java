@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.MetadataRequest;
@@ -211,6 +212,12 @@ public final class Cluster {
   <R extends ResponseMessage> void sendUnanswered(
       int brokerId, Call<R> call, Runnable sent, Reply<R> reply) {
     overLink(brokerId, reply, link -> link.sendUnanswered(call, sent, reply));
+  }
+
+  /// Whether a broker is known to serve an API only in earlier versions.
+  boolean predates(int brokerId, ApiKey api, int version) {
+    BrokerLink link = links.get(brokerId);
+    return link != null && link.predates(api, version);
   }
 
   /// Whether a request to a broker would be sent at once.

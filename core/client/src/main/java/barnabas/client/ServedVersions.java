@@ -56,6 +56,11 @@ final class ServedVersions {
     return (short) Math.clamp(served == null ? 0 : served.maxVersion(), 0, asked - 1);
   }
 
+  boolean predates(ApiKey api, int version) {
+    ApiVersionsResponse.ApiVersion served = byApi.get(api);
+    return served != null && served.maxVersion() < version;
+  }
+
   /// The highest version of a call that both sides know, or [#NONE].
   int of(Call<?> call) {
     ApiVersionsResponse.ApiVersion served = byApi.get(call.api());

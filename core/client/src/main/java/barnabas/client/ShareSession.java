@@ -2,6 +2,7 @@ package barnabas.client;
 
 import static java.util.Objects.requireNonNullElse;
 
+import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ShareAcknowledgeRequest;
 import barnabas.wire.ShareAcknowledgeResponse;
@@ -149,6 +150,12 @@ final class ShareSession {
       reply.failed(
           ErrorCode.SHARE_SESSION_NOT_FOUND,
           "the connection to its broker was lost, so the record will be delivered again");
+      return;
+    }
+    // A request that fails would end the session, and all its records would be delivered again.
+    if (verdict == AcquiredRecord.AcknowledgeType.RENEW
+        && cluster.predates(brokerId, ApiKey.SHARE_ACKNOWLEDGE, RENEWAL_SINCE)) {
+      reply.failed(ErrorCode.UNSUPPORTED_VERSION, "the broker is too old to renew a lock");
       return;
     }
     // A partition's acknowledgements fail together, so one whose lock may have expired goes alone.
