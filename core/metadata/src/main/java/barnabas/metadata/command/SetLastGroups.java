@@ -31,15 +31,9 @@ public record SetLastGroups(String principal, List<String> groups) implements Co
       return Decision.nothing(Verdict.NONE);
     }
     Acls acls = image.acls();
-    Set<String> owners =
-        image
-            .users()
-            .tokens()
-            .all()
-            .map(each -> each.owner().toString())
-            .collect(Collectors.toSet());
     long charactersMax = Math.max(CHARACTERS_MAX, acls.lastGroups().characters());
     LastGroups next = acls.lastGroups().with(principal, groups);
+    Set<String> owners = next.characters() > charactersMax ? tokenOwners(image) : Set.of();
     List<Event> events = new ArrayList<>();
     // When the table is full, the users to whom a denial applies replace the others.
     Iterator<String> replaceable =
@@ -72,5 +66,14 @@ public record SetLastGroups(String principal, List<String> groups) implements Co
   @Override
   public boolean repeatable() {
     return true;
+  }
+
+  private static Set<String> tokenOwners(ClusterImage image) {
+    return image
+        .users()
+        .tokens()
+        .all()
+        .map(each -> each.owner().toString())
+        .collect(Collectors.toSet());
   }
 }
