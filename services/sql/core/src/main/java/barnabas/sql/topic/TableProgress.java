@@ -10,7 +10,9 @@ import barnabas.sql.topic.TableStore.Stale;
 import barnabas.sql.type.Packed;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.Values;
+import barnabas.wire.OwnTimestamps;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -306,14 +308,12 @@ final class TableProgress {
     }
   }
 
-  /// Compaction purges a tombstone only `delete.retention.ms` after it has removed the key's
-  /// records, so a quicker first load has read none of these. Half of the time is left for a pass
-  /// that was under way at the beginning.
   private boolean outrunsPurges() {
     if (loadRetentionMs > 0) {
       loadRetentionMs = Math.min(loadRetentionMs, topics.deleteRetentionMs(topic.name()));
     }
-    return (System.nanoTime() - beganNanos) / 1_000_000 < loadRetentionMs / 2;
+    return OwnTimestamps.outrunsPurges(
+        Duration.ofNanos(System.nanoTime() - beganNanos), loadRetentionMs);
   }
 
   private long next(TopicPartition partition) {

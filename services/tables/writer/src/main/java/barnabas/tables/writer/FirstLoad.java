@@ -1,11 +1,13 @@
 package barnabas.tables.writer;
 
-/// The time in which a table without rows catches up with its topic. Compaction purges a tombstone
-/// only `delete.retention.ms` after it has removed the key's records. So a load that is quicker has
-/// read no record of a key whose tombstone is purged meanwhile.
+import barnabas.wire.OwnTimestamps;
+import java.time.Duration;
+
+/// The time in which a table without rows catches up with its topic, for
+/// [OwnTimestamps#outrunsPurges].
 ///
-/// That holds only while the writer sees each value of the config, so nothing of it is stored.
-/// Owned by the thread of its table's current round.
+/// That rule holds only while the writer sees each value of `delete.retention.ms`, so nothing of it
+/// is stored. Owned by the thread of its table's current round.
 final class FirstLoad {
   private long beganNanos;
 
@@ -26,8 +28,8 @@ final class FirstLoad {
     retentionMs = 0;
   }
 
-  /// Half of the time is left for a pass of compaction that was under way at the beginning.
   boolean outrunsPurges() {
-    return (System.nanoTime() - beganNanos) / 1_000_000 < retentionMs / 2;
+    return OwnTimestamps.outrunsPurges(
+        Duration.ofNanos(System.nanoTime() - beganNanos), retentionMs);
   }
 }
