@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -103,7 +104,7 @@ record FolderStore(Path root) implements ObjectStore {
       // A file that is renamed meanwhile has the length 0.
       files.forEach(file -> sizes.put(String.valueOf(file.getFileName()), file.toFile().length()));
       return sizes;
-    } catch (NoSuchFileException | NotDirectoryException _) {
+    } catch (NoSuchFileException | NotDirectoryException | InvalidPathException _) {
       return sizes;
     } catch (UncheckedIOException e) {
       throw requireNonNull(e.getCause());

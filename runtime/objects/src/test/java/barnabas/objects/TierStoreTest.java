@@ -46,6 +46,11 @@ class TierStoreTest {
     assertThatThrownBy(() -> list(store)).hasMessageContaining("has another store.id");
   }
 
+  @Test
+  void aFolderWhoseNameNoFileSystemAllowsIsEmpty() throws IOException {
+    assertThat(new FolderStore(folder).list("da\0ta/")).isEmpty();
+  }
+
   private static Map<String, Long> list(TierStore store) throws IOException {
     return store.run(objects -> objects.list(""));
   }
