@@ -211,7 +211,11 @@ final class Sampler {
     if (earlier != null && earlier == pid) {
       return;
     }
-    boolean isExpected = subject.endsWith("flink") && hasTakenOverAgain();
+    boolean isExpected = false;
+    if (subject.endsWith("flink")) {
+      long count = countTakeovers();
+      isExpected = takeovers.getAndSet(count) < count;
+    }
     if (earlier != null && isExpected) {
       report.print(subject + " has restarted after a takeover");
     } else if (earlier != null) {
@@ -219,11 +223,9 @@ final class Sampler {
     }
   }
 
-  private boolean hasTakenOverAgain() throws IOException {
+  private long countTakeovers() throws IOException {
     try (Stream<String> lines = Files.lines(cluster.node(OLD_NODE).log())) {
-      long count =
-          lines.filter(line -> line.contains("this server runs the persistent queries")).count();
-      return takeovers.getAndSet(count) < count;
+      return lines.filter(line -> line.contains("this server runs the persistent queries")).count();
     }
   }
 
