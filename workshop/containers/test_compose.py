@@ -88,11 +88,13 @@ class ThreeNodes(ComposeCase):
 
 
 class BrokerOnly(ComposeCase):
-    def test_the_packages_are_below_70_mb(self):
+    def test_the_packages_are_below_90_mb(self):
+        # A CI job pulls the image at each run, and should wait less than 10 s for that: 90 MB take 7 s at 100 Mbit/s.
+        # The image has about 70 MB, which leaves a fifth to spare.
         sizes = {file.name: file.stat().st_size for file in (ROOT / "target/images").glob("barnabas-broker*")}
 
         self.assertEqual(len(sizes), 2)
-        self.assertLess(max(sizes.values()), 70_000_000, sizes)
+        self.assertLess(max(sizes.values()), 90_000_000, sizes)
 
     def test_the_image_has_all_but_sql_and_connect_and_says_so(self):
         node = self.up(FILES / "one-node.yaml", BARNABAS_IMAGE="barnabas-broker", BARNABAS_CONNECT="true")["kafka"]

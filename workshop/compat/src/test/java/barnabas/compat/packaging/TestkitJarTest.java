@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 @Tag("slow")
 public class TestkitJarTest {
 
-  /// What docs/develop/testkit.md says, rounded up.
-  private static final long BYTES_MAX = 8_400_000;
+  /// Adding the testkit should cost a project no more than kafka-clients, which its tests download
+  /// anyway: 10.9 MB in version 4.4.0. The jar has 8.4 MB, which leaves a fifth to spare.
+  private static final long BYTES_MAX = 10_500_000;
 
   public static Path jar() throws IOException {
     Path folder = Path.of(System.getProperty("compat.root"), "sdk", "testkit", "target");
@@ -180,7 +181,7 @@ public class TestkitJarTest {
   }
 
   @Test
-  void itIsAsSmallAsItsPageSays() throws IOException {
+  void itIsSmallerThanKafkasClient() throws IOException {
     assertThat(Files.size(jar())).isLessThan(BYTES_MAX);
   }
 }
