@@ -2,7 +2,6 @@ package barnabas.metadata.command;
 
 import static barnabas.metadata.image.PartitionState.NO_LEADER;
 
-import barnabas.metadata.image.BrokerSet;
 import barnabas.metadata.image.LastKnownElr;
 import barnabas.metadata.image.LogReport;
 import barnabas.metadata.image.MinIsr;

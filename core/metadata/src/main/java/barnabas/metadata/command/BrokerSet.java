@@ -1,36 +1,36 @@
-package barnabas.metadata.image;
+package barnabas.metadata.command;
 
 import java.util.Arrays;
 import java.util.List;
 
 /// A set of a few broker ids. A fail-over makes several for each partition, so it is a plain array.
 /// Owned by its creator.
-public final class BrokerSet {
+final class BrokerSet {
   private static final int[] NONE = {};
 
   private int[] ids;
   private int size;
 
-  public BrokerSet(List<Integer> members) {
+  BrokerSet(List<Integer> members) {
     ids = members.isEmpty() ? NONE : new int[members.size()];
     for (int i = 0; i < members.size(); i++) {
       add(members.get(i));
     }
   }
 
-  public int size() {
+  int size() {
     return size;
   }
 
-  public boolean isEmpty() {
+  boolean isEmpty() {
     return size == 0;
   }
 
-  public boolean contains(int id) {
+  boolean contains(int id) {
     return indexOf(id) >= 0;
   }
 
-  public void add(int id) {
+  void add(int id) {
     if (!contains(id)) {
       ids = size < ids.length ? ids : Arrays.copyOf(ids, size + 1);
       ids[size++] = id;
@@ -38,7 +38,7 @@ public final class BrokerSet {
   }
 
   /// Returns whether it was a member.
-  public boolean remove(int id) {
+  boolean remove(int id) {
     int index = indexOf(id);
     if (index >= 0) {
       ids[index] = ids[--size];
@@ -46,11 +46,11 @@ public final class BrokerSet {
     return index >= 0;
   }
 
-  public void clear() {
+  void clear() {
     size = 0;
   }
 
-  public boolean intersects(BrokerSet other) {
+  boolean intersects(BrokerSet other) {
     for (int i = 0; i < size; i++) {
       if (other.contains(ids[i])) {
         return true;
@@ -60,7 +60,7 @@ public final class BrokerSet {
   }
 
   /// The members that are among these replicas, in their order.
-  public List<Integer> inOrderOf(List<Integer> replicas) {
+  List<Integer> inOrderOf(List<Integer> replicas) {
     if (isEmpty()) {
       return List.of();
     }
@@ -74,7 +74,7 @@ public final class BrokerSet {
     return List.of(count == size ? members : Arrays.copyOf(members, count));
   }
 
-  public boolean isWithin(List<Integer> replicas) {
+  boolean isWithin(List<Integer> replicas) {
     for (int i = 0; i < size; i++) {
       if (!replicas.contains(ids[i])) {
         return false;
