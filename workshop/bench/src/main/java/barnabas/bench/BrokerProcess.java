@@ -1,9 +1,9 @@
 package barnabas.bench;
 
+import barnabas.bench.WarmUp.CpuSeconds;
 import barnabas.bench.load.CpuClock;
 import barnabas.bench.load.KernelCounters;
 import barnabas.bench.load.Profile;
-import barnabas.bench.load.WarmUp.CpuSeconds;
 import barnabas.harness.JavaProcess;
 import barnabas.harness.Node;
 import barnabas.harness.Program;

@@ -2,7 +2,6 @@ package barnabas.bench;
 
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
-import barnabas.bench.load.Timing;
 import barnabas.harness.CloudVolume;
 import barnabas.harness.LocalCluster;
 import barnabas.harness.Wait;

@@ -1,6 +1,5 @@
 package barnabas.bench;
 
-import barnabas.bench.load.WarmUp;
 import barnabas.harness.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,6 @@
 package barnabas.bench;
 
 import barnabas.bench.load.SaturatingProducer;
-import barnabas.bench.load.Timing;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -2,7 +2,6 @@ package barnabas.bench;
 
 import barnabas.bench.load.KernelCounters;
 import barnabas.bench.load.KernelCounters.DeviceBytes;
-import barnabas.bench.load.WarmUp;
 import barnabas.harness.CloudVolume;
 import barnabas.harness.Program;
 import java.io.IOException;

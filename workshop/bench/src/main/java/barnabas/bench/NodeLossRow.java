@@ -2,7 +2,6 @@ package barnabas.bench;
 
 import barnabas.bench.load.LeanConsumer;
 import barnabas.bench.load.LeanProducer;
-import barnabas.bench.load.Timing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package barnabas.bench;
 
 import barnabas.bench.load.Profile;
-import barnabas.bench.load.Timing;
 import barnabas.bench.load.Turns;
 import barnabas.bench.output.ResultsFile;
 import barnabas.harness.CloudVolume;

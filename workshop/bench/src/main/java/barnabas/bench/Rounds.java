@@ -4,7 +4,6 @@ import barnabas.bench.load.MachineBaseline;
 import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
 import barnabas.bench.load.Turns;
-import barnabas.bench.load.WarmUp;
 import barnabas.harness.Certificates;
 import barnabas.harness.CloudVolume;
 import barnabas.harness.Folders;

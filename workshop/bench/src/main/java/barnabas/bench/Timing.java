@@ -1,4 +1,4 @@
-package barnabas.bench.load;
+package barnabas.bench;
 
 /// The durations of one measurement.
 ///
@@ -6,4 +6,4 @@ package barnabas.bench.load;
 /// @param isSustained whether the row has its full size: a topic that is filled up to its
 ///   retention, or a backlog of many GB. Trials and the warm-up round save that time
 /// @param isWarmUp whether this is the first warm-up round, whose figures are not counted
-public record Timing(double warmSeconds, double seconds, boolean isSustained, boolean isWarmUp) {}
+record Timing(double warmSeconds, double seconds, boolean isSustained, boolean isWarmUp) {}

@@ -1,4 +1,4 @@
-package barnabas.bench.load;
+package barnabas.bench;
 
 import java.util.List;
 
@@ -6,17 +6,17 @@ import java.util.List;
 /// take a large part of the machine for minutes, so a fixed warm-up would favour Barnabas.
 ///
 /// Warm-up rounds have the numbers 0, -1 and so on, and their figures are not counted.
-public final class WarmUp {
+final class WarmUp {
   private static final double COMPILERS_PERCENT_MAX = 10;
   private static final int ROUNDS_MAX = 15;
 
   /// The CPU time of a broker's last measurement.
   ///
   /// @param compilers the part of the JIT compilers
-  public record CpuSeconds(double all, double compilers) {}
+  record CpuSeconds(double all, double compilers) {}
 
   /// Whether these brokers run this warm-up round, after they have run the earlier ones.
-  public static boolean needsRound(int round, List<CpuSeconds> brokers) {
+  static boolean needsRound(int round, List<CpuSeconds> brokers) {
     boolean isCold = round == 0 || compilersPercent(brokers) > COMPILERS_PERCENT_MAX;
     if (isCold && -round >= ROUNDS_MAX) {
       System.err.printf("warning: the JIT compilers are still busy after %d rounds%n", ROUNDS_MAX);
@@ -26,7 +26,7 @@ public final class WarmUp {
   }
 
   /// The compilers' part of the brokers' CPU time.
-  public static double compilersPercent(List<CpuSeconds> brokers) {
+  static double compilersPercent(List<CpuSeconds> brokers) {
     double all = brokers.stream().mapToDouble(CpuSeconds::all).sum();
     double compilers = brokers.stream().mapToDouble(CpuSeconds::compilers).sum();
     return all == 0 ? 0 : compilers / all * 100;

@@ -1,8 +1,8 @@
-package barnabas.bench.load;
+package barnabas.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.bench.load.WarmUp.CpuSeconds;
+import barnabas.bench.WarmUp.CpuSeconds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
