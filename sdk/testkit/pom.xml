@@ -84,6 +84,7 @@
                     <exclude>barnabas/broker/balance/**</exclude>
                     <!-- Code that only the commands use, mostly on a stopped node's files. -->
                     <exclude>barnabas/log/recovery/LogInspection*.class</exclude>
+                    <exclude>barnabas/log/recovery/ExpectedRecovery*.class</exclude>
                     <exclude>barnabas/log/recovery/SmallLogFolders*.class</exclude>
                     <exclude>barnabas/quorum/Survivor*.class</exclude>
                     <exclude>barnabas/quorum/StoredEntries*.class</exclude>

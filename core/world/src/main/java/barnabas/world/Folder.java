@@ -2,6 +2,7 @@ package barnabas.world;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The files of one log directory, for use inside a [Disk.Task] only. Paths are relative to the
@@ -95,6 +96,22 @@ public interface Folder {
     for (String path : folders) {
       sync(path);
     }
+  }
+
+  /// Runs a step for each item, and returns the results in the items' order. A real disk runs
+  /// several steps at a time, so the steps must share no file and no mutable state. If one fails,
+  /// later ones may not run; none is still running when this method ends.
+  default <T, R> List<R> map(List<T> items, Step<T, R> step) throws IOException {
+    List<R> results = new ArrayList<>();
+    for (T item : items) {
+      results.add(step.run(item));
+    }
+    return results;
+  }
+
+  /// The file operations for one item of [#map].
+  interface Step<T, R> {
+    R run(T item) throws IOException;
   }
 
   /// When a file was created and last written to, by the clock of the system.

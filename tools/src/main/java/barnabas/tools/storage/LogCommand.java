@@ -3,6 +3,7 @@ package barnabas.tools.storage;
 import barnabas.admin.text.ToolFailure;
 import barnabas.log.file.Damage;
 import barnabas.log.file.LogId;
+import barnabas.log.recovery.ExpectedRecovery;
 import barnabas.log.recovery.LogInspection;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Progress;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  ./barnabas log list barnabas-data",
       "  ./barnabas log verify barnabas-data",
+      "  ./barnabas log inspect barnabas-data flights-0",
       "  ./barnabas log dump barnabas-data flights-0 --records"
     })
 public record LogCommand(Terminal terminal) {
@@ -103,6 +105,57 @@ public record LogCommand(Terminal terminal) {
       // A torn tail is expected after a kill, but is damage after a clean stop.
       boolean sound = !inspection.stoppedCleanly() || verification.notes.isEmpty();
       return sound && verification.damages.isEmpty() ? 0 : ToolFailure.REFUSED;
+    }
+  }
+
+  @Command(
+      description = {
+        "Shows how the next start recovers each log, and from which files.",
+        "docs/format/log.md explains the columns."
+      },
+      footer = "  ./barnabas log inspect barnabas-data flights-0")
+  void inspect(
+      @Parameters(paramLabel = "DIRECTORY", description = "One of log.dirs.") Path directory,
+      @Parameters(
+              paramLabel = "LOG",
+              index = "1..*",
+              arity = "0..*",
+              description = "Only these (default: all).")
+          @Nullable List<String> names,
+      @Option(names = "--json", description = "As a JSON list.") boolean json)
+      throws IOException {
+    try (var logs = StoredLogs.open(directory)) {
+      var table =
+          new Table(
+              "LOG",
+              "TOPIC",
+              "PARTITION",
+              "FACTS",
+              "CHECKPOINT",
+              "SLOT",
+              "FIRST OFFSET",
+              "RECOVERY POINT",
+              "ACKNOWLEDGED END",
+              "PRODUCERS",
+              "LOSSES",
+              "REPAIRS");
+      for (LogId log : logs.chosen(names)) {
+        ExpectedRecovery plan = logs.inspection().expectedRecovery(log);
+        table.add(
+            log,
+            logs.topic(log),
+            log.partition(),
+            plan.facts(),
+            plan.checkpoint(),
+            plan.slot(),
+            plan.startOffset(),
+            plan.recoveryPointOffset(),
+            plan.acknowledgedEnd(),
+            plan.producers(),
+            String.join("; ", plan.losses()),
+            String.join("; ", plan.repairs()));
+      }
+      table.print(terminal.out(), json);
     }
   }
 

@@ -192,10 +192,9 @@ public final class Checkpoint {
     }
   }
 
-  /// Whether the directory has had a checkpoint, even if the file is gone. Call it after
-  /// [#takeCleanMark].
+  /// Whether the directory has had a checkpoint, even if the file is gone.
   public static boolean wasStored(Folder folder) throws IOException {
-    return state(folder) == CHECKPOINTED;
+    return state(folder) == CHECKPOINTED || folder.exists(NAME);
   }
 
   /// The entries; null if there is no checkpoint or it is damaged, in which case all is scanned.
@@ -238,9 +237,9 @@ public final class Checkpoint {
     mark(folder, CLEAN);
   }
 
-  /// Returns whether the last shutdown was clean, and durably clears the marker so that it cannot
-  /// apply to a later crash. The update is in place and needs no free space.
-  public static boolean takeCleanMark(Folder folder) throws IOException {
+  /// Durably clears the clean-shutdown marker, so that it cannot apply to a later crash. The update
+  /// is in place and needs no free space.
+  public static void removeCleanMark(Folder folder) throws IOException {
     byte state = state(folder);
     boolean checkpointed = state == CHECKPOINTED || folder.exists(NAME);
     if (checkpointed && state == NOT_CLEAN) {
@@ -248,7 +247,6 @@ public final class Checkpoint {
       folder.sync("");
     }
     mark(folder, checkpointed ? CHECKPOINTED : NOT_CLEAN);
-    return state == CLEAN;
   }
 
   /// Whether the last shutdown was clean. Leaves the marker unchanged.

@@ -25,15 +25,27 @@ public final class LogFiles {
   private LogFiles() {}
 
   public static String segment(LogId log, long baseOffset) {
-    return log.folderName() + "/" + digits(baseOffset) + SEGMENT_SUFFIX;
+    return log.folderName() + "/" + segmentName(baseOffset);
+  }
+
+  public static String segmentName(long baseOffset) {
+    return digits(baseOffset) + SEGMENT_SUFFIX;
   }
 
   public static String blocks(LogId log, long baseOffset) {
-    return log.folderName() + "/" + digits(baseOffset) + BLOCKS_SUFFIX;
+    return log.folderName() + "/" + blocksName(baseOffset);
+  }
+
+  public static String blocksName(long baseOffset) {
+    return digits(baseOffset) + BLOCKS_SUFFIX;
   }
 
   public static String producers(LogId log, long offset) {
-    return log.folderName() + "/" + digits(offset) + PRODUCERS_SUFFIX;
+    return log.folderName() + "/" + producersName(offset);
+  }
+
+  public static String producersName(long offset) {
+    return digits(offset) + PRODUCERS_SUFFIX;
   }
 
   /// The file of aborted transactions of which the last one ends at an offset.

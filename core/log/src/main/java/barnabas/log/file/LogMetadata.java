@@ -54,11 +54,10 @@ public record LogMetadata(
     return new LogMetadata(generation, startOffset, journalFloor, cut, present, tags);
   }
 
-  /// A copy whose start offset is at least that of a checkpoint entry of the same generation.
-  public LogMetadata upTo(Checkpoint.@Nullable Entry known) {
-    return known != null && known.generation() == generation && known.startOffset() > startOffset
-        ? withStartOffset(known.startOffset())
-        : this;
+  /// Whether an entry's recovery point still names the same bytes: no truncation came after the
+  /// entry, and compaction may not rewrite the point's segment.
+  public boolean admits(Checkpoint.Entry entry) {
+    return entry.generation() == generation && entry.point().segmentBase() >= cut.segmentBase();
   }
 
   /// The metadata after a truncation to `point`.
@@ -91,13 +90,7 @@ public record LogMetadata(
   /// The metadata as read from disk.
   ///
   /// @param whole whether both copies are intact and equal
-  public record Stored(LogMetadata facts, boolean whole) {
-
-    /// Whether the file is an older copy: a generation is durable here before any entry has it.
-    public boolean isOlderThan(Checkpoint.@Nullable Entry entry) {
-      return entry != null && facts.generation < entry.generation();
-    }
-  }
+  public record Stored(LogMetadata facts, boolean whole) {}
 
   /// Reads a log's metadata; null if the file is missing or both copies are corrupt.
   public static @Nullable Stored read(Folder folder, LogId log) throws IOException {

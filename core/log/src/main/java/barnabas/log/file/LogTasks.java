@@ -21,23 +21,21 @@ public final class LogTasks {
   ///
   /// @return false if it has not, and nothing changed
   public static boolean storeCut(Folder folder, LogId log, LogMetadata facts) throws IOException {
-    boolean reached = checkpointedSegment(folder, log, facts) >= facts.cut().segmentBase();
+    boolean reached = checkpointedSegment(folder, log, facts) >= 0;
     if (reached) {
       facts.store(folder, log);
     }
     return reached;
   }
 
-  /// The base offset of the segment that the durable checkpoint has reached; -1 if it has no valid
-  /// entry for the log.
+  /// The base offset of the segment that the durable checkpoint has reached; -1 if it has no entry
+  /// for the log that this metadata admits.
   public static long checkpointedSegment(Folder folder, LogId log, LogMetadata facts)
       throws IOException {
     Map<LogId, Checkpoint.Entry> stored = Checkpoint.read(folder);
     folder.sync("");
     Checkpoint.Entry entry = stored == null ? null : stored.get(log);
-    return entry != null && entry.generation() == facts.generation()
-        ? entry.point().segmentBase()
-        : -1;
+    return entry != null && facts.admits(entry) ? entry.point().segmentBase() : -1;
   }
 
   /// Preserves the compaction progress across a cut, if the whole compacted range remains.

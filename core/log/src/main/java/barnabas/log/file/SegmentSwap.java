@@ -60,13 +60,21 @@ public record SegmentSwap(LogId log, long base, long end) {
   /// @return the names in the log's folder afterwards
   public static List<String> recover(Folder folder, LogId log) throws IOException {
     List<String> names = folder.list(log.folderName());
+    if (!isInterrupted(names)) {
+      return names;
+    }
+    settle(folder, log, names);
+    return folder.list(log.folderName());
+  }
+
+  /// Whether a log's folder has files of a compaction or a repair that has not ended.
+  public static boolean isInterrupted(List<String> names) {
     for (String name : names) {
       if (isUnfinished(name) || RepairSwap.isUnfinished(name)) {
-        settle(folder, log, names);
-        return folder.list(log.folderName());
+        return true;
       }
     }
-    return names;
+    return false;
   }
 
   private static boolean isUnfinished(String name) {

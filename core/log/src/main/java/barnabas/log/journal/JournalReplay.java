@@ -87,6 +87,27 @@ public final class JournalReplay {
     return replay;
   }
 
+  /// Visits the batches of a ring without changing it, and returns the ended replay for its
+  /// findings. Null if the ring is missing or cut short.
+  public static @Nullable JournalReplay inspect(Folder folder, Visitor visitor) throws IOException {
+    if (!folder.exists(JournalFormat.FILE)) {
+      return null;
+    }
+    DiskFile file = folder.openDurable(JournalFormat.FILE);
+    try {
+      JournalHeader head = readHead(file);
+      if (file.size() < JournalFormat.HEADS_BYTES + head.capacityBytes()) {
+        return null;
+      }
+      long searched = (long) SEARCHED_GROUPS * head.groupBytesMax();
+      var replay = new JournalReplay(folder, file, head, JournalSettings.DEFAULT, searched);
+      replay.forEach(visitor);
+      return replay;
+    } finally {
+      file.close();
+    }
+  }
+
   private static void create(Folder folder, JournalHeader fresh) throws IOException {
     if (folder.exists(NEW_FILE)) {
       folder.delete(NEW_FILE);

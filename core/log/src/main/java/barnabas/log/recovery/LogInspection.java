@@ -11,10 +11,10 @@ import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
-import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.file.SummaryFile;
+import barnabas.log.journal.JournalReplay;
 import barnabas.log.producer.AbortedPageDamaged;
 import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerSnapshot;
@@ -34,14 +34,17 @@ import org.jspecify.annotations.Nullable;
 /// Read-only access to an unused log directory, for the commands that show segments, blocks and
 /// checksums. For use inside a disk task.
 ///
-/// It reports the files as they are. Recovery may give a different result, because it first replays
-/// the journal and truncates torn writes.
+/// It reports the segments as they are. A start may give a different result, because it first
+/// replays the journal and truncates interrupted writes; [#expectedRecovery] shows its plan.
 public final class LogInspection {
 
+  private final Folder stored;
   private final SmallLogFolders folder;
+  private @Nullable DirectoryEvidence directory;
   private @Nullable Map<LogId, Checkpoint.Entry> checkpoint;
 
   public LogInspection(Folder folder) {
+    this.stored = folder;
     this.folder = new SmallLogFolders(folder);
   }
 
@@ -84,54 +87,56 @@ public final class LogInspection {
 
   /// The first offset of a log that may be read.
   public long startOffset(LogId log) throws IOException {
-    if (folder.entryIfLost(log) instanceof Checkpoint.Entry lost) {
-      return lost.startOffset();
-    }
-    LogMetadata.Stored stored = LogMetadata.read(folder, log);
-    List<SegmentFile> segments = segments(log);
-    if (stored != null) {
-      return stored.facts().startOffset();
-    }
-    return segments.isEmpty() ? 0 : segments.getFirst().baseOffset();
+    return planWithoutJournal(log).facts().startOffset();
   }
 
   /// Records that no segment holds, though the log begins before them.
   public List<Damage> missing(LogId log) throws IOException {
-    long start = startOffset(log);
-    if (folder.entryIfLost(log) instanceof Checkpoint.Entry lost && lost.durableEnd() > start) {
-      return List.of(new Damage(start, lost.durableEnd(), "the log's folder is missing"));
+    if (!(planWithoutJournal(log).missingStart() instanceof Damage missing)) {
+      return List.of();
     }
-    List<SegmentFile> segments = segments(log);
-    long first = segments.isEmpty() ? knownEnd(log) : segments.getFirst().baseOffset();
-    return first > start
-        ? List.of(new Damage(start, first, "their segment is missing"))
-        : List.of();
+    return List.of(
+        folder.isLost(log)
+            ? new Damage(missing.fromOffset(), missing.toOffset(), "the log's folder is missing")
+            : missing);
   }
 
-  /// The offset below which everything is known to have been written and synced.
-  private long knownEnd(LogId log) throws IOException {
-    LogMetadata.Stored stored = LogMetadata.read(folder, log);
-    if (stored == null) {
-      return 0;
+  /// What the next start does with a log or, if the log is unloaded, its next use. The first call
+  /// reads the journal.
+  public ExpectedRecovery expectedRecovery(LogId log) throws IOException {
+    if (directory == null) {
+      directory = new DirectoryEvidence(stored);
+      if (JournalReplay.inspect(stored, directory::add) instanceof JournalReplay journal) {
+        directory.journalEnded(journal);
+      }
     }
+    List<String> names = folder.list(log.folderName());
+    return ExpectedRecovery.of(
+        directory.logs().contains(log)
+            ? directory.of(log, names)
+            : LogEvidence.ofSynced(sources(log), names));
+  }
+
+  /// The plan whose acknowledged end the segments must reach by themselves, before any replay.
+  private RecoveryPlan planWithoutJournal(LogId log) throws IOException {
+    return RecoveryDecision.decide(
+        new LogEvidence(
+            sources(log),
+            new LogEvidence.Directory(stoppedCleanly(), false, false),
+            LogEvidence.Journal.EMPTY,
+            LogListing.of(folder.list(log.folderName()))));
+  }
+
+  private LogSources sources(LogId log) throws IOException {
     if (checkpoint == null) {
       checkpoint = Objects.requireNonNullElse(Checkpoint.read(folder), Map.of());
     }
-    LogMetadata facts = stored.facts();
-    Checkpoint.Entry known = checkpoint.get(log);
-    RecoveryPoint point =
-        known != null && known.generation() == facts.generation() ? known.point() : facts.cut();
-    Checkpoint.Entry summarized = folder.entryOf(log);
-    long synced =
-        summarized != null && summarized.generation() == facts.generation()
-            ? summarized.durableEnd()
-            : 0;
-    return Math.max(facts.startOffset(), Math.max(point.offset(), synced));
+    return new LogSources(LogMetadata.read(folder, log), checkpoint.get(log), folder.entryOf(log));
   }
 
   /// The problems with a log's auxiliary files, which recovery repairs.
   public List<String> faults(LogId log) throws IOException {
-    if (folder.entryIfLost(log) != null) {
+    if (folder.isLost(log)) {
       return List.of(SummaryFile.NAME + ": it has a slot, but its folder is missing");
     }
     var faults = new ArrayList<>(folder.faults(log));
@@ -228,7 +233,8 @@ public final class LogInspection {
               visitor.batch(blocks.endPosition() - batch.sizeInBytes(), batch, scan::recordBytes));
       scan.damages().forEach(visitor::damage);
       int left = size - blocks.endPosition();
-      long known = segment.isClosed() ? segment.nextBase() : knownEnd(log);
+      long known =
+          segment.isClosed() ? segment.nextBase() : planWithoutJournal(log).acknowledgedEnd();
       if (scan.endOffset() < known) {
         String message = "no valid batch from position " + blocks.endPosition() + " onwards";
         visitor.damage(new Damage(scan.endOffset(), known, message));

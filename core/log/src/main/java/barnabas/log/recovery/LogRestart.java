@@ -56,15 +56,4 @@ public record LogRestart(
     return new LogCut(log, restarted, start, Long.MAX_VALUE, journalFloor, List.of())
         .cutFiles(folder);
   }
-
-  /// Deletes the [#MARKER], once the deletion of the old segments is durable.
-  ///
-  /// @param names the names in the log's folder
-  static void deleteMarker(Folder folder, LogId log, List<String> names) throws IOException {
-    if (names.contains(MARKER)) {
-      folder.sync(log.folderName());
-      folder.delete(log.folderName() + "/" + MARKER);
-      folder.sync(log.folderName());
-    }
-  }
 }

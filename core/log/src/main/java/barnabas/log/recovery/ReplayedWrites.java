@@ -50,10 +50,6 @@ final class ReplayedWrites {
     gatheredBytes = 0;
   }
 
-  boolean isFinished() {
-    return pieces.isEmpty();
-  }
-
   private void write(String path, Piece piece) throws IOException {
     gatheredBytes -= piece.bytes.capacity();
     if (!folder.exists(path)) {

@@ -39,9 +39,9 @@ final class SmallLogFolders implements ReadOnlyView {
     return each == null ? null : each.slot.summary().entry();
   }
 
-  /// The entry in the summary of an unloaded log whose folder is missing; null for any other log.
-  Checkpoint.@Nullable Entry entryIfLost(LogId log) throws IOException {
-    return isLost(log.folderName()) ? entryOf(log) : null;
+  /// Whether a log is unloaded, and its folder is missing.
+  boolean isLost(LogId log) throws IOException {
+    return isLost(log.folderName());
   }
 
   /// A deletion frees the slot before it renames the folder, and a move needs a loaded log. Only a

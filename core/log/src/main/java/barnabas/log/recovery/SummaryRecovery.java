@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Recovers a directory's summaries: matches them with the folders, and replays the journal into
-/// the small logs. Runs in a disk task, and can be interrupted and repeated.
+/// Recovers a directory's unloaded logs, whose state is in the slots of `summaries`. It matches the
+/// slots with the folders, and replays the journal into the small logs, which have no folder. Only
+/// [#finish] changes files. Runs in a disk task, and can be interrupted and repeated.
 final class SummaryRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(SummaryRecovery.class);
   private static final int LOGS_AT_ONCE = 2_048;
@@ -117,6 +118,10 @@ final class SummaryRecovery {
   /// Whether a log may have lost its recovery point with its slot.
   boolean isDamaged() {
     return !damaged.isEmpty();
+  }
+
+  @Nullable Slot slotOf(LogId log) {
+    return numbers.get(log) instanceof Integer number ? slots.get(number) : null;
   }
 
   /// Notes that a log has a folder, and returns its slot if it has one.

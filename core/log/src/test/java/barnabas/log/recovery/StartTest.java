@@ -11,6 +11,7 @@ import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimTuning;
+import barnabas.world.Folder;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -111,11 +112,11 @@ class StartTest {
     LogWorld w = written();
     w.exit();
     w.node.kill();
-    assertThat(w.onDisk(Checkpoint::takeCleanMark)).isTrue();
+    assertThat(w.onDisk(StartTest::takeCleanMark)).isTrue();
 
     w.node.cutPower();
 
-    assertThat(w.onDisk(Checkpoint::takeCleanMark)).isFalse();
+    assertThat(w.onDisk(StartTest::takeCleanMark)).isFalse();
   }
 
   /// The segments that are read until the directory is open.
@@ -169,5 +170,11 @@ class StartTest {
         .producer(77, (short) 0, number)
         .append(1_000, null, ByteBuffer.wrap(new byte[5_000]))
         .build();
+  }
+
+  private static boolean takeCleanMark(Folder folder) throws IOException {
+    boolean clean = Checkpoint.hasCleanMark(folder);
+    Checkpoint.removeCleanMark(folder);
+    return clean;
   }
 }

@@ -58,6 +58,9 @@ public final class HostFolder implements Folder {
   /// A sync of the file system also waits for what other programs have written.
   private static final int FILE_SYSTEM_SYNC_MIN = 256;
 
+  /// The threads of [#map]. Fewer items than this don't repay the start of threads.
+  private static final int STEPS_AT_ONCE_MAX = 16;
+
   private final Semaphore syncPermits = new Semaphore(SYNCS_AT_ONCE_MAX);
 
   private final HostDisk disk;
@@ -200,6 +203,13 @@ public final class HostFolder implements Folder {
       inParallel(files, path -> Folder.super.syncAll(List.of(path), List.of()));
       inParallel(folders, this::sync);
     }
+  }
+
+  @Override
+  public <T, R> List<R> map(List<T> items, Step<T, R> step) throws IOException {
+    return items.size() < STEPS_AT_ONCE_MAX
+        ? Folder.super.map(items, step)
+        : new ParallelSteps<>(items, step).run(STEPS_AT_ONCE_MAX);
   }
 
   /// Once all their data is written, the files' syncs share one commit of the file system's

@@ -3,7 +3,6 @@ package barnabas.sim.mutant;
 import static barnabas.sim.mutant.Mutation.callsInstead;
 import static barnabas.sim.mutant.Mutation.does;
 import static barnabas.sim.mutant.Mutation.gives;
-import static barnabas.sim.mutant.Mutation.leavesOut;
 import static barnabas.sim.mutant.Safeguard.late;
 import static barnabas.sim.mutant.Safeguard.soon;
 
@@ -60,7 +59,7 @@ final class ClusterSafeguards {
               gives("replica.common.LogComparison", "diverges", 0)),
           late(
               "skip journal entries voided by a truncation",
-              leavesOut("log.recovery.DirectoryRecovery", "known", "journalFloor", 0)),
+              gives("log.recovery.LogSources", "journalFloor", 0)),
           late(
               "never truncate by high watermark",
               does("replica.follower.Follower", "start", "resume", "truncateToHighWatermark")),

@@ -23,6 +23,7 @@ public final class Safeguards {
           late(
               "sync recovered data before serving it",
               leavesOut("log.recovery.LogRecovery", "*", "sync", null),
+              leavesOut("log.recovery.SegmentRecovery", "*", "sync", null),
               leavesOut("log.file.SyncBatch", "sync", "sync", null)),
           late(
               "treat a failed sync as a disk failure",
@@ -38,7 +39,7 @@ public final class Safeguards {
               gives("log.file.FileWindow", "crcIsValid", 1)),
           late(
               "remove the clean-shutdown markers at startup",
-              leavesOut("log.file.Checkpoint", "takeCleanMark", "mark", null),
+              leavesOut("log.file.Checkpoint", "removeCleanMark", "mark", null),
               leavesOut("log.journal.JournalReplay", "finish", "writeHead", null)),
           late("verify indexes at startup", gives("log.file.BlockFile", "crc", 0)),
           late(

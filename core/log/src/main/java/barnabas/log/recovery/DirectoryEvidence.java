@@ -1,0 +1,295 @@
+package barnabas.log.recovery;
+
+import barnabas.log.file.Checkpoint;
+import barnabas.log.file.ChecksummedFile;
+import barnabas.log.file.FutureFolder;
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
+import barnabas.log.file.LogTasks;
+import barnabas.log.file.RecoveryPoint;
+import barnabas.log.file.SummaryFile;
+import barnabas.log.journal.DamagedFrame;
+import barnabas.log.journal.JournalDamage;
+import barnabas.log.journal.JournalFormat;
+import barnabas.log.journal.JournalFrame;
+import barnabas.log.journal.JournalReplay;
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads what a log directory says about its logs, and gives the [LogEvidence] of each loaded one.
+/// It changes no file, so `barnabas log inspect` sees the same as a start. Owned by one disk task.
+///
+/// The constructor reads the small files. The caller then passes each frame of the journal to
+/// [#add], and ends with [#journalEnded]. This is the one place where recovery recognizes the names
+/// in the directory itself: a new kind of file or folder there starts in [#sortNames].
+final class DirectoryEvidence {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryRecovery.class);
+
+  private final Folder folder;
+  private final boolean markedClean;
+  private final boolean hadCheckpoint;
+  private final @Nullable Map<LogId, Checkpoint.Entry> checkpoint;
+  private final SummaryRecovery summaries;
+  private final Map<LogId, LoadedLog> logs = new TreeMap<>();
+  private final Map<LogId, List<DamagedFrame>> damagedFrames = new TreeMap<>();
+  private final List<LogId> futures = new ArrayList<>();
+  private final List<Leftover> leftovers = new ArrayList<>();
+  private final LostEnds lostEnds = new LostEnds();
+  private boolean checkpointUnfinished;
+  private LogEvidence.Directory directory;
+
+  /// A folder that a start deletes.
+  record Leftover(Kind kind, String name) {
+    enum Kind {
+      /// That of a deleted log, which has its suffix already.
+      DELETED,
+      /// The interrupted copy of a small log, which is still whole in `small-logs`.
+      UNFINISHED_COPY,
+      /// That of a log whose creation was interrupted before anything could be appended.
+      UNFINISHED_LOG
+    }
+  }
+
+  DirectoryEvidence(Folder folder) throws IOException {
+    this.folder = folder;
+    this.markedClean = Checkpoint.hasCleanMark(folder);
+    this.hadCheckpoint = Checkpoint.wasStored(folder);
+    this.checkpoint = Checkpoint.read(folder);
+    this.summaries = new SummaryRecovery(folder);
+    Set<LogId> withFolder = sortNames();
+    summaries.foldersListed(logs.keySet(), lostEnds);
+    checkpoint()
+        .forEach(
+            (log, entry) -> {
+              if (!withFolder.contains(log)) {
+                lostEnds.addFolder(log, entry.durableEnd());
+              }
+            });
+    boolean hasLogs = !logs.isEmpty() || !summaries.slots().isEmpty();
+    if (!markedClean && hasLogs && !folder.exists(JournalFormat.FILE)) {
+      LOG.error("the journal is gone: records not yet synced to their segment files are lost");
+      lostEnds.addToAll(Loss.END);
+    }
+    // A new ring counts as stopped cleanly.
+    this.directory = directory(true, false);
+  }
+
+  /// Notes an intact frame of the journal. Returns whether its batches may be missing from their
+  /// segment; those of a small log are collected for [SummaryRecovery#finish] instead.
+  boolean add(JournalFrame frame, ByteBuffer payload) throws IOException {
+    if (!logs.containsKey(frame.log()) && summaries.isLoadedBy(frame)) {
+      addLoaded(frame.log(), 0);
+    }
+    LoadedLog log = logs.get(frame.log());
+    if (log == null) {
+      summaries.replay(frame, payload);
+      return false;
+    }
+    if (frame.group() < log.journalFloor) {
+      return false;
+    }
+    log.durableEnd = Math.max(log.durableEnd, frame.durableEnd());
+    return frame.segmentBaseOffset() > log.point.segmentBase()
+        || (frame.segmentBaseOffset() == log.point.segmentBase()
+            && frame.position() + frame.length() > log.point.position());
+  }
+
+  /// Notes how the journal was stopped, and its damage. After a clean stop the segments have all
+  /// records, so damage in the journal loses none.
+  void journalEnded(JournalReplay journal) {
+    for (JournalDamage damage : journal.damages()) {
+      LOG.error("the journal is damaged: {}", damage.message());
+      if (!markedClean || !journal.clean()) {
+        lostEnds.add(Loss.END, damage);
+        for (DamagedFrame frame : damage.frames()) {
+          damagedFrames.computeIfAbsent(frame.header().log(), _ -> new ArrayList<>()).add(frame);
+        }
+      }
+    }
+    journal.incomplete().forEach(each -> lostEnds.add(Loss.LAST_WRITE, each));
+    directory = directory(journal.clean(), journal.followsCheckpoint());
+  }
+
+  boolean hasDamagedFrames() {
+    return !damagedFrames.isEmpty();
+  }
+
+  /// See [DirectoryRecovery.Paused#resume].
+  void keepOffsetsOf(Predicate<LogId> keepsOffsets) {
+    damagedFrames.keySet().removeIf(keepsOffsets.negate());
+    damagedFrames.values().forEach(all -> all.forEach(each -> summaries.lose(each.header())));
+  }
+
+  /// Adds a log that turns out to need a recovery, although its slot has called it unloaded.
+  ///
+  /// @param durableEnd the offsets before it were acknowledged
+  void addLoaded(LogId log, long durableEnd) throws IOException {
+    var loaded = new LoadedLog(sources(log, LogMetadata.read(folder, log)));
+    loaded.durableEnd = durableEnd;
+    logs.put(log, loaded);
+  }
+
+  /// Changes nothing here, so several threads may call it.
+  ///
+  /// @param log one of [#logs]
+  /// @param names those in the log's folder
+  LogEvidence of(LogId log, List<String> names) {
+    LoadedLog loaded = Objects.requireNonNull(logs.get(log));
+    List<DamagedFrame> damaged = new ArrayList<>(damagedFrames.getOrDefault(log, List.of()));
+    damaged.removeIf(frame -> frame.header().group() < loaded.journalFloor);
+    var journal = new LogEvidence.Journal(loaded.durableEnd, damaged);
+    return new LogEvidence(loaded.sources, directory, journal, LogListing.of(names));
+  }
+
+  /// The logs that a start recovers, in order. The others are unloaded, and are not opened.
+  Set<LogId> logs() {
+    return logs.keySet();
+  }
+
+  /// Whether `clean-shutdown` says that the last process stopped cleanly.
+  boolean isMarkedClean() {
+    return markedClean;
+  }
+
+  /// Whether the journal and `summaries` agree with that mark. Known after [#journalEnded].
+  boolean isCleanStop() {
+    return directory.cleanStop();
+  }
+
+  /// The stored checkpoint; empty if there is none, or it is damaged.
+  Map<LogId, Checkpoint.Entry> checkpoint() {
+    return checkpoint == null ? Map.of() : checkpoint;
+  }
+
+  /// Whether the checkpoint must be written even if no entry changes.
+  boolean needsCheckpoint() {
+    return checkpointUnfinished || (checkpoint == null && hadCheckpoint);
+  }
+
+  /// The highest journal floor of all logs. A new ring must number its groups above it.
+  long highestFloor() {
+    long highest = summaries.highestFloor();
+    for (LoadedLog log : logs.values()) {
+      highest = Math.max(highest, log.journalFloor);
+    }
+    return highest;
+  }
+
+  SummaryRecovery summaries() {
+    return summaries;
+  }
+
+  List<Leftover> leftovers() {
+    return leftovers;
+  }
+
+  /// The logs that were being moved to this directory.
+  List<LogId> futures() {
+    return List.copyOf(futures);
+  }
+
+  LostEnds lostEnds() {
+    return lostEnds;
+  }
+
+  /// A clean stop writes a checkpoint, so either sign of such a stop shows that there was one.
+  private LogEvidence.Directory directory(boolean journalClean, boolean journalFollowsCheckpoint) {
+    return new LogEvidence.Directory(
+        markedClean && journalClean && !summaries.wasOutdated(),
+        checkpoint == null && (hadCheckpoint || markedClean || journalFollowsCheckpoint),
+        summaries.isDamaged());
+  }
+
+  /// Returns the logs that keep a folder.
+  private Set<LogId> sortNames() throws IOException {
+    Set<LogId> withFolder = new HashSet<>();
+    List<LogId> loaded = new ArrayList<>();
+    for (String name : folder.list("")) {
+      if (name.equals(Checkpoint.NAME + ChecksummedFile.UNFINISHED)) {
+        checkpointUnfinished = true;
+      } else if (FutureFolder.logOf(name) instanceof LogId future) {
+        futures.add(future);
+      } else if (name.endsWith(LogFiles.DELETED_SUFFIX)) {
+        leftovers.add(new Leftover(Leftover.Kind.DELETED, name));
+      } else if (LogId.isFolderName(name)) {
+        LogId log = LogId.ofFolder(name);
+        SummaryFile.Slot slot = summaries.foundFolder(log);
+        if (slot != null && slot.isSmall()) {
+          leftovers.add(new Leftover(Leftover.Kind.UNFINISHED_COPY, name));
+        } else if (slot == null || slot.loaded()) {
+          loaded.add(log);
+        } else {
+          withFolder.add(log);
+        }
+      }
+    }
+    readSources(loaded);
+    withFolder.addAll(logs.keySet());
+    return withFolder;
+  }
+
+  private void readSources(List<LogId> loaded) throws IOException {
+    List<LogSources> all = folder.map(loaded, log -> sources(log, LogMetadata.read(folder, log)));
+    for (int i = 0; i < loaded.size(); i++) {
+      LogId log = loaded.get(i);
+      if (all.get(i).facts() == null && summaries.slotOf(log) == null && isUnfinished(log)) {
+        leftovers.add(new Leftover(Leftover.Kind.UNFINISHED_LOG, log.folderName()));
+      } else {
+        logs.put(log, new LoadedLog(all.get(i)));
+      }
+    }
+  }
+
+  private LogSources sources(LogId log, LogMetadata.@Nullable Stored facts) {
+    Checkpoint.Entry slot =
+        summaries.slotOf(log) instanceof SummaryFile.Slot found ? found.summary().entry() : null;
+    // An older copy of `summaries` may have the slot of an earlier log with this name, whose
+    // generations have nothing to do with this log's.
+    boolean foreign =
+        summaries.wasOutdated()
+            && slot != null
+            && facts != null
+            && slot.generation() > facts.facts().generation();
+    return new LogSources(facts, checkpoint().get(log), foreign ? null : slot);
+  }
+
+  /// A new log's folder gets an empty first segment, and then `facts`.
+  private boolean isUnfinished(LogId log) throws IOException {
+    for (String name : folder.list(log.folderName())) {
+      boolean isFirstSegment = LogFiles.segmentBase(name) == 0;
+      if (isFirstSegment
+          ? LogTasks.sizeOf(folder, LogFiles.segment(log, 0)) > 0
+          : !name.endsWith(ChecksummedFile.UNFINISHED)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// A log's sources, and what each frame of the journal needs of them.
+  private static final class LoadedLog {
+    private final LogSources sources;
+    private final long journalFloor;
+    private final RecoveryPoint point;
+    private long durableEnd;
+
+    LoadedLog(LogSources sources) {
+      this.sources = sources;
+      this.journalFloor = sources.journalFloor();
+      this.point = Objects.requireNonNullElse(sources.point(), RecoveryPoint.start(0));
+    }
+  }
+}

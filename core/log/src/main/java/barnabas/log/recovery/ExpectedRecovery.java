@@ -1,0 +1,72 @@
+package barnabas.log.recovery;
+
+import barnabas.log.file.Damage;
+import barnabas.log.file.SegmentSwap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// The evidence and the plan of one log in words, for `barnabas log inspect`. The words are those
+/// of the table in docs/format/log.md.
+///
+/// @param facts this and the next two are `valid`, `missing`, `damaged` or `older`
+/// @param producers `none`, `snapshot` or `replay`
+/// @param losses those that are known before the segments are read
+/// @param repairs in their order
+public record ExpectedRecovery(
+    String facts,
+    String checkpoint,
+    String slot,
+    long startOffset,
+    long recoveryPointOffset,
+    long acknowledgedEnd,
+    String producers,
+    List<String> losses,
+    List<String> repairs) {
+
+  static ExpectedRecovery of(LogEvidence evidence) {
+    RecoveryPlan plan = RecoveryDecision.decide(evidence);
+    List<String> losses = new ArrayList<>();
+    if (plan.missingStart() instanceof Damage missing) {
+      losses.add(missing.toString());
+    }
+    if (plan.endUnknown()) {
+      losses.add("the acknowledged end may have been later");
+    }
+    if (!evidence.journal().damagedFrames().isEmpty()) {
+      long first = evidence.journal().damagedFrames().getFirst().header().baseOffset();
+      losses.add("the journal is damaged at offset " + first);
+    }
+    List<String> repairs = new ArrayList<>();
+    if (SegmentSwap.isInterrupted(evidence.files().others())) {
+      repairs.add("complete or discard an interrupted compaction or repair");
+    }
+    plan.repairs().forEach(repair -> repairs.add(describe(repair)));
+    return new ExpectedRecovery(
+        word(evidence.facts()),
+        word(evidence.checkpoint()),
+        word(evidence.slot()),
+        plan.facts().startOffset(),
+        plan.point().offset(),
+        plan.acknowledgedEnd(),
+        word(plan.producers()),
+        losses,
+        repairs);
+  }
+
+  private static String describe(RecoveryPlan.Repair repair) {
+    String verb =
+        switch (repair.action()) {
+          case MARK_PRODUCERS_UNKNOWN -> "check ";
+          case STORE_FACTS -> "write ";
+          case SYNC_CUT -> "sync ";
+          case DELETE_UNFINISHED, DELETE_BLOCKS, DELETE_SEGMENT, DELETE_MARKER, DELETE_SNAPSHOT ->
+              "delete ";
+        };
+    return verb + repair.file();
+  }
+
+  private static String word(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+}

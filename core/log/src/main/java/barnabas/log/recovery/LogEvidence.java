@@ -1,0 +1,69 @@
+package barnabas.log.recovery;
+
+import barnabas.log.file.Checkpoint;
+import barnabas.log.journal.DamagedFrame;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// All that is known about a log before its segments are read: the input of [RecoveryDecision].
+record LogEvidence(LogSources sources, Directory directory, Journal journal, LogListing files) {
+
+  /// The state of one of the [LogSources].
+  enum State {
+    VALID,
+    /// There is no such file or entry. That is normal for an entry.
+    MISSING,
+    /// The file is unreadable or gone, so it may have had an entry.
+    DAMAGED,
+    /// A truncation or a compaction came after it.
+    OLDER
+  }
+
+  /// What the log's directory shows.
+  ///
+  /// @param cleanStop whether the last process has synced all files before it ended. Otherwise a
+  ///   file may show bytes that are not on the disk
+  /// @param checkpointLost whether the directory has had a checkpoint, which is now unreadable
+  /// @param slotsLost whether some slots of `summaries` are unreadable. A damaged slot does not say
+  ///   which log it was for
+  record Directory(boolean cleanStop, boolean checkpointLost, boolean slotsLost) {
+    /// For a log that this process has synced itself.
+    static final Directory SYNCED = new Directory(true, false, false);
+  }
+
+  /// What the journal's groups since the log's floor show.
+  ///
+  /// @param durableEnd the offsets before it were acknowledged; 0 if the journal does not say
+  /// @param damagedFrames synced frames that are unreadable, and whose offsets must not be assigned
+  ///   again; in their order
+  record Journal(long durableEnd, List<DamagedFrame> damagedFrames) {
+    static final Journal EMPTY = new Journal(0, List.of());
+  }
+
+  /// Of a log that has not changed since this process, or one that stopped cleanly, has synced it.
+  static LogEvidence ofSynced(LogSources sources, List<String> names) {
+    return new LogEvidence(sources, Directory.SYNCED, Journal.EMPTY, LogListing.of(names));
+  }
+
+  State facts() {
+    if (sources.facts() == null) {
+      return files.hasFacts() ? State.DAMAGED : State.MISSING;
+    }
+    return sources.currentFacts() == null ? State.OLDER : State.VALID;
+  }
+
+  State checkpoint() {
+    return stateOf(sources.checkpoint(), directory.checkpointLost);
+  }
+
+  State slot() {
+    return stateOf(sources.slot(), directory.slotsLost);
+  }
+
+  private State stateOf(Checkpoint.@Nullable Entry entry, boolean fileDamaged) {
+    if (entry == null) {
+      return fileDamaged ? State.DAMAGED : State.MISSING;
+    }
+    return sources.counts(entry) ? State.VALID : State.OLDER;
+  }
+}

@@ -1,0 +1,98 @@
+package barnabas.log.recovery;
+
+import barnabas.log.file.Checkpoint;
+import barnabas.log.file.LogMetadata;
+import barnabas.log.file.RecoveryPoint;
+import org.jspecify.annotations.Nullable;
+
+/// The three places that store a log's position, and the rules for which of them count.
+///
+/// They are written at different times, and each may be missing, damaged, or an older copy that
+/// someone has put back. The *generation* orders them: each truncation raises it, and it is durable
+/// in `facts` before any entry has it. So there are two rules:
+///
+/// 1. Only sources of the highest generation count. An entry from before a truncation names
+///    positions at which other batches may be now. If `facts` has generation 3 and the checkpoint
+///    has 4, then `facts` is an older copy.
+/// 2. An entry's recovery point counts only if its segment is not before the cut in `facts`.
+///    Compaction moves the cut forward before it rewrites the earlier segments, and a replay of the
+///    journal from an earlier point would write old batches into those new files.
+///
+/// @param facts the log's own file; null if it is missing, or both of its copies are damaged
+/// @param checkpoint the log's entry in the directory's checkpoint; null if there is none
+/// @param slot the entry with which the log was last unloaded, from `summaries`; null if there is
+///   none
+record LogSources(
+    LogMetadata.@Nullable Stored facts,
+    Checkpoint.@Nullable Entry checkpoint,
+    Checkpoint.@Nullable Entry slot) {
+
+  /// The content of `facts`; null if it is unreadable, or an older copy.
+  @Nullable LogMetadata currentFacts() {
+    return facts == null || areFactsOlder() ? null : facts.facts();
+  }
+
+  /// The newest entry of the highest generation. Its start offset and its durable end are true,
+  /// even if its recovery point no longer counts.
+  Checkpoint.@Nullable Entry newestEntry() {
+    return newer(
+        hasHighestGeneration(checkpoint) ? checkpoint : null,
+        hasHighestGeneration(slot) ? slot : null);
+  }
+
+  /// The newest entry whose recovery point counts.
+  Checkpoint.@Nullable Entry currentEntry() {
+    return newer(counts(checkpoint) ? checkpoint : null, counts(slot) ? slot : null);
+  }
+
+  /// Whether the recovery point of an entry counts, by both rules.
+  boolean counts(Checkpoint.@Nullable Entry entry) {
+    return entry != null && hasHighestGeneration(entry) && !isBeforeCut(entry);
+  }
+
+  /// Everything before this point is synced and indexed, so it needs no replay and no scan. Null if
+  /// no source is left.
+  @Nullable RecoveryPoint point() {
+    if (currentEntry() instanceof Checkpoint.Entry entry) {
+      return entry.point();
+    }
+    return currentFacts() instanceof LogMetadata current ? current.cut() : null;
+  }
+
+  /// The journal's earlier groups were written before the log's last truncation, or for an earlier
+  /// log with the same name.
+  long journalFloor() {
+    return currentFacts() instanceof LogMetadata current ? current.journalFloor() : 0;
+  }
+
+  private boolean areFactsOlder() {
+    return facts != null && facts.facts().generation() < highestGeneration();
+  }
+
+  private boolean isBeforeCut(Checkpoint.Entry entry) {
+    return currentFacts() instanceof LogMetadata current && !current.admits(entry);
+  }
+
+  private boolean hasHighestGeneration(Checkpoint.@Nullable Entry entry) {
+    return entry != null && entry.generation() == highestGeneration();
+  }
+
+  private int highestGeneration() {
+    int highest = facts == null ? Integer.MIN_VALUE : facts.facts().generation();
+    highest = checkpoint == null ? highest : Math.max(highest, checkpoint.generation());
+    return slot == null ? highest : Math.max(highest, slot.generation());
+  }
+
+  private static Checkpoint.@Nullable Entry newer(
+      Checkpoint.@Nullable Entry checkpoint, Checkpoint.@Nullable Entry slot) {
+    return slot != null && (checkpoint == null || isAhead(slot, checkpoint)) ? slot : checkpoint;
+  }
+
+  /// Within a generation all four values only rise, so one that is higher shows the later entry.
+  private static boolean isAhead(Checkpoint.Entry entry, Checkpoint.Entry other) {
+    return entry.startOffset() > other.startOffset()
+        || entry.durableEnd() > other.durableEnd()
+        || entry.point().offset() > other.point().offset()
+        || entry.point().segmentBase() > other.point().segmentBase();
+  }
+}

@@ -1,0 +1,79 @@
+package barnabas.log.recovery;
+
+import barnabas.log.file.Checkpoint;
+import barnabas.log.file.Damage;
+import barnabas.log.file.LogMetadata;
+import barnabas.log.file.RecoveryPoint;
+import java.util.List;
+import java.util.NavigableSet;
+import org.jspecify.annotations.Nullable;
+
+/// How one log is recovered: the result of [RecoveryDecision], which [LogRecovery] applies.
+///
+/// @param facts the metadata with which the log continues, including its start offset
+/// @param factsGuessed whether the file was unusable, so that the metadata is taken from an entry
+///   or from the segments' names. That is logged as an error
+/// @param entry the entry that the recovery point comes from; null if the point is the cut
+/// @param point the segments are trusted up to here, and scanned from here on
+/// @param acknowledgedEnd producers may have got an answer for each offset before it. The log never
+///   ends earlier: records that are missing there are reported as damage
+/// @param endUnknown whether the source of the acknowledged end is lost. Invalid bytes before any
+///   valid batch then count as damage. Otherwise the log ends at the first invalid bytes after the
+///   acknowledged end, which a crash has left
+/// @param segments the base offsets of the segments that the repairs leave
+/// @param repairs in their order
+record RecoveryPlan(
+    LogMetadata facts,
+    boolean factsGuessed,
+    Checkpoint.@Nullable Entry entry,
+    RecoveryPoint point,
+    long acknowledgedEnd,
+    boolean endUnknown,
+    Producers producers,
+    NavigableSet<Long> segments,
+    List<Repair> repairs) {
+
+  /// Where the producers' state at the recovery point comes from.
+  enum Producers {
+    /// The entry says that the log had no producers there.
+    NONE,
+    /// The snapshot that the entry names. If it is damaged, as for [#REPLAY].
+    SNAPSHOT,
+    /// The newest readable snapshot and the batches after it, or else `deleted-producers` and all
+    /// batches.
+    REPLAY
+  }
+
+  /// One change of the log's folder. Each can be repeated.
+  ///
+  /// @param file a name in the log's folder
+  record Repair(Action action, String file) {}
+
+  enum Action {
+    /// Deletes a file whose writing was interrupted.
+    DELETE_UNFINISHED,
+    /// Deletes a `.blocks` file whose segment is gone.
+    DELETE_BLOCKS,
+    /// Notes in `deleted-producers` that the producers before the start offset are unknown, unless
+    /// that file is current.
+    MARK_PRODUCERS_UNKNOWN,
+    /// Writes and syncs both copies of `facts`.
+    STORE_FACTS,
+    /// Repeats the last truncation of a segment, whose sync may have failed.
+    SYNC_CUT,
+    /// Deletes a segment with its `.blocks` file.
+    DELETE_SEGMENT,
+    /// Deletes [LogRestart#MARKER], after the deletions before it are durable.
+    DELETE_MARKER,
+    /// Deletes a snapshot of producers that is after the recovery point.
+    DELETE_SNAPSHOT
+  }
+
+  /// The loss that the names alone show: the log's first segments are gone. Null if they are not.
+  @Nullable Damage missingStart() {
+    long first = segments.isEmpty() ? acknowledgedEnd : segments.first();
+    return first > facts.startOffset()
+        ? new Damage(facts.startOffset(), first, "their segment is missing")
+        : null;
+  }
+}

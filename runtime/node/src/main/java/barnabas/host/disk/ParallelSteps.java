@@ -1,0 +1,66 @@
+package barnabas.host.disk;
+
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/// One call of [Folder#map] on several threads. They are platform threads, since a virtual thread
+/// that reads a file keeps its core, and two cores would then have only two reads in flight.
+final class ParallelSteps<T, R> {
+  private final List<T> items;
+  private final Folder.Step<T, R> step;
+  private final AtomicReferenceArray<R> results;
+  private final AtomicInteger next = new AtomicInteger();
+  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
+  ParallelSteps(List<T> items, Folder.Step<T, R> step) {
+    this.items = items;
+    this.step = step;
+    this.results = new AtomicReferenceArray<>(items.size());
+  }
+
+  /// Throws the first failure itself, so that the caller can tell a full disk from a broken one.
+  List<R> run(int threadCount) throws IOException {
+    // Closing it waits for all threads.
+    try (ExecutorService threads =
+        Executors.newThreadPerTaskExecutor(Thread.ofPlatform().name("disk-step-", 0).factory())) {
+      for (int i = 0; i < threadCount; i++) {
+        threads.execute(this::work);
+      }
+    }
+    Throwable cause = failure.get();
+    if (cause instanceof IOException checked) {
+      throw checked;
+    } else if (cause instanceof RuntimeException unchecked) {
+      throw unchecked;
+    } else if (cause instanceof Error error) {
+      throw error;
+    }
+    List<R> all = new ArrayList<>(items.size());
+    for (int i = 0; i < items.size(); i++) {
+      all.add(results.get(i));
+    }
+    return all;
+  }
+
+  private void work() {
+    try {
+      while (failure.get() == null) {
+        int index = next.getAndIncrement();
+        if (index >= items.size()) {
+          return;
+        }
+        results.set(index, step.run(items.get(index)));
+      }
+    } catch (IOException | RuntimeException | Error cause) {
+      failure.compareAndSet(null, cause);
+    }
+  }
+}
