@@ -82,6 +82,8 @@ public class TransactionsCommandTest {
 
   @Test
   void theTimesOfMarkersNeitherStartNorEndAReading() {
+    // Retention would delete records of the year 2001 at its first check.
+    run("topics alter t --config retention.ms=-1").done();
     for (String day : List.of("01", "02", "03", "01", "04")) {
       String produce = "produce t --transactional-id import --timestamp 2001-01-" + day;
       broker.input(day + "\n", produce.split(" ")).done();
