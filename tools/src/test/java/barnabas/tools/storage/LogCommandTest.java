@@ -101,8 +101,20 @@ class LogCommandTest {
     assertThat(run("dump", log, "--index").done())
         .anyMatch(line -> line.matches("0 +0 +[67]\\d{4} +0 +\\d+ +\\d+ +[0-9a-f]{8}"));
     assertThat(run("dump", log, "--index", "--json").out())
-        .startsWith("{\"segment\":0,\"position\":0,\"bytes\":7");
+        .containsPattern("^\\{\"segment\":0,\"position\":0,\"bytes\":[67]\\d{4},");
     assertThat(run("dump", log, "--index", "--records").misused()).contains("leave out --records");
+  }
+
+  @Test
+  void inspectShowsHowAStartRecoversALogAndChangesNothing() throws IOException {
+    assertThat(run("inspect", log).done().getLast())
+        .matches(log + " +t +0 +valid +valid +missing +0 +3001 +3001 +(none|snapshot)[ -]*");
+    Path facts = file(".log").resolveSibling("facts");
+    Files.delete(facts);
+
+    assertThat(run("inspect", log, "--json").out())
+        .contains("\"facts\":\"missing\"", "\"acknowledgedEnd\":3001", "write facts");
+    assertThat(facts).doesNotExist();
   }
 
   @Test

@@ -101,12 +101,13 @@ final class RecoveryDecision {
   /// deleted. Segments after the start offset then have new records; before, they have old ones.
   ///
   /// That first segment may itself be lost. Records that were acknowledged after the start offset
-  /// show that it existed. If even that is unknown, only the marker tells, and without the marker
-  /// the segments stay.
+  /// show that it existed. After a clean stop, or if the acknowledged end is unknown, the segments
+  /// stay unless the marker shows that their deletion has begun.
   private static boolean hasBegunAgain(LogEvidence evidence, long start, boolean endUnknown) {
+    boolean needsMarker = endUnknown || evidence.directory().cleanStop();
     return evidence.files().segments().contains(start)
         || evidence.journal().durableEnd() > start
-        || (endUnknown && !evidence.files().hasRestartMarker());
+        || (needsMarker && !evidence.files().hasRestartMarker());
   }
 
   /// If the batches from the recovery point to the first segment are deleted, then the state at

@@ -1,13 +1,39 @@
-/// Recovery of logs from their files after a clean or unclean shutdown.
+/// Recovers the logs of a directory from their files, after a clean stop, a kill or a power cut.
 ///
-/// Start with [barnabas.log.recovery.DirectoryRecovery], which runs at startup, and
-/// [barnabas.log.recovery.LogRecovery], which handles one log. A truncated log is reloaded the same
-/// way ([barnabas.log.recovery.LogCut]). [barnabas.log.recovery.LogInspection] reads the files
-/// without changing them.
+/// Any file may be behind the others, damaged, missing or an older copy. Recovery must still keep
+/// three rules. An acknowledged record is served or reported as damaged, but never cut off
+/// silently. No offset is assigned twice. A record that was deleted or truncated does not return.
 ///
-/// Everything here runs inside disk tasks, and can be interrupted at any point and repeated.
+/// ```
+/// read     DirectoryEvidence   clean-shutdown, checkpoint, summaries, each log's facts
+///             |                (changes no file)
+/// replay   DirectoryRecovery   journal.ring -> segments; its frames show the acknowledged ends
+///             |                SummaryRecovery does the same for the small logs
+///             v                then, for each loaded log, several at a time:
+///          SegmentSwap         completes or discards an interrupted compaction or repair
+/// decide   RecoveryDecision    LogEvidence -> RecoveryPlan (a pure function)
+/// apply    LogRecovery         the plan's repairs, then epochs and producers at the recovery point
+///          SegmentRecovery     scans from the recovery point, cuts off an interrupted write
+///             |
+/// finish   DirectoryRecovery   writes the checkpoint, and only then resets the journal
+/// ```
 ///
-/// Invariants: committed records are not truncated because they are corrupt; a sync by an earlier
-/// process is not trusted without evidence.
+/// A crash may interrupt any step, and the next start begins again with reading. A file may show
+/// bytes whose sync has failed, so after a crash they are written and synced again before they are
+/// served.
+///
+/// Start with [barnabas.log.recovery.RecoveryDecision]. The table that it yields is in
+/// docs/format/log.md, and [barnabas.log.recovery.LogSources] says which stored position counts.
+/// The load of an unloaded log and the end of a truncation ([barnabas.log.recovery.LogCut]) use the
+/// same decision. [barnabas.log.recovery.LogInspection] shows it without changing a file.
+///
+/// **A new kind of file in a log's folder** gets its name in `file.LogFiles` and is recognized in
+/// [barnabas.log.recovery.LogListing]. If a crash can leave it wrong, it gets an action in
+/// [barnabas.log.recovery.RecoveryPlan], which the decision chooses and `LogRecovery` applies.
+/// `MoveAccess` must copy it to another directory. **A new kind of file in the directory itself**
+/// is read in `DirectoryEvidence`. Either kind is listed in docs/format/log.md, and
+/// `DamagedNodeTest` then damages it in every way.
+///
+/// Everything here runs in disk tasks.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.recovery;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The contract of Folder and its files, including the operations that they reject, tested against
@@ -32,6 +33,29 @@ abstract class FolderContract extends PortContract {
               }
             });
     assertThat(refused).isTrue();
+  }
+
+  @Test
+  void mapReturnsTheResultsInTheOrderOfItsItems() {
+    List<String> names = IntStream.range(0, 50).mapToObj(i -> "file-" + i).toList();
+
+    List<String> contents =
+        done(
+            folder -> {
+              for (String name : names) {
+                make(folder, name, name);
+              }
+              return folder.map(names, name -> content(folder, name));
+            });
+
+    assertThat(contents).isEqualTo(names);
+  }
+
+  @Test
+  void mapFailsIfOneStepFails() {
+    List<String> paths = IntStream.range(0, 50).mapToObj(i -> i == 30 ? "missing" : "").toList();
+
+    assertRefused(folder -> folder.map(paths, folder::list));
   }
 
   private static void make(Folder folder, String path, String content) throws IOException {

@@ -1,0 +1,193 @@
+package barnabas.log.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.log.file.Checkpoint;
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogMetadata;
+import barnabas.log.recovery.RecoveryCase.Entry;
+import barnabas.log.recovery.RecoveryCase.Facts;
+import barnabas.log.recovery.RecoveryCase.Listing;
+import barnabas.log.recovery.RecoveryPlan.Action;
+import barnabas.log.recovery.RecoveryPlan.Producers;
+import barnabas.log.recovery.RecoveryPlan.Repair;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Checks the rules of recovery in every [RecoveryCase].
+class RecoveryDecisionTest {
+  private static final List<RecoveryCase> ALL = RecoveryCase.all();
+
+  @Test
+  void theLogContinuesInTheHighestGenerationThatAnySourceHas() {
+    assertAlways((each, plan) -> plan.facts().generation() == highestGeneration(each));
+  }
+
+  @Test
+  void noRecordReturnsThatAnySourceCallsDeleted() {
+    assertAlways(
+        (each, plan) ->
+            newestEntries(each).allMatch(entry -> plan.facts().startOffset() >= entry.startOffset())
+                && newestFacts(each)
+                    .allMatch(facts -> plan.facts().startOffset() >= facts.startOffset()));
+  }
+
+  @Test
+  void withUsableFactsTheStartOffsetIsOneThatWasStored() {
+    assertAlways(
+        (each, plan) ->
+            plan.factsGuessed()
+                || Stream.concat(
+                        newestFacts(each).map(LogMetadata::startOffset),
+                        newestEntries(each).map(Checkpoint.Entry::startOffset))
+                    .anyMatch(offset -> offset == plan.facts().startOffset()));
+  }
+
+  @Test
+  void theAcknowledgedEndCoversWhatAnySourceHasSeenAcknowledged() {
+    assertAlways(
+        (each, plan) ->
+            plan.acknowledgedEnd() >= Math.max(each.journalEnd(), plan.facts().startOffset())
+                && plan.acknowledgedEnd() >= plan.point().offset()
+                && newestEntries(each)
+                    .allMatch(entry -> plan.acknowledgedEnd() >= entry.durableEnd()));
+  }
+
+  @Test
+  void truncatedOffsetsDoNotCountAsAcknowledged() {
+    assertAlways(
+        (each, plan) ->
+            highestGeneration(each) < 2 || plan.acknowledgedEnd() <= RecoveryCase.JOURNAL_END);
+  }
+
+  @Test
+  void theRecoveryPointIsNeverInASegmentThatCompactionMayHaveRewritten() {
+    assertAlways(
+        (each, plan) ->
+            newestFacts(each)
+                .allMatch(facts -> plan.point().segmentBase() >= facts.cut().segmentBase()));
+  }
+
+  @Test
+  void theJournalIsReplayedFromThePointAtWhichTheScanBegins() {
+    assertAlways(
+        (each, plan) ->
+            Objects.requireNonNullElse(each.evidence().sources().point(), plan.point())
+                .equals(plan.point()));
+  }
+
+  @Test
+  void aSegmentWithReadableOffsetsIsDeletedOnlyIfItIsFromBeforeTheLogWasEmptied() {
+    assertAlways(
+        (each, plan) -> {
+          long start = plan.facts().startOffset();
+          var all = each.evidence().files().segments();
+          boolean keepsAll = plan.segments().containsAll(all.tailSet(start - start % 100, true));
+          boolean wasInterrupted =
+              each.evidence().files().hasRestartMarker()
+                  || !(each.cleanStop() || plan.endUnknown());
+          return keepsAll
+              || (plan.facts().wasEmptied()
+                  && wasInterrupted
+                  && !all.contains(start)
+                  && plan.acknowledgedEnd() == start);
+        });
+  }
+
+  @Test
+  void afterACrashTheFactsAreDurableBeforeASegmentIsDeleted() {
+    assertAlways(
+        (each, plan) -> {
+          List<Action> actions = plan.repairs().stream().map(Repair::action).toList();
+          int stored = actions.indexOf(Action.STORE_FACTS);
+          return each.cleanStop()
+              || !actions.contains(Action.DELETE_SEGMENT)
+              || newestEntries(each).anyMatch(entry -> entry.agreesWith(plan.facts()))
+              || (stored >= 0 && stored < actions.indexOf(Action.DELETE_SEGMENT));
+        });
+  }
+
+  @Test
+  void aStoredStateOfProducersIsUsedOnlyIfAllLaterBatchesAreThere() {
+    assertAlways(
+        (_, plan) ->
+            plan.producers() == Producers.REPLAY
+                || (plan.entry() != null && plan.segments().first() <= plan.point().offset()));
+  }
+
+  @Test
+  void aCleanStopWithIntactFilesNeedsNoRepair() {
+    var intact = new RecoveryCase(Facts.VALID, Entry.VALID, Entry.MISSING, true, 0, Listing.WHOLE);
+
+    assertThat(RecoveryDecision.decide(intact.evidence()).repairs()).isEmpty();
+  }
+
+  @Test
+  void aCrashAfterAnyRepairLeadsToTheSameRecords() {
+    assertAlways(
+        (each, plan) -> {
+          for (int count = 0; count <= plan.repairs().size(); count++) {
+            RecoveryPlan again = RecoveryDecision.decide(afterCrash(each, plan, count));
+            if (again.facts().startOffset() != plan.facts().startOffset()
+                || !again.point().equals(plan.point())
+                || !again.segments().equals(plan.segments())) {
+              return false;
+            }
+          }
+          return true;
+        });
+  }
+
+  /// The evidence that the next start finds after some of a plan's repairs.
+  private static LogEvidence afterCrash(RecoveryCase each, RecoveryPlan plan, int count) {
+    LogEvidence before = each.evidence();
+    LogMetadata.Stored facts = before.sources().facts();
+    List<String> names = new ArrayList<>(each.files().names);
+    names.add(LogFiles.METADATA);
+    for (Repair repair : plan.repairs().subList(0, count)) {
+      if (repair.action() == Action.STORE_FACTS) {
+        facts = new LogMetadata.Stored(plan.facts(), true);
+      } else if (repair.action().name().startsWith("DELETE")) {
+        names.remove(repair.file());
+      }
+    }
+    var directory = before.directory();
+    return new LogEvidence(
+        new LogSources(facts, each.checkpoint().content, each.slot().content),
+        new LogEvidence.Directory(false, directory.checkpointLost(), directory.slotsLost()),
+        before.journal(),
+        LogListing.of(names));
+  }
+
+  private static int highestGeneration(RecoveryCase each) {
+    return Stream.concat(
+            Stream.ofNullable(each.facts().content).map(LogMetadata::generation),
+            entries(each).map(Checkpoint.Entry::generation))
+        .reduce(0, Math::max);
+  }
+
+  private static Stream<Checkpoint.Entry> entries(RecoveryCase each) {
+    return Stream.of(each.checkpoint().content, each.slot().content).filter(Objects::nonNull);
+  }
+
+  private static Stream<Checkpoint.Entry> newestEntries(RecoveryCase each) {
+    return entries(each).filter(entry -> entry.generation() == highestGeneration(each));
+  }
+
+  private static Stream<LogMetadata> newestFacts(RecoveryCase each) {
+    return Stream.ofNullable(each.facts().content)
+        .filter(facts -> facts.generation() == highestGeneration(each));
+  }
+
+  private static void assertAlways(BiPredicate<RecoveryCase, RecoveryPlan> rule) {
+    assertThat(
+            ALL.stream()
+                .filter(each -> !rule.test(each, RecoveryDecision.decide(each.evidence())))
+                .limit(10))
+        .isEmpty();
+  }
+}
