@@ -38,7 +38,7 @@ final class PendingRecords {
   private final List<@Nullable Page> bySlot = new ArrayList<>();
   private final BitSet usedSlots = new BitSet();
   private final BitSet changedSlots = new BitSet();
-  private final KeyTails tails = new KeyTails();
+  private final LastKeyOffsets lastOffsets = new LastKeyOffsets();
   private final int[] counts = new int[STATES];
   private int size;
   private int keyed;
@@ -66,7 +66,7 @@ final class PendingRecords {
     return (long) PAGE_BYTES * pages.size()
         + (long) ENTRY_BYTES * size
         + (long) KEY_BYTES * keyed
-        + tails.heapBytes();
+        + lastOffsets.heapBytes();
   }
 
   /// Adds a record after all others. It is blocked instead if its key has an unfinished record.
@@ -295,14 +295,14 @@ final class PendingRecords {
 
   private void add(Page page, long offset, long entry, long key) {
     int index = page.append(offset, key);
-    long previous = key == 0 ? KeyTails.NONE : tails.put(key, offset);
+    long previous = key == 0 ? LastKeyOffsets.NONE : lastOffsets.put(key, offset);
     put(
         page,
         index,
-        previous == KeyTails.NONE ? entry : Entry.withState(entry, RecordState.BLOCKED));
+        previous == LastKeyOffsets.NONE ? entry : Entry.withState(entry, RecordState.BLOCKED));
     changedSlots.set(page.slot);
     keyed += key == 0 ? 0 : 1;
-    if (previous != KeyTails.NONE) {
+    if (previous != LastKeyOffsets.NONE) {
       int at = locate(previous);
       requireNonNull(recent).link(at, key, offset);
     }
@@ -311,7 +311,7 @@ final class PendingRecords {
   private void leaveChain(Page page, int index) {
     long successor = page.successor(index);
     if (successor == 0) {
-      tails.remove(page.key(index));
+      lastOffsets.remove(page.key(index));
     } else {
       int at = locate(successor);
       Page its = requireNonNull(recent);

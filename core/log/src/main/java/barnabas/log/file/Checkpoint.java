@@ -156,7 +156,7 @@ public final class Checkpoint {
               in.bool(),
               version >= COMMITTED_SINCE ? in.int64() : 0,
               EpochHistory.NONE,
-              ChecksummedFile.tail(version, in));
+              ChecksummedFile.tags(version, in));
       if (entry.tags.isEmpty() || entry.tags.getFirst().tag() != LAST_EPOCH_TAG) {
         return entry;
       }
@@ -180,7 +180,7 @@ public final class Checkpoint {
             new UnknownTag(
                 LAST_EPOCH_TAG, ByteBuffer.allocate(Integer.BYTES).putInt(0, lastEpoch)));
       }
-      ChecksummedFile.tail(version, out, all);
+      ChecksummedFile.tags(version, out, all);
     }
   }
 
@@ -279,7 +279,7 @@ public final class Checkpoint {
           folder,
           CLEAN_NAME,
           CLEAN_MAGIC,
-          (version, in) -> new CleanMark(version, in.int8(), ChecksummedFile.tail(version, in)));
+          (version, in) -> new CleanMark(version, in.int8(), ChecksummedFile.tags(version, in)));
     }
 
     void store(Folder folder) throws IOException {
@@ -289,7 +289,7 @@ public final class Checkpoint {
               version,
               out -> {
                 out.int8(state);
-                ChecksummedFile.tail(version, out, tags);
+                ChecksummedFile.tags(version, out, tags);
               });
       if (folder.exists(CLEAN_NAME)) {
         ChecksummedFile.write(folder, CLEAN_NAME, bytes);

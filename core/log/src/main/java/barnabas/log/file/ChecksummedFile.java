@@ -131,14 +131,14 @@ public final class ChecksummedFile {
     return content < 0 || content > space ? -1 : HEADER_BYTES + content + TRAILER_BYTES;
   }
 
-  /// Reads the tail of a content or of an entry in it: fields that a later release has added. The
-  /// first version has none.
-  public static List<UnknownTag> tail(int version, Reader in) {
+  /// Reads the tags at the end of a content or of an entry in it: fields that a later release has
+  /// added. The first version has none.
+  public static List<UnknownTag> tags(int version, Reader in) {
     return version == FIRST_VERSION ? List.of() : in.unknownTags();
   }
 
-  /// Writes such a tail.
-  public static void tail(int version, Writer out, List<UnknownTag> tags) {
+  /// Writes such tags.
+  public static void tags(int version, Writer out, List<UnknownTag> tags) {
     if (version != FIRST_VERSION) {
       out.unknownTags(tags);
     }

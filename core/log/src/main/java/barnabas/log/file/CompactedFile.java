@@ -50,7 +50,7 @@ public final class CompactedFile {
         MAGIC,
         (version, in) ->
             log.equals(LogId.read(in))
-                ? new Content(in.int32(), in.int64(), in.int64(), ChecksummedFile.tail(version, in))
+                ? new Content(in.int32(), in.int64(), in.int64(), ChecksummedFile.tags(version, in))
                 : null);
   }
 
@@ -79,7 +79,7 @@ public final class CompactedFile {
           out.int32(content.generation);
           out.int64(content.compactedTo);
           out.int64(content.tombstonesGoMs);
-          ChecksummedFile.tail(version, out, content.tags);
+          ChecksummedFile.tags(version, out, content.tags);
         });
   }
 }

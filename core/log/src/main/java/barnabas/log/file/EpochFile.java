@@ -70,7 +70,7 @@ public final class EpochFile {
       out.int32(entry.epoch());
       out.int64(entry.startOffset());
     }
-    ChecksummedFile.tail(version, out, content.tags);
+    ChecksummedFile.tags(version, out, content.tags);
   }
 
   /// In the first version the entries extend to the end.
@@ -83,6 +83,6 @@ public final class EpochFile {
       entries.add(new EpochHistory.Entry(in.int32(), in.int64()));
       left--;
     }
-    return new Content(generation, upTo, entries, ChecksummedFile.tail(version, in));
+    return new Content(generation, upTo, entries, ChecksummedFile.tags(version, in));
   }
 }

@@ -126,7 +126,7 @@ public record LogMetadata(
     long startOffset = in.int64();
     long journalFloor = in.int64();
     RecoveryPoint cut = RecoveryPoint.read(in);
-    List<UnknownTag> tags = ChecksummedFile.tail(version, in);
+    List<UnknownTag> tags = ChecksummedFile.tags(version, in);
     boolean tagged = !tags.isEmpty() && tags.getFirst().tag() == DELETED_PRODUCERS_TAG;
     List<UnknownTag> others = tagged ? List.copyOf(tags.subList(1, tags.size())) : tags;
     return new LogMetadata(generation, startOffset, journalFloor, cut, tagged, others);
@@ -194,7 +194,7 @@ public record LogMetadata(
     if (hasDeletedProducers) {
       all.addFirst(new UnknownTag(DELETED_PRODUCERS_TAG, Reader.NO_BYTES));
     }
-    ChecksummedFile.tail(version, out, all);
+    ChecksummedFile.tags(version, out, all);
   }
 
   public static String path(LogId log) {

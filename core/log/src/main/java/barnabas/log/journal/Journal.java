@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The journal is a ring file. The next *group* of batches accumulates during a write, so no timer
 /// is needed. Each batch reaches its segment file later, from the write cache. A checkpoint has the
-/// writers flush and sync those files and then advances the ring's tail; if the ring is full,
+/// writers flush and sync those files and then advances the journal's start; if the ring is full,
 /// appends wait for that. A failed write or sync is never retried: the journal fails permanently
 /// and takes its directory offline.
 public final class Journal {
@@ -50,7 +50,7 @@ public final class Journal {
   private final JournalUpgrade upgrade;
   private final JournalEraser eraser;
   private final EndMarker endMarker;
-  private @Nullable TailMove checkpoint;
+  private @Nullable Reclaim checkpoint;
   private @Nullable Stopping stopping;
   private @Nullable IOException failure;
   private boolean writeDue;
@@ -67,7 +67,7 @@ public final class Journal {
   /// Creates a journal that resumes at the position found by a [JournalReplay].
   ///
   /// @param loop the directory's journal loop
-  public Journal(JournalStart place, Disk disk, Loop loop, JournalSettings settings, Meter meter) {
+  public Journal(ReplayedRing place, Disk disk, Loop loop, JournalSettings settings, Meter meter) {
     this.disk = disk;
     this.loop = loop;
     this.settings = settings;
@@ -122,8 +122,8 @@ public final class Journal {
         });
   }
 
-  /// Raises the directory's version to that of summaries with the next move of the tail, and then
-  /// runs `done`; never if the journal fails first.
+  /// Raises the directory's version to that of summaries when the journal's start next moves, and
+  /// then runs `done`; never if the journal fails first.
   public void allowSummaries(Runnable done) {
     loop.requireCurrent();
     upgrade.requestSummaries(done);
@@ -239,20 +239,20 @@ public final class Journal {
   private void beginCheckpoint() {
     if (checkpoint == null && failure == null && !paused) {
       List<JournalWriter> writers = queue.writers();
-      checkpoint = new TailMove(ring.nextGroup(), ring.endPosition(), writers.size());
+      checkpoint = new Reclaim(ring.nextGroup(), ring.endPosition(), writers.size());
       for (JournalWriter writer : writers) {
         writer.loop().post(writer::syncTargets);
       }
       if (writers.isEmpty()) {
-        moveTail(checkpoint);
+        moveStart(checkpoint);
       }
     }
   }
 
   private void writerSynced() {
-    TailMove current = checkpoint;
+    Reclaim current = checkpoint;
     if (current != null && failure == null && --current.writersLeft == 0) {
-      moveTail(current);
+      moveStart(current);
     }
   }
 
@@ -261,17 +261,17 @@ public final class Journal {
     paused = true;
   }
 
-  private void moveTail(TailMove reached) {
+  private void moveStart(Reclaim reached) {
     boolean clean = stopping != null && !isWriting() && reached.endPosition == ring.endPosition();
     if (clean) {
       endWrites();
     }
-    JournalHeader head = ring.head().withTail(reached.nextGroup, reached.endPosition, clean);
+    JournalHeader head = ring.head().withStart(reached.nextGroup, reached.endPosition, clean);
     writeHead(
         upgrade.applyTo(head),
         () -> {
           checkpoint = null;
-          LOG.debug("{}: the journal's tail moved to group {}", disk.path(), reached.nextGroup);
+          LOG.debug("{}: the journal's start moved to group {}", disk.path(), reached.nextGroup);
           if (clean) {
             stopped(null);
           } else {
@@ -351,7 +351,7 @@ public final class Journal {
         && failure == null
         && stopping == null
         && checkpoint == null
-        && ring.isContiguousFrom(ring.head().tailPosition());
+        && ring.isContiguousFrom(ring.head().startPosition());
   }
 
   private void useGrown() {
@@ -418,7 +418,7 @@ public final class Journal {
 
     @Override
     public boolean releaseBefore(long position) {
-      if (ring.head().tailPosition() < position) {
+      if (ring.head().startPosition() < position) {
         beginCheckpoint();
         return false;
       }
@@ -462,13 +462,14 @@ public final class Journal {
     }
   }
 
-  /// A journal checkpoint in progress: files are being synced so that the tail can advance.
-  private static final class TailMove {
+  /// A journal checkpoint in progress: files are being synced so that the journal's start can
+  /// advance.
+  private static final class Reclaim {
     private final long nextGroup;
     private final long endPosition;
     private int writersLeft;
 
-    TailMove(long nextGroup, long endPosition, int writersLeft) {
+    Reclaim(long nextGroup, long endPosition, int writersLeft) {
       this.nextGroup = nextGroup;
       this.endPosition = endPosition;
       this.writersLeft = writersLeft;

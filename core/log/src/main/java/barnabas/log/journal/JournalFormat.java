@@ -56,7 +56,7 @@ public final class JournalFormat {
 
   private static final int HEAD_MAGIC = 0x424A_4844;
   private static final int GROUP_MAGIC = 0x424A_4752;
-  private static final int TAIL = 72;
+  private static final int TAGS_POSITION = 72;
 
   private JournalFormat() {}
 
@@ -83,14 +83,14 @@ public final class JournalFormat {
     block.putLong(24, head.runId());
     block.putLong(32, head.capacityBytes());
     block.putLong(40, head.basePosition());
-    block.putLong(48, head.tailGroup());
-    block.putLong(56, head.tailPosition());
+    block.putLong(48, head.startGroup());
+    block.putLong(56, head.startPosition());
     block.putInt(64, head.groupBytesMax());
     if (head.version() != FIRST_VERSION) {
       block.putInt(68, head.groupVersion());
-      Writer tail = new Writer();
-      tail.unknownTags(head.tags());
-      block.put(TAIL, tail.toBuffer(), 0, tail.size());
+      Writer tags = new Writer();
+      tags.unknownTags(head.tags());
+      block.put(TAGS_POSITION, tags.toBuffer(), 0, tags.size());
     }
     block.putInt(4, crc(new CRC32C(), block, 8, Folder.BLOCK_BYTES - 8));
   }
@@ -133,7 +133,8 @@ public final class JournalFormat {
         block.getInt(12) == 1,
         version == FIRST_VERSION
             ? List.of()
-            : new Reader(block.slice(TAIL, Folder.BLOCK_BYTES - TAIL)).unknownTags());
+            : new Reader(block.slice(TAGS_POSITION, Folder.BLOCK_BYTES - TAGS_POSITION))
+                .unknownTags());
   }
 
   static void putGroupHead(CRC32C crc, ByteBuffer buffer, GroupHeader head) {

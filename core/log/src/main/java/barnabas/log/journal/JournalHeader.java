@@ -8,16 +8,16 @@ import java.util.List;
 /// both copies in turn, so that one is always intact.
 ///
 /// @param version of the header's format
-/// @param groupVersion of the format of the groups and frames after the tail
+/// @param groupVersion of the format of the groups and frames from the journal's start on
 /// @param generation counts the versions of the header
 /// @param runId chosen randomly at each startup, so that groups of an earlier run are never
 ///   mistaken for this one's
 /// @param capacityBytes of the ring, without the headers
 /// @param basePosition the stream position that lies at the ring's beginning
-/// @param tailGroup the number of the first group that is still needed
-/// @param tailPosition its stream position
+/// @param startGroup the number of the first group that is still needed
+/// @param startPosition its stream position
 /// @param groupBytesMax no group is larger
-/// @param clean whether nothing follows the tail: the journal was stopped, not killed
+/// @param clean whether nothing follows the journal's start: the journal was stopped, not killed
 /// @param tags tagged fields written by a later release
 public record JournalHeader(
     int version,
@@ -26,8 +26,8 @@ public record JournalHeader(
     long runId,
     long capacityBytes,
     long basePosition,
-    long tailGroup,
-    long tailPosition,
+    long startGroup,
+    long startPosition,
     int groupBytesMax,
     boolean clean,
     List<UnknownTag> tags) {
@@ -52,13 +52,13 @@ public record JournalHeader(
 
   /// Whether the values are plausible. The sizes determine how much memory recovery allocates.
   boolean isPossible() {
-    return (capacityBytes | groupBytesMax | basePosition | tailPosition) % Folder.BLOCK_BYTES == 0
+    return (capacityBytes | groupBytesMax | basePosition | startPosition) % Folder.BLOCK_BYTES == 0
         && 0 < groupBytesMax
         && groupBytesMax <= JournalSettings.GROUP_BYTES_LIMIT
         && groupBytesMax <= capacityBytes
         && 0 <= basePosition
-        && basePosition <= tailPosition
-        && tailPosition < Long.MAX_VALUE / 2;
+        && basePosition <= startPosition
+        && startPosition < Long.MAX_VALUE / 2;
   }
 
   /// The same in the newest version of its format.
@@ -79,15 +79,15 @@ public record JournalHeader(
         runId,
         capacityBytes,
         basePosition,
-        tailGroup,
-        tailPosition,
+        startGroup,
+        startPosition,
         groupBytesMax,
         clean,
         tags);
   }
 
   /// The next head of the same run.
-  JournalHeader withTail(long group, long position, boolean nothingFollows) {
+  JournalHeader withStart(long group, long position, boolean nothingFollows) {
     return new JournalHeader(
         version,
         groupVersion,
@@ -120,7 +120,7 @@ public record JournalHeader(
 
   /// A copy with a larger ring. The live data must not wrap around the ring's end.
   JournalHeader grown(long newCapacityBytes) {
-    long newBasePosition = tailPosition - offsetInRing(tailPosition);
+    long newBasePosition = startPosition - offsetInRing(startPosition);
     return new JournalHeader(
         version,
         groupVersion,
@@ -128,8 +128,8 @@ public record JournalHeader(
         runId,
         newCapacityBytes,
         newBasePosition,
-        tailGroup,
-        tailPosition,
+        startGroup,
+        startPosition,
         groupBytesMax,
         clean,
         tags);

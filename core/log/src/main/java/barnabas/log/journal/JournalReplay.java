@@ -55,8 +55,8 @@ public final class JournalReplay {
     this.head = head;
     this.settings = settings;
     this.searchedBytes = searchedBytes;
-    this.nextGroup = head.tailGroup();
-    this.endPosition = head.tailPosition();
+    this.nextGroup = head.startGroup();
+    this.endPosition = head.startPosition();
     this.read = head.clean();
   }
 
@@ -155,7 +155,7 @@ public final class JournalReplay {
   /// Whether a used journal was stopped, which follows a checkpoint. Unlike the clean-shutdown
   /// marker, this outlasts an interrupted start. Groups can be released before any checkpoint.
   public boolean followsCheckpoint() {
-    return head.clean() && head.tailPosition() > 0;
+    return head.clean() && head.startPosition() > 0;
   }
 
   /// Visits every intact batch since the last checkpoint, across all logs, in write order. This may
@@ -233,7 +233,7 @@ public final class JournalReplay {
   /// @param runId a random number
   /// @param groupMin the highest journal floor of the logs. A damaged ring may have lost the groups
   ///   up to it, and a log would ignore new entries that reused their numbers.
-  public JournalStart finish(long runId, long groupMin) throws IOException {
+  public ReplayedRing finish(long runId, long groupMin) throws IOException {
     if (!read) {
       throw new IllegalStateException("the journal was not replayed");
     }
@@ -247,7 +247,7 @@ public final class JournalReplay {
     JournalHeader begun =
         head.forRun(runId, Math.max(nextGroup, groupMin), endPosition, settings.groupBytesMax());
     new JournalRing(file, begun).writeHead(begun);
-    return new JournalStart(file, begun);
+    return new ReplayedRing(file, begun);
   }
 
   /// Notes an invalid last group, unless its place has no trace of it.
@@ -258,7 +258,7 @@ public final class JournalReplay {
       boolean allLegible,
       Visitor visitor)
       throws IOException {
-    long ringEnd = head.tailPosition() + head.capacityBytes();
+    long ringEnd = head.startPosition() + head.capacityBytes();
     if (group == null && (endPosition == ringEnd || !hasFirstFrame(window))) {
       return;
     }

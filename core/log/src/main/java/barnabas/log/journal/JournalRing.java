@@ -45,8 +45,8 @@ public final class JournalRing {
     this.head = head;
     this.group = new JournalGroup(head.groupBytesMax(), true);
     slots.add(group);
-    this.nextGroup = head.tailGroup();
-    this.endPosition = head.tailPosition();
+    this.nextGroup = head.startGroup();
+    this.endPosition = head.startPosition();
   }
 
   JournalHeader head() {
@@ -67,9 +67,9 @@ public final class JournalRing {
     return endPosition;
   }
 
-  /// The size of the live data, from the tail to the end.
+  /// The size of the live data, from the journal's start to its end.
   long liveBytes() {
-    return endPosition - head.tailPosition();
+    return endPosition - head.startPosition();
   }
 
   int writesInFlight() {
@@ -98,7 +98,7 @@ public final class JournalRing {
   /// Adds one loop's consecutive frames to the current group, as far as the group and the ring have
   /// space, and returns their number.
   int gather(List<FrameBuffer.Frame> frames) {
-    long limit = (erasing ? erasedPosition : head.tailPosition()) + head.capacityBytes();
+    long limit = (erasing ? erasedPosition : head.startPosition()) + head.capacityBytes();
     return group.add(frames, (int) Math.min(group.capacity(), limit - endPosition - inFlightBytes));
   }
 
@@ -161,7 +161,7 @@ public final class JournalRing {
   /// Reserves the oldest piece before a position. The task overwrites the piece with zeros, and
   /// returns its size.
   Disk.Task<Long> beginErasure(long toPosition) {
-    Invariant.ordered(toPosition, head.tailPosition(), "only released groups may be erased", head);
+    Invariant.ordered(toPosition, head.startPosition(), "only released groups may be erased", head);
     erasedPosition = oldestPosition();
     erasing = true;
     long from = head.filePosition(erasedPosition) - JournalFormat.HEADS_BYTES;
@@ -174,9 +174,9 @@ public final class JournalRing {
     erasing = false;
   }
 
-  /// Whether the live data from this tail on does not wrap around the ring's end.
-  boolean isContiguousFrom(long tailPosition) {
-    return endPosition - tailPosition <= head.bytesToRingEnd(tailPosition);
+  /// Whether the live data from this position on does not wrap around the ring's end.
+  boolean isContiguousFrom(long startPosition) {
+    return endPosition - startPosition <= head.bytesToRingEnd(startPosition);
   }
 
   /// Writes zeros into a piece of the ring, or of the file that is to become part of it. Blocks.

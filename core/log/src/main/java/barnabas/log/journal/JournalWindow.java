@@ -22,7 +22,7 @@ final class JournalWindow {
     this.file = file;
     this.head = head;
     this.buffer = Folder.alignedBuffer(head.groupBytesMax() + READ_AHEAD_BYTES);
-    this.from = head.tailPosition();
+    this.from = head.startPosition();
     this.to = from;
   }
 
@@ -53,7 +53,7 @@ final class JournalWindow {
   }
 
   private JournalFormat.@Nullable GroupHeader groupHeadAt(long position) throws IOException {
-    if (position - head.tailPosition() + Folder.BLOCK_BYTES > head.capacityBytes()) {
+    if (position - head.startPosition() + Folder.BLOCK_BYTES > head.capacityBytes()) {
       return null;
     }
     require(position, Folder.BLOCK_BYTES);
@@ -65,7 +65,7 @@ final class JournalWindow {
             && found.length() >= JournalFormat.GROUP_HEAD_BYTES
             && found.length() <= head.groupBytesMax()
             && JournalFormat.blocks(found.length())
-                <= head.capacityBytes() - (position - head.tailPosition());
+                <= head.capacityBytes() - (position - head.startPosition());
     return belongsHere ? found : null;
   }
 
@@ -75,7 +75,7 @@ final class JournalWindow {
       return;
     }
     keepFrom(position);
-    long ringEnd = head.tailPosition() + head.capacityBytes();
+    long ringEnd = head.startPosition() + head.capacityBytes();
     while (to < Math.min(from + buffer.capacity(), ringEnd)) {
       long space = Math.min(from + buffer.capacity(), ringEnd) - to;
       int count = (int) Math.min(space, head.bytesToRingEnd(to));

@@ -62,7 +62,7 @@ record AbortedPage(long firstOffset, long lastOffset, int checksum, @Nullable By
             ChecksummedFile.VERSION,
             out -> {
               out.bytes(entries.duplicate(), false);
-              ChecksummedFile.tail(ChecksummedFile.VERSION, out, List.of());
+              ChecksummedFile.tags(ChecksummedFile.VERSION, out, List.of());
             });
     return LogTasks.storeAborted(folder, log, lastOffset, bytes);
   }
@@ -82,7 +82,7 @@ record AbortedPage(long firstOffset, long lastOffset, int checksum, @Nullable By
 
   private static ByteBuffer decode(int version, Reader in) {
     ByteBuffer entries = in.bytes(false).slice();
-    ChecksummedFile.tail(version, in);
+    ChecksummedFile.tags(version, in);
     return entries;
   }
 

@@ -126,7 +126,7 @@ public final class ProducerSnapshot {
     if (version >= TRANSACTIONS_SINCE) {
       writeTransaction(out, entry);
     }
-    ChecksummedFile.tail(version, out, tags(entry));
+    ChecksummedFile.tags(version, out, tags(entry));
     ChecksummedFile.endEntry(version, out, begin);
   }
 
@@ -138,7 +138,7 @@ public final class ProducerSnapshot {
     if (version >= TRANSACTIONS_SINCE && in.bool()) {
       readTransaction(in, entry);
     }
-    entry.tags = ChecksummedFile.tail(version, in);
+    entry.tags = ChecksummedFile.tags(version, in);
     if (!entry.tags.isEmpty() && entry.tags.getFirst().tag() == STORED_SEQUENCES_TAG) {
       readStoredSequences(new Reader(entry.tags.getFirst().bytes().duplicate()), entry);
       entry.tags = List.copyOf(entry.tags.subList(1, entry.tags.size()));

@@ -10,7 +10,7 @@ import barnabas.log.file.SyncBatch;
 import barnabas.log.journal.JournalFrame;
 import barnabas.log.journal.JournalReplay;
 import barnabas.log.journal.JournalSettings;
-import barnabas.log.journal.JournalStart;
+import barnabas.log.journal.ReplayedRing;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,7 +54,7 @@ public final class DirectoryRecovery {
   /// @param checkpointed the logs that may have an entry in the stored checkpoint
   /// @param slots the slots of the summaries by their number; null where one is free
   public record Recovered(
-      JournalStart journal,
+      ReplayedRing journal,
       boolean clean,
       Map<LogId, RecoveredLog> logs,
       List<LogId> futures,

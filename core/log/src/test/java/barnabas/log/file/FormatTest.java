@@ -107,8 +107,8 @@ class FormatTest {
         head.runId(),
         head.capacityBytes(),
         head.basePosition(),
-        head.tailGroup(),
-        head.tailPosition(),
+        head.startGroup(),
+        head.startPosition(),
         head.groupBytesMax(),
         head.clean(),
         TAGS);

@@ -69,9 +69,9 @@ public final class JournalRig {
   /// Starts the journal as a log directory would; false if the power went meanwhile.
   public boolean start() {
     replayed.clear();
-    List<JournalStart> places = new ArrayList<>();
+    List<ReplayedRing> places = new ArrayList<>();
     List<DiskFile> opened = new ArrayList<>();
-    Disk.Task<JournalStart> recovery =
+    Disk.Task<ReplayedRing> recovery =
         folder -> {
           for (int i = 0; i < fileCount; i++) {
             opened.add(folder.open("log-" + i));

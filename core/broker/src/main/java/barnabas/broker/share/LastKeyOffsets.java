@@ -4,7 +4,7 @@ import barnabas.world.Invariant;
 
 /// The offset of the last unfinished record of each key: a hash table with linear probing, which
 /// needs no object for a key. Owned by [PendingRecords].
-final class KeyTails {
+final class LastKeyOffsets {
   static final long NONE = -1;
 
   private static final int SLOTS_MIN = 16;
@@ -31,7 +31,7 @@ final class KeyTails {
   void remove(long key) {
     int mask = keys.length - 1;
     int free = find(key);
-    Invariant.check(keys[free] == key, "a key must have a tail", "the keys");
+    Invariant.check(keys[free] == key, "a key must have a last offset", "the keys");
     for (int slot = (free + 1) & mask; keys[slot] != 0; slot = (slot + 1) & mask) {
       if (((slot - home(keys[slot])) & mask) >= ((slot - free) & mask)) {
         keys[free] = keys[slot];
