@@ -235,7 +235,7 @@ final class CompactedDivergenceTest {
   @CsvSource({
     "leader.Followers, mustCopyAgain, aFollowerThatHasCopiedOnlyACompactedPrefixGetsBackItsRecords",
     "leader.LeaderDamage, overlaps, aFollowerThatReturnsAfterManyFailedRepairsKeepsTheOnlyIntactCopy",
-    "repair.RemoteDonor, isInSync, aWaitingFollowerRepairsTheFirstBatchOfAForgottenEpoch",
+    "repair.BrokerDonor, isInSync, aWaitingFollowerRepairsTheFirstBatchOfAForgottenEpoch",
     "follower.Follower, isOvertakenByPurge, aFollowerStartsOverIfARepairPurgesATombstoneThatItHasYetToCopy"
   })
   void aTestRevealsAMissingSafeguard(String type, String method, String test) throws Exception {

@@ -413,7 +413,7 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
   private void makeDurable(Append append) {
     boolean needsSync =
         relaxedEnd > offsets.synced() || !environment.journal().accepts(append.size);
-    if (needsSync && !append.awaited && environment.disk().isRemote()) {
+    if (needsSync && !append.awaited && environment.disk().isNetworkVolume()) {
       relaxedEnd = append.endOffset;
       unsynced.forEach(tail -> tail.sync(Priority.BACKGROUND));
     } else if (needsSync) {

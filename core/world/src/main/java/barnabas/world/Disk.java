@@ -14,8 +14,8 @@ import java.nio.ByteBuffer;
 /// A [DiskFile] or [Folder] method that may block is called only inside a task.
 public interface Disk {
 
-  /// A device whose fastest synced write takes this long counts as remote, like a cloud volume.
-  long REMOTE_NANOS = 250_000;
+  /// A device whose fastest synced write takes this long counts as a network volume.
+  long NETWORK_VOLUME_NANOS = 250_000;
 
   /// The path of the directory, for logs and DescribeLogDirs.
   String path();
@@ -49,14 +49,14 @@ public interface Disk {
     return 0;
   }
 
-  /// See [#REMOTE_NANOS]. Callable on any loop.
-  default boolean isRemote() {
-    return latencyNanos() >= REMOTE_NANOS;
+  /// See [#NETWORK_VOLUME_NANOS]. Callable on any loop.
+  default boolean isNetworkVolume() {
+    return latencyNanos() >= NETWORK_VOLUME_NANOS;
   }
 
   /// Whether writes to a durable file should overlap. Callable on any loop.
   default boolean allowsOverlap() {
-    return isRemote();
+    return isNetworkVolume();
   }
 
   /// Like [#run], for tasks that may come by the thousand, such as creating a topic's folders.

@@ -59,8 +59,8 @@ public interface DiskFile extends ReadableFile {
   /// Closes the file once the last slice of it is released. Callable on a loop and in a task.
   void close();
 
-  /// Reads a range into the page cache, if sending it would wait for a remote device. Callable on a
-  /// loop.
+  /// Reads a range into the page cache, if sending it would wait for a network volume. Callable on
+  /// a loop.
   ///
   /// @param done runs on `owner` after the read, even a failed one
   /// @return false if there is nothing to read, and `done` will not run

@@ -367,8 +367,8 @@ public final class Shard {
     if (Features.reached(image, Features.UNLOADING_LEVEL)) {
       logs.enableUnloading(image.replicas().of(links.nodeId()));
     }
-    if (Features.reached(image, Features.REMOTE_GROUPS_LEVEL)) {
-      logs.allowRemoteGroups();
+    if (Features.reached(image, Features.NETWORK_VOLUME_GROUPS_LEVEL)) {
+      logs.allowNetworkVolumeGroups();
     }
     partitions.apply(delta);
     countPartitionHeap();

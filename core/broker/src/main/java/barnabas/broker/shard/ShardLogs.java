@@ -73,10 +73,11 @@ public final class ShardLogs implements Logs {
     registries.forEach(registry -> registry.enableUnloading(brokerReplicas));
   }
 
-  void allowRemoteGroups() {
+  void allowNetworkVolumeGroups() {
     if (!remoteGroupsAllowed) {
       remoteGroupsAllowed = true;
-      registries.forEach(each -> Objects.requireNonNull(directoryOf.get(each)).allowRemoteGroups());
+      registries.forEach(
+          each -> Objects.requireNonNull(directoryOf.get(each)).allowNetworkVolumeGroups());
     }
   }
 

@@ -206,9 +206,9 @@ public final class LogDirectory {
     return clean;
   }
 
-  /// See [Journal#allowRemoteGroups].
-  public void allowRemoteGroups() {
-    journal.allowRemoteGroups();
+  /// See [Journal#allowNetworkVolumeGroups].
+  public void allowNetworkVolumeGroups() {
+    journal.allowNetworkVolumeGroups();
   }
 
   /// The path, for logs. Callable on any loop.

@@ -30,7 +30,7 @@ public final class Journal {
   private static final long GROWTH_PAUSE_MS = 5;
 
   /// Leaves most of a small volume's bandwidth to the appends, while the ring suffices.
-  private static final long REMOTE_GROWTH_PAUSE_MS = 25;
+  private static final long NETWORK_VOLUME_GROWTH_PAUSE_MS = 25;
 
   /// The largest group that the loop may write itself. Other threads write larger ones while the
   /// loop continues.
@@ -130,13 +130,13 @@ public final class Journal {
     continueUpgrade();
   }
 
-  /// Allows overlapping writes and compressed frames, if the device is remote. Release 0.3 cannot
-  /// open the directory afterwards. Callable on any loop.
-  public void allowRemoteGroups() {
+  /// Allows overlapping writes and compressed frames, on a network volume. Release 0.3 cannot open
+  /// the directory afterwards. Callable on any loop.
+  public void allowNetworkVolumeGroups() {
     if (disk.allowsOverlap()) {
       loop.post(
           () -> {
-            upgrade.requestRemoteGroups();
+            upgrade.requestNetworkVolumeGroups();
             continueUpgrade();
           });
     }
@@ -163,7 +163,10 @@ public final class Journal {
   /// Writes a group, unless the queue is empty, enough writes are in flight, or the ring is full.
   private void write() {
     boolean overlaps =
-        upgrade.allowsOverlap() && disk.isRemote() && !latency.isSaturated() && !needsPause();
+        upgrade.allowsOverlap()
+            && disk.isNetworkVolume()
+            && !latency.isSaturated()
+            && !needsPause();
     if (paused
         || failure != null
         || ring.writesInFlight() >= (overlaps ? JournalRing.WRITES_MAX : 1)) {
@@ -333,8 +336,8 @@ public final class Journal {
             count -> {
               long filled = filledBytes + count;
               long pauseMs =
-                  disk.isRemote() && !latency.isSaturated() && checkpoint == null
-                      ? REMOTE_GROWTH_PAUSE_MS
+                  disk.isNetworkVolume() && !latency.isSaturated() && checkpoint == null
+                      ? NETWORK_VOLUME_GROWTH_PAUSE_MS
                       : GROWTH_PAUSE_MS;
               loop.after(filled < toBytes ? pauseMs : 0, () -> grow(filled, toBytes));
             },

@@ -51,8 +51,8 @@ public final class JournalFormat {
   static final int GROUP_VERSION = 1;
 
   /// The group version with overlapping groups and compressed frames. It is set only in a finalized
-  /// cluster, on a remote device.
-  static final int REMOTE_GROUP_VERSION = 2;
+  /// cluster, on a network volume.
+  static final int NETWORK_VOLUME_GROUP_VERSION = 2;
 
   private static final int HEAD_MAGIC = 0x424A_4844;
   private static final int GROUP_MAGIC = 0x424A_4752;
@@ -110,7 +110,7 @@ public final class JournalFormat {
     UnknownFormatException.check(FILE, version, FIRST_VERSION, SUMMARIES_VERSION);
     int groupVersion = version == FIRST_VERSION ? GROUP_VERSION : block.getInt(68);
     UnknownFormatException.check(
-        FILE + ": a group", groupVersion, GROUP_VERSION, REMOTE_GROUP_VERSION);
+        FILE + ": a group", groupVersion, GROUP_VERSION, NETWORK_VOLUME_GROUP_VERSION);
     try {
       JournalHeader head = fields(block, version, groupVersion);
       return head.isPossible() ? head : null;

@@ -21,7 +21,7 @@ final class JournalUpgrade {
   private final Disk disk;
   private final Loop loop;
   private final List<Runnable> afterSummaries = new ArrayList<>(0);
-  private boolean remoteGroupsWanted;
+  private boolean networkVolumeGroupsWanted;
   private boolean codecRequested;
   private boolean codecLoaded;
 
@@ -35,12 +35,12 @@ final class JournalUpgrade {
     afterSummaries.add(done);
   }
 
-  void requestRemoteGroups() {
-    remoteGroupsWanted = true;
+  void requestNetworkVolumeGroups() {
+    networkVolumeGroupsWanted = true;
   }
 
   boolean isDue() {
-    return !afterSummaries.isEmpty() || (remoteGroupsWanted && !allowsOverlap());
+    return !afterSummaries.isEmpty() || (networkVolumeGroupsWanted && !allowsOverlap());
   }
 
   /// The header with the requested versions.
@@ -48,7 +48,7 @@ final class JournalUpgrade {
     return isDue()
         ? head.atLeast(
             afterSummaries.isEmpty() ? 0 : JournalFormat.SUMMARIES_VERSION,
-            remoteGroupsWanted ? JournalFormat.REMOTE_GROUP_VERSION : 0)
+            networkVolumeGroupsWanted ? JournalFormat.NETWORK_VOLUME_GROUP_VERSION : 0)
         : head;
   }
 
@@ -62,7 +62,8 @@ final class JournalUpgrade {
   }
 
   boolean allowsOverlap() {
-    return remoteGroupsWanted && ring.head().groupVersion() >= JournalFormat.REMOTE_GROUP_VERSION;
+    return networkVolumeGroupsWanted
+        && ring.head().groupVersion() >= JournalFormat.NETWORK_VOLUME_GROUP_VERSION;
   }
 
   boolean allowsCompression() {

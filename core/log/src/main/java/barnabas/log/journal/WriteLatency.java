@@ -33,7 +33,9 @@ final class WriteLatency {
     averageBytes += (bytes - averageBytes) / 8;
 
     long limit =
-        disk.isRemote() ? Math.max(QUEUED_NANOS, 3 * disk.latencyNanos()) : LOCAL_QUEUED_NANOS;
+        disk.isNetworkVolume()
+            ? Math.max(QUEUED_NANOS, 3 * disk.latencyNanos())
+            : LOCAL_QUEUED_NANOS;
     quietGroups = saturated && bytes < settings.busyGroupBytes() / 8 ? quietGroups + 1 : 0;
     // One stall is no queue.
     averageNanos += (Math.min(nanos, 3 * limit) - averageNanos) / 8;
@@ -57,7 +59,7 @@ final class WriteLatency {
 
   WriteMode mode(boolean mayCompress) {
     return saturated
-        ? new WriteMode(bypassBytesMin(), mayCompress && disk.isRemote())
+        ? new WriteMode(bypassBytesMin(), mayCompress && disk.isNetworkVolume())
         : WriteMode.PLAIN;
   }
 

@@ -152,7 +152,7 @@ final class CrashRig {
     }
     directory = opened.getFirst();
     if (isOnVolume()) {
-      directory.allowRemoteGroups();
+      directory.allowNetworkVolumeGroups();
     }
     headDamaged = false;
     for (int i = 0; i < LOOPS; i++) {

@@ -28,7 +28,7 @@ final class JournalEraserTest {
       rig.start();
       for (int round = 0; round < 4; round++) {
         if (random.chance(50)) {
-          rig.journal.allowRemoteGroups();
+          rig.journal.allowNetworkVolumeGroups();
         }
         appendFor(rig, random.nextInt(300));
         rig.world.runFor(50);

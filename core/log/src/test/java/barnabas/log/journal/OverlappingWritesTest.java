@@ -89,7 +89,7 @@ final class OverlappingWritesTest {
   }
 
   private void allowOverlap() {
-    rig.journal.allowRemoteGroups();
+    rig.journal.allowNetworkVolumeGroups();
     rig.runFor(50);
   }
 

@@ -26,12 +26,12 @@ final class ProducerRepair {
   private final RepairAccess access;
   private final long missedOffset;
   private final long committedOffset;
-  private final ArrayDeque<RemoteDonor> donors;
+  private final ArrayDeque<BrokerDonor> donors;
   private final Consumer<@Nullable String> ended;
   private final List<String> reasons = new ArrayList<>();
 
   /// @param ended receives why the attempt failed; null if it succeeded
-  ProducerRepair(LocalReplica replica, List<RemoteDonor> donors, Consumer<@Nullable String> ended) {
+  ProducerRepair(LocalReplica replica, List<BrokerDonor> donors, Consumer<@Nullable String> ended) {
     PartitionLog log = Objects.requireNonNull(replica.log());
     this.replica = replica;
     this.access = RepairAccess.of(log);
@@ -42,14 +42,14 @@ final class ProducerRepair {
   }
 
   void run() {
-    if (donors.pollFirst() instanceof RemoteDonor donor) {
+    if (donors.pollFirst() instanceof BrokerDonor donor) {
       donor.fetchProducers(missedOffset, committedOffset, given -> take(donor, given));
     } else {
       ended.accept("no replica has their producers " + reasons);
     }
   }
 
-  private void take(RemoteDonor donor, CopyGiven given) {
+  private void take(BrokerDonor donor, CopyGiven given) {
     if (restore(donor, given) instanceof String refusal) {
       reasons.add(donor.name() + ": " + refusal);
       run();
@@ -61,7 +61,7 @@ final class ProducerRepair {
   }
 
   /// Returns why the response is of no use, or null.
-  private @Nullable String restore(RemoteDonor donor, CopyGiven given) {
+  private @Nullable String restore(BrokerDonor donor, CopyGiven given) {
     if (access.isStale()) {
       return "the log changed during the repair";
     }

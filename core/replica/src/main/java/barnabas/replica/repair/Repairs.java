@@ -102,7 +102,7 @@ public final class Repairs {
       nextTurn();
       return;
     }
-    List<RemoteDonor> donors = donors(job.replica);
+    List<BrokerDonor> donors = donors(job.replica);
     job.activeReplicas = activeReplicas(job.replica);
     if (job.fetchesProducers != lacksDeletedProducers(job.replica)) {
       job.fetchesProducers = !job.fetchesProducers;
@@ -112,8 +112,8 @@ public final class Repairs {
     Consumer<@Nullable String> ended =
         reason -> {
           job.completeAttempts =
-              donors.stream().anyMatch(RemoteDonor::isUnavailable) ? 0 : job.completeAttempts + 1;
-          donors.forEach(RemoteDonor::hangUp);
+              donors.stream().anyMatch(BrokerDonor::isUnavailable) ? 0 : job.completeAttempts + 1;
+          donors.forEach(BrokerDonor::hangUp);
           nextTurn();
           ended(job, damage, reason);
         };
@@ -141,14 +141,14 @@ public final class Repairs {
   }
 
   /// In-sync replicas come first.
-  private List<RemoteDonor> donors(LocalReplica replica) {
+  private List<BrokerDonor> donors(LocalReplica replica) {
     Set<Integer> brokers = new LinkedHashSet<>(replica.leadership().inSync());
     brokers.addAll(replica.leadership().replicas());
     brokers.remove(cluster.links().nodeId());
     return brokers.stream()
         .map(
             id ->
-                new RemoteDonor(
+                new BrokerDonor(
                     replica,
                     id,
                     context.image().isActive(id) ? cluster.peer(id) : null,

@@ -6,7 +6,7 @@
 ///
 /// ```
 /// broker with the damage                                 donor
-/// Repairs --> LogRepair --> RemoteDonor -- CopyWanted --> RepairService reads its log
+/// Repairs --> LogRepair --> BrokerDonor -- CopyWanted --> RepairService reads its log
 ///                                       <-- CopyGiven --
 /// ```
 ///

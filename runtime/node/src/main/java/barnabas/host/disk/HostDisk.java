@@ -129,7 +129,7 @@ public final class HostDisk implements Disk {
     var _ =
         spaceChecks.scheduleWithFixedDelay(
             () -> {
-              clock.tick(budget.isRemote());
+              clock.tick(budget.isNetworkVolume());
               writeBehind.tick(System.nanoTime());
               stalls.tick();
               space = space(directory);
@@ -224,7 +224,7 @@ public final class HostDisk implements Disk {
   public <T> void run(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
     // On a local disk, the few flushes of each loop need no further limit.
     if (task instanceof Prioritized<T>(Priority priority, Task<T> plain)
-        && (priority != Priority.FLUSH || budget.isRemote())) {
+        && (priority != Priority.FLUSH || budget.isNetworkVolume())) {
       Task<T> limited = files -> IoBudget.with(priority, () -> plain.run(files));
       runOn(priority == Priority.BACKGROUND ? background : threads, owner, lane, limited, outcome);
       return;
@@ -275,7 +275,7 @@ public final class HostDisk implements Disk {
   /// Linux reports a failed write through the page cache to only one of several writers.
   @Override
   public boolean allowsOverlap() {
-    return hasDirectIo() && budget.isRemote();
+    return hasDirectIo() && budget.isNetworkVolume();
   }
 
   @Override

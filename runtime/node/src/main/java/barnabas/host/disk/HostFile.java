@@ -93,7 +93,7 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
 
   @Override
   public int read(long position, ByteBuffer target) throws IOException {
-    if (target.hasRemaining() && IoBudget.applies() && disk.budget.isRemote()) {
+    if (target.hasRemaining() && IoBudget.applies() && disk.budget.isNetworkVolume()) {
       int aheadBytes = isWarm(position, target.remaining()) ? 0 : disk.budget.readAheadBytes();
       readInIfCold(new Range(position, Math.max(target.remaining(), aheadBytes)));
     }
@@ -135,7 +135,9 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
           channel.force(false);
         }
         disk.budget.synced(size, System.nanoTime() - beganNanos);
-      } else if (size >= IoBudget.BYTES_MIN && disk.budget.isRemote() && IoBudget.applies()) {
+      } else if (size >= IoBudget.BYTES_MIN
+          && disk.budget.isNetworkVolume()
+          && IoBudget.applies()) {
         inPieces(position, sources, this::writeThrough);
       } else {
         GatherWrites.writeEach(channel, position, sources);
@@ -353,7 +355,7 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
 
   @Override
   public boolean preload(Loop owner, long position, int size, Runnable done) {
-    if (!disk.isRemote() || isWarm(position, size)) {
+    if (!disk.isNetworkVolume() || isWarm(position, size)) {
       return false;
     }
     // A failure recurs when the range is sent, and is reported then.
@@ -427,7 +429,7 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
 
   /// Brings a range into the page cache, and returns the number of its bytes that the file has.
   private int load(Range range, WritableByteChannel sink) throws IOException {
-    if (disk.budget.isRemote()) {
+    if (disk.budget.isNetworkVolume()) {
       disk.optimizations.prefetch(name(), range.position, range.size);
     }
     int total = 0;

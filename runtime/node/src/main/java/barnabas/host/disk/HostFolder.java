@@ -177,14 +177,14 @@ public final class HostFolder implements Folder {
 
   @Override
   public void sync(List<DiskFile> files) throws IOException {
-    if (files.size() > 1 && disk.budget.isRemote()) {
+    if (files.size() > 1 && disk.budget.isNetworkVolume()) {
       List<HostFile> own = files.stream().map(HostFile.class::cast).toList();
       for (HostFile file : own) {
         file.writeBacklog();
       }
       writeBack(own.stream().map(HostFile::name).toList());
     }
-    if (files.size() < (disk.isRemote() ? SYNCS_AT_ONCE_MIN : LOCAL_SYNCS_AT_ONCE_MIN)) {
+    if (files.size() < (disk.isNetworkVolume() ? SYNCS_AT_ONCE_MIN : LOCAL_SYNCS_AT_ONCE_MIN)) {
       Folder.super.sync(files);
       return;
     }

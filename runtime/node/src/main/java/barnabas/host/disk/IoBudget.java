@@ -85,9 +85,9 @@ public final class IoBudget {
     return PRIORITY.get() != null;
   }
 
-  /// See [Disk#REMOTE_NANOS].
-  boolean isRemote() {
-    return idleNanos >= Disk.REMOTE_NANOS;
+  /// See [Disk#NETWORK_VOLUME_NANOS].
+  boolean isNetworkVolume() {
+    return idleNanos >= Disk.NETWORK_VOLUME_NANOS;
   }
 
   /// See [Disk#latencyNanos].
@@ -151,8 +151,8 @@ public final class IoBudget {
   synchronized void ended(Request request, long nanos) {
     Invariant.ordered(request.bytes, inFlightBytes, "a request must end once", request);
     used = true;
-    // A response from the page cache says nothing about a remote device.
-    boolean fromDevice = !isRemote() || nanos > idleNanos / 2;
+    // A response from the page cache says nothing about a network volume.
+    boolean fromDevice = !isNetworkVolume() || nanos > idleNanos / 2;
     if (fromDevice) {
       // One stall is no queue.
       requestNanos += (Math.min(nanos, 3 * requestNanos + lateNanos()) - requestNanos) / 4;
@@ -160,7 +160,7 @@ public final class IoBudget {
     boolean limited = 4 * inFlightBytes > limitBytes;
     if (fromDevice && limited && nanos < lateNanos()) {
       limitBytes = Math.min(BYTES_MAX, limitBytes + limitBytes / 32);
-    } else if (isRemote() && nanos > 2 * lateNanos()) {
+    } else if (isNetworkVolume() && nanos > 2 * lateNanos()) {
       shrink();
     }
     inFlightBytes -= request.bytes;
@@ -181,7 +181,7 @@ public final class IoBudget {
   }
 
   private long lateNanos() {
-    return Math.max(LATE_NANOS_MIN, isRemote() ? 2 * idleNanos : 0);
+    return Math.max(LATE_NANOS_MIN, isNetworkVolume() ? 2 * idleNanos : 0);
   }
 
   private void shrink() {

@@ -46,13 +46,13 @@ final class PageCacheEstimate {
 
     /// Called each second.
     ///
-    /// @param remote if so, marks expire: a wrong one would block a loop for the kernel's whole
-    ///   read-ahead
-    void tick(boolean remote) {
+    /// @param networkVolume if so, marks expire: a wrong one would block a loop for the kernel's
+    ///   whole read-ahead
+    void tick(boolean networkVolume) {
       history.addLast(bytes.get());
       if (history.size() > REMOTE_WARM_SECONDS) {
         long oldest = history.removeFirst();
-        expired = remote ? oldest : 0;
+        expired = networkVolume ? oldest : 0;
       }
     }
   }

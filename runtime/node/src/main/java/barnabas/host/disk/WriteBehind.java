@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes a directory's dirty pages back within its [IoBudget]. Otherwise the kernel or a sync
 /// would send them all at once, and synced writes would wait for seconds. Guarded by itself.
 final class WriteBehind {
-  /// A file with more dirty bytes is written back at once, and on a remote device any other after
+  /// A file with more dirty bytes is written back at once, and on a network volume any other after
   /// some seconds.
   private static final int BACKLOG_BYTES = 2 << 20;
 
@@ -66,12 +66,12 @@ final class WriteBehind {
             .map(Dirty::file)
             .filter(file -> !due.contains(file))
             .toList();
-    old.forEach(budget.isRemote() ? due::add : dirty::remove);
+    old.forEach(budget.isNetworkVolume() ? due::add : dirty::remove);
     startWorker();
   }
 
-  /// On a remote device, writes a file's backlog with the caller's priority, and leaves the rest to
-  /// the sync that follows.
+  /// On a network volume, writes a file's backlog with the caller's priority, and leaves the rest
+  /// to the sync that follows.
   void beforeSync(File file) throws IOException {
     for (Dirty piece = takeBacklog(file); piece != null; piece = takeBacklog(file)) {
       Dirty next = piece;
@@ -94,7 +94,7 @@ final class WriteBehind {
   }
 
   private synchronized @Nullable Dirty takeBacklog(File file) {
-    if (budget.isRemote()
+    if (budget.isNetworkVolume()
         && dirtyBytes(file) > (IoBudget.applies() ? IoBudget.BYTES_MIN : FOREGROUND_BYTES_MAX)) {
       return take(file, Math.min(budget.pieceBytes(), FOREGROUND_BYTES_MAX));
     }

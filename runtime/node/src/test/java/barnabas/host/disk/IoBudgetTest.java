@@ -33,7 +33,7 @@ final class IoBudgetTest {
   }
 
   @Test
-  void readsFromThePageCacheDoNotRaiseTheLimitOfARemoteDevice() {
+  void readsFromThePageCacheDoNotRaiseTheLimitOfANetworkVolume() {
     budget.synced(4096, MS);
     round(MS / 50);
 
@@ -43,10 +43,10 @@ final class IoBudgetTest {
   @Test
   void rareFastWritesDoNotMakeAVolumeLocal() {
     IntStream.range(1, 5_000).forEach(i -> budget.synced(4096, i % 300 == 0 ? MS / 8 : MS));
-    assertThat(budget.isRemote()).isTrue();
+    assertThat(budget.isNetworkVolume()).isTrue();
 
     IntStream.range(1, 50).forEach(i -> budget.synced(4096, i % 3 == 0 ? MS / 8 : MS));
-    assertThat(budget.isRemote()).isFalse();
+    assertThat(budget.isNetworkVolume()).isFalse();
   }
 
   @Test

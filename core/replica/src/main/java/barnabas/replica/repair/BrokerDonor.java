@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A source of intact batches on another broker, for one repair attempt. Calls that broker's
 /// [RepairService]. Owned by the partition's loop.
-final class RemoteDonor implements Donor {
+final class BrokerDonor implements Donor {
   private static final long TIMEOUT_MS = 15_000;
 
   private final LocalReplica replica;
@@ -29,7 +29,7 @@ final class RemoteDonor implements Donor {
 
   /// @param replica the damaged one
   /// @param peer null if the broker is down
-  RemoteDonor(LocalReplica replica, int brokerId, @Nullable Peer peer, Links links) {
+  BrokerDonor(LocalReplica replica, int brokerId, @Nullable Peer peer, Links links) {
     this.replica = replica;
     this.brokerId = brokerId;
     this.loop = links.loop();
@@ -84,7 +84,7 @@ final class RemoteDonor implements Donor {
     }
     caller.call(
         wanted::write,
-        RemoteDonor::decode,
+        BrokerDonor::decode,
         TIMEOUT_MS,
         new Caller.Reply<>() {
           @Override
