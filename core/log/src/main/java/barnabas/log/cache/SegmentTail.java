@@ -93,7 +93,8 @@ public final class SegmentTail {
     /// A client waits for it.
     URGENT,
 
-    /// It overtakes a long queue of background flushes, because a checkpoint or a roll waits.
+    /// It overtakes a long queue of background flushes, because a checkpoint, a reclaim or a roll
+    /// waits.
     NEXT,
     /// It takes its turn with the other background flushes.
     BACKGROUND

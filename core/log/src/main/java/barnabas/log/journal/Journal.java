@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// [JournalWriter].
 ///
 /// The journal is a ring file. The next *group* of batches accumulates during a write, so no timer
-/// is needed. Each batch reaches its segment file later, from the write cache. A checkpoint has the
+/// is needed. Each batch reaches its segment file later, from the write cache. A *reclaim* has the
 /// writers flush and sync those files and then advances the journal's start; if the ring is full,
 /// appends wait for that. A failed write or sync is never retried: the journal fails permanently
 /// and takes its directory offline.
@@ -50,7 +50,7 @@ public final class Journal {
   private final JournalUpgrade upgrade;
   private final JournalEraser eraser;
   private final EndMarker endMarker;
-  private @Nullable Reclaim checkpoint;
+  private @Nullable Reclaim reclaim;
   private @Nullable Stopping stopping;
   private @Nullable IOException failure;
   private boolean writeDue;
@@ -145,7 +145,7 @@ public final class Journal {
   private void continueUpgrade() {
     upgrade.complete();
     if (upgrade.isDue() && !isWriting()) {
-      beginCheckpoint();
+      beginReclaim();
     }
   }
 
@@ -219,7 +219,7 @@ public final class Journal {
     }
     endMarker.schedule();
     eraser.schedule();
-    checkpointIfHalfFull();
+    reclaimIfHalfFull();
     if (!inCall) {
       write();
     } else if (!queue.isEmpty()) {
@@ -232,28 +232,28 @@ public final class Journal {
     stopIfIdle();
   }
 
-  private void checkpointIfHalfFull() {
+  private void reclaimIfHalfFull() {
     if (ring.liveBytes() >= ring.head().capacityBytes() / 2 || upgrade.isDue()) {
-      beginCheckpoint();
+      beginReclaim();
     }
   }
 
   /// Not while the ring's header is being replaced, since the next one builds on it.
-  private void beginCheckpoint() {
-    if (checkpoint == null && failure == null && !paused) {
+  private void beginReclaim() {
+    if (reclaim == null && failure == null && !paused) {
       List<JournalWriter> writers = queue.writers();
-      checkpoint = new Reclaim(ring.nextGroup(), ring.endPosition(), writers.size());
+      reclaim = new Reclaim(ring.nextGroup(), ring.endPosition(), writers.size());
       for (JournalWriter writer : writers) {
         writer.loop().post(writer::syncTargets);
       }
       if (writers.isEmpty()) {
-        moveStart(checkpoint);
+        moveStart(reclaim);
       }
     }
   }
 
   private void writerSynced() {
-    Reclaim current = checkpoint;
+    Reclaim current = reclaim;
     if (current != null && failure == null && --current.writersLeft == 0) {
       moveStart(current);
     }
@@ -273,7 +273,7 @@ public final class Journal {
     writeHead(
         upgrade.applyTo(head),
         () -> {
-          checkpoint = null;
+          reclaim = null;
           LOG.debug("{}: the journal's start moved to group {}", disk.path(), reached.nextGroup);
           if (clean) {
             stopped(null);
@@ -281,7 +281,7 @@ public final class Journal {
             continueUpgrade();
             useGrown();
             if (!isWriting()) {
-              checkpointIfHalfFull();
+              reclaimIfHalfFull();
             }
             // An upgrade of the groups or an erasure says nothing about the load.
             if (ring.head().groupVersion() == head.groupVersion() && !eraser.isErasing()) {
@@ -336,7 +336,7 @@ public final class Journal {
             count -> {
               long filled = filledBytes + count;
               long pauseMs =
-                  disk.isNetworkVolume() && !latency.isSaturated() && checkpoint == null
+                  disk.isNetworkVolume() && !latency.isSaturated() && reclaim == null
                       ? NETWORK_VOLUME_GROWTH_PAUSE_MS
                       : GROWTH_PAUSE_MS;
               loop.after(filled < toBytes ? pauseMs : 0, () -> grow(filled, toBytes));
@@ -353,7 +353,7 @@ public final class Journal {
     return grownBytes > 0
         && failure == null
         && stopping == null
-        && checkpoint == null
+        && reclaim == null
         && ring.isContiguousFrom(ring.head().startPosition());
   }
 
@@ -368,7 +368,7 @@ public final class Journal {
           paused = false;
           growing = false;
           grownBytes = 0;
-          checkpointIfHalfFull();
+          reclaimIfHalfFull();
           write();
           stopIfIdle();
         });
@@ -376,7 +376,7 @@ public final class Journal {
 
   private void stopIfIdle() {
     if (stopping != null && failure == null && queue.isEmpty() && !isWriting()) {
-      beginCheckpoint();
+      beginReclaim();
     }
   }
 
@@ -420,9 +420,9 @@ public final class Journal {
     }
 
     @Override
-    public boolean releaseBefore(long position) {
+    public boolean reclaimBefore(long position) {
       if (ring.head().startPosition() < position) {
-        beginCheckpoint();
+        beginReclaim();
         return false;
       }
       return !paused;
@@ -465,8 +465,7 @@ public final class Journal {
     }
   }
 
-  /// A journal checkpoint in progress: files are being synced so that the journal's start can
-  /// advance.
+  /// A reclaim in progress: files are being synced so that the journal's start can advance.
   private static final class Reclaim {
     private final long nextGroup;
     private final long endPosition;

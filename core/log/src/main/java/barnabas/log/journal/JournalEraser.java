@@ -56,7 +56,7 @@ final class JournalEraser {
       if (ring.endPosition() > end) {
         schedule();
       }
-    } else if (journal.releaseBefore(end)) {
+    } else if (journal.reclaimBefore(end)) {
       erasePiece(end);
     } else {
       loop.after(PAUSE_MS, () -> eraseBefore(end));
@@ -97,8 +97,8 @@ final class JournalEraser {
     /// Whether the journal has failed, or is stopping.
     boolean hasEnded();
 
-    /// Whether the groups before a position may be erased now. If not, begins a checkpoint.
-    boolean releaseBefore(long position);
+    /// Whether the groups before a position may be erased now. If not, begins a reclaim.
+    boolean reclaimBefore(long position);
 
     /// Appends that waited for the erased piece can continue.
     void spaceFreed();

@@ -4,7 +4,7 @@ import barnabas.wire.UnknownTag;
 import barnabas.world.Folder;
 import java.util.List;
 
-/// The header of the ring file, which records where the live data starts. Each checkpoint rewrites
+/// The header of the ring file, which records where the live data starts. Each reclaim rewrites
 /// both copies in turn, so that one is always intact.
 ///
 /// @param version of the header's format

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Replays a journal from its last checkpoint. Owned by the recovery task that opens it.
+/// Replays a journal from its start. Owned by the recovery task that opens it.
 ///
 /// The caller calls [#open], then [#forEach] to write each batch to its segment file, then recovers
 /// and syncs those files, and finally calls [#finish].
@@ -153,13 +153,13 @@ public final class JournalReplay {
   }
 
   /// Whether a used journal was stopped, which follows a checkpoint. Unlike the clean-shutdown
-  /// marker, this outlasts an interrupted start. Groups can be released before any checkpoint.
+  /// marker, this outlasts an interrupted start. Groups can be reclaimed before any checkpoint.
   public boolean followsCheckpoint() {
     return head.clean() && head.startPosition() > 0;
   }
 
-  /// Visits every intact batch since the last checkpoint, across all logs, in write order. This may
-  /// include batches that were never acknowledged.
+  /// Visits every intact batch from the journal's start on, across all logs, in write order. This
+  /// may include batches that were never acknowledged.
   public void forEach(Visitor visitor) throws IOException {
     if (!read) {
       visitGroups(visitor);

@@ -161,7 +161,8 @@ public final class JournalRing {
   /// Reserves the oldest piece before a position. The task overwrites the piece with zeros, and
   /// returns its size.
   Disk.Task<Long> beginErasure(long toPosition) {
-    Invariant.ordered(toPosition, head.startPosition(), "only released groups may be erased", head);
+    Invariant.ordered(
+        toPosition, head.startPosition(), "only reclaimed groups may be erased", head);
     erasedPosition = oldestPosition();
     erasing = true;
     long from = head.filePosition(erasedPosition) - JournalFormat.HEADS_BYTES;

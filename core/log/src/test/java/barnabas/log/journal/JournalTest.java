@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves what the journal does while it runs: grouping, order, checkpoints, failure, stopping.
+/// Proves what the journal does while it runs: grouping, order, reclaims, failure, stopping.
 final class JournalTest {
   private static final String RING = "journal.ring";
 
